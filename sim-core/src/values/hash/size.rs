@@ -41,6 +41,11 @@ impl Hasher for Bytes {
         };
     }
 
+    /// Lengths count as 64 bits on every machine, so a browser weighs messages as others do.
+    fn write_usize(&mut self, _: usize) {
+        self.0 += 8;
+    }
+
     /// The standard library hashes the discriminant of an enum this way.
     fn write_isize(&mut self, _: isize) {
         self.0 += 1;
