@@ -32,7 +32,7 @@ impl Added {
     /// An entry as typed. It happens right after this time, unless it names a time or an event.
     pub(crate) fn typed(to: &'static str, entry: &str, now: Time) -> Self {
         let typed = Self { to, entry: entry.into() };
-        // What is wrong with it is said when it is added.
+        // An error in the entry is reported when it is added.
         let Ok(mut node) = typed.read() else { return typed };
         let has_time = ["at", "when"].iter().any(|key| node.get(key).is_some());
         if to != "schedule" && !has_time {

@@ -1,4 +1,4 @@
-//! Who gets an answer: only a browser on this machine that was given the address.
+//! Admits only a browser on this machine that was given the address.
 //!
 //! Any page that is open in the same browser can send requests to this machine. It doesn't know the secret in the path,
 //! and a name of its own that leads here (DNS rebinding) stands in `Host`.
