@@ -1,6 +1,6 @@
 //! An explanation on one screen: the verdict, the steps that are evidence with their lines of code, and what decided.
 
-use super::{About, BAD, DOUBTFUL, INDENT, outcome, time};
+use super::{About, BAD, DOUBTFUL, INDENT, link, outcome, time};
 use crate::search::explain::{Explanation, Sibling, Step};
 use crate::text::words::{WIDTH, clipped, wrapped};
 
@@ -22,9 +22,11 @@ pub(crate) fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String>
 
 /// The violation, without the operations that its message names only for comparison.
 fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
-    let Explanation { seed, property, message, broken_ns, .. } = explanation;
+    let Explanation { seed, property, message, seen_ns, broken_ns, .. } = explanation;
     let mut lines = vec![format!("{}, seed {seed}", about.path)];
-    lines.push(format!("{BAD}VIOLATED: {property}{BAD:#} at {}", time(*broken_ns)));
+    // The verdict on a whole history may name a later anomaly than the first.
+    let at = if seen_ns == broken_ns { " at" } else { ", first at" };
+    lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}{at} {}", time(*broken_ns)));
     let (first, rest) = message.split_once('\n').unwrap_or((message, ""));
     lines.extend(wrapped(first, WIDTH - INDENT.len()));
     lines.extend(rest.lines().take_while(|line| line.starts_with(' ')).map(String::from));
@@ -87,17 +89,19 @@ fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         let what = entry.first().map(|(key, what)| format!("{key} {what}")).unwrap_or_default();
         told.push(format!("It passes with {what}: {}, not {}.", outcome(entry), outcome(was)));
     }
+    let mut lines: Vec<String> = told.iter().flat_map(|line| wrapped(line, WIDTH)).collect();
     if let Some(futures) = &explanation.futures
         && let Some(lost) = &futures.lost
     {
         let since = lost.point.checked_sub(1).map_or(0, |before| futures.points[before].at_ns);
         let until = futures.points[lost.point].at_ns;
-        told.push(format!("The decisive step is between {} and {}.", time(since), time(until)));
+        lines.push(format!("The decisive step is between {} and {}.", time(since), time(until)));
+        lines.extend(lost.events.iter().flat_map(link).take(1));
     }
     if !explanation.is_complete {
-        told.push(about.why_not().replace("that was known", "all was tried"));
+        lines.extend(wrapped(&about.why_not().replace("that was known", "all was tried"), WIDTH));
     }
-    told.iter().flat_map(|line| wrapped(line, WIDTH)).collect()
+    lines
 }
 
 fn further(about: &About<'_>) -> Vec<String> {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use crate::record::line::Line;
+use crate::record::line::{Line, Sort};
 use crate::record::state::Change;
 
 /// A cause with its effects.
@@ -35,6 +35,11 @@ impl Block {
     pub(super) const fn size(&self) -> usize {
         let state = if self.state.is_some() { Self::STATE_LINES } else { 0 };
         self.lines.len() + state
+    }
+
+    /// Whether a disk loses writes in it.
+    pub(super) fn loses_writes(&self) -> bool {
+        self.lines.iter().any(|line| line.sort == Sort::Fault && line.op == "disk")
     }
 
     /// Whether it is a line across the page.

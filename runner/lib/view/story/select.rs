@@ -244,14 +244,15 @@ fn is_of(block: &Block, operations: &BTreeSet<RequestId>) -> bool {
     })
 }
 
-/// The last blocks before the violation, the operations that it names, and the last faults before these blocks.
+/// The last blocks before the violation, the operations that it names, and the last faults before these blocks,
+/// with the writes that they lost.
 fn most_telling(blocks: &VecDeque<Block>, turn: usize, named: &BTreeSet<RequestId>) -> Vec<Part> {
     let first = turn.saturating_sub(LAST_BLOCKS);
     let mut faults_left = LAST_FAULTS;
     let mut parts = vec![Part::Hidden; blocks.len()];
     for (place, (part, block)) in parts.iter_mut().zip(blocks).enumerate().rev() {
-        let fault = block.is_banner() && place < first && faults_left > 0;
-        faults_left -= usize::from(fault);
+        let fault = (block.is_banner() || block.loses_writes()) && place < first && faults_left > 0;
+        faults_left -= usize::from(fault && block.is_banner());
         if (first..turn).contains(&place) || fault || is_of(block, named) {
             *part = Part::All;
         }

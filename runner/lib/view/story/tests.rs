@@ -156,6 +156,18 @@ fn of_a_long_run_the_last_events_before_a_violation_are_told_and_the_faults() {
 }
 
 #[test]
+fn writes_that_a_crash_lost_long_before_a_violation_are_told() {
+    let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+    let mut world = World { faults: vec![fault(4, Some(6), crash)], ..world() };
+    world.disk.fsync = Delay::Fixed(Duration::from_millis(3));
+    let mut script: Vec<_> = (0..11).map(|n| ask(2 + 8 * n, 0, Request::Put(n))).collect();
+    script.push(ask(90, 0, Request::Put(13)));
+    let told = run(world, script, StoryOptions::default());
+    let (_, later) = told.split_once("loses Value(0)").unwrap_or_else(|| panic!("{told}"));
+    assert!(later.contains('⋮'), "the events after it are left out: {told}");
+}
+
+#[test]
 fn a_history_is_judged_with_the_operations_that_are_at_fault() {
     let script = (0..9).map(|n| ask(2 + 11 * n, 0, Request::Put(n))).collect();
     let says = "key x is not linearizable: these 2 fit in no order (ms)\n  c1#2  13.000..19.000  \
