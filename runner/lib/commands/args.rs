@@ -28,7 +28,7 @@ use crate::view::terminal::Color;
 /// Tests distributed protocols in a deterministic simulation, with partitions, crashes and lost messages: thousands of
 /// seeds at a time, each the same every time.
 #[derive(Parser, Debug)]
-#[command(name = "sim", version, max_term_width = 100, after_help = EXIT_CODES)]
+#[command(name = "sim", version, max_term_width = 80, after_help = EXIT_CODES)]
 pub(crate) struct Cli {
     #[command(subcommand)]
     pub(crate) command: Command,

@@ -39,6 +39,16 @@ fn wrong_usage_is_reported_on_standard_error_and_ends_with_2() {
 }
 
 #[test]
+fn help_fits_80_columns() {
+    let place = Place::new();
+    for arguments in [&["--help"][..], &["run", "--help"], &["new", "-h"], &["check", "--help"]] {
+        for line in place.ring(arguments).ends_with(0).out.lines() {
+            assert!(line.chars().count() <= 80, "{arguments:?}: {line}");
+        }
+    }
+}
+
+#[test]
 fn colours_depend_on_the_terminal_and_the_environment() {
     let place = Place::new();
     let plain = ["run", "scenarios/ring.yaml"];
