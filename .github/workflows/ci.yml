@@ -18,6 +18,15 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       - run: .ci/run
 
+  site:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: Swatinem/rust-cache@v2
+      - run: SITE=$PWD/target/site .ci/run site
+      - uses: actions/upload-artifact@v4
+        with: { name: site, path: target/site }
+
   windows:
     runs-on: windows-latest
     steps:

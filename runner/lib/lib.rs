@@ -1,6 +1,11 @@
 //! The implementation of `sim-runner`, in a package of its own. That crate documents it.
 
 #![forbid(unsafe_code)]
+// In a browser there are no commands and no searches, only the page of a run (`runner/web`).
+#![cfg_attr(
+    target_family = "wasm",
+    expect(dead_code, unused_imports, reason = "the commands use it")
+)]
 
 // The folders, from the top down; a file imports from its own folder and from those below it, never from one above
 // (`tests/tidy.rs`):
@@ -12,10 +17,12 @@
 // - `record`: a run as data, and the sums of a sweep
 // - `scenario`: a file as a world and its expectations
 // - `text`: words, durations, tables, paths, names
+#[cfg(not(target_family = "wasm"))]
 mod commands;
 mod record;
 mod run;
 pub mod scenario;
+#[cfg(not(target_family = "wasm"))]
 mod search;
 mod text;
 mod view;
@@ -23,14 +30,18 @@ mod view;
 use std::io::ErrorKind;
 use std::process::ExitCode;
 
+#[cfg(not(target_family = "wasm"))]
 use clap::Parser as _;
 
 pub use sim_histories::{Specification, Value};
 
 pub use self::catalogue::Catalogue;
+#[cfg(not(target_family = "wasm"))]
 pub use self::commands::assertion::assert_passes;
+#[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub use self::commands::new::service::ship_service_starter;
+#[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub use self::commands::new::ship_starter;
 pub use self::record::{
@@ -39,8 +50,11 @@ pub use self::record::{
 use self::run::{panics, signals};
 #[doc(hidden)]
 pub use self::scenario::shipped::ship;
+#[cfg(not(target_family = "wasm"))]
 pub use self::search::{determinism, sweep};
 pub use self::text::names;
+#[doc(hidden)]
+pub use self::view::site;
 
 /// The protocols that can be run by name.
 pub mod catalogue {
@@ -58,6 +72,7 @@ pub mod kept {
 }
 
 /// Checks for a fuzzer of the loader, and for the test of its remedies; not a part of the public interface.
+#[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub mod proving {
     pub use crate::scenario::{corrected, messages};
@@ -83,6 +98,7 @@ pub mod vocabulary {
 
 /// The program `sim`, with these protocols: parses the command line, runs the command, and returns the exit code. Call
 /// it once, from `main`.
+#[cfg(not(target_family = "wasm"))]
 #[must_use = "it is the program's exit code"]
 pub fn main(catalogue: &Catalogue) -> ExitCode {
     panics::install();

@@ -4,8 +4,7 @@ use std::io::Write as _;
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 
-use super::drawing::{self, Origin};
-use super::{failing, threads};
+use super::{drawing, failing, threads};
 use crate::commands::args::{Explain, Format};
 use crate::record::chronicle::Excerpt;
 use crate::run::catalogue::Catalogue;
@@ -16,6 +15,7 @@ use crate::search::progress::Spinner;
 use crate::text::paths;
 use crate::view::explanation;
 use crate::view::invocation::Invocation;
+use crate::view::page::origin::{self, Origin};
 use crate::view::terminal::{Color, Out};
 
 pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> anyhow::Result<u8> {
@@ -63,7 +63,7 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
                 let invocation = Invocation::of_this_process();
                 let about = explanation::About {
                     path: &path,
-                    promise: drawing::promise(catalogue, &*scenario, run.property),
+                    promise: origin::promise(catalogue, &*scenario, run.property),
                     flaw: run.flaw,
                     replay: &invocation.replay(&path, run.seed, &run.source.overrides),
                     drawn: drawn.as_deref(),

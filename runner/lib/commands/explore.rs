@@ -11,7 +11,7 @@ use anyhow::{anyhow, bail};
 use sim_core::Duration;
 use sim_core::explore::{Counterexample, Ending, Exploration, Found, Limits};
 
-use super::{failing, prepare, threads};
+use super::{prepare, threads};
 use crate::commands::args::Explore;
 use crate::commands::results;
 use crate::record::outcome::Verdict;
@@ -66,8 +66,8 @@ fn unseen(
             "note: no timer ever fired; those that may are named: --set explore.timers.{timer}=1"
         )
     });
-    let flaw = failing::flaw(catalogue, scenario, &source.text);
-    let flaw = flaw.map(|(name, _)| format!("note: the flaw {name} is on, and did not show"));
+    let flaw = catalogue.flaw_of(scenario, &source.text);
+    let flaw = flaw.map(|flaw| format!("note: the flaw {} is on, and did not show", flaw.name));
     timer.into_iter().chain(flaw).collect()
 }
 
@@ -139,7 +139,7 @@ impl Example<'_> {
                  a bug in the tool:\n{text}"
             );
         }
-        let flaw = failing::flaw(self.catalogue, &*retold, &text);
+        let flaw = self.catalogue.flaw_of(&*retold, &text);
         let tidied = shrink::tidy(&ShrinkOptions {
             catalogue: self.catalogue,
             text,
@@ -161,7 +161,7 @@ impl Example<'_> {
         let opening = Opening {
             property,
             message: &violation.message,
-            flaw,
+            flaw: flaw.map(|flaw| (flaw.name, flaw.about)),
             from: &paths::anywhere(&self.source.path),
             overrides: &self.source.overrides,
             origin: Origin::Search { steps },

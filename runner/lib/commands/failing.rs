@@ -1,16 +1,12 @@
 //! The failing run of a seed or of a kept failure, for commands that need one.
 
-use sim_core::subject::Flaw;
-
 use super::{change, prepare, seed_or_only};
 use crate::commands::args;
 use crate::record::outcome::{Outcome, Verdict};
 use crate::run::catalogue::Catalogue;
 use crate::run::kept::{self, Kept};
-use crate::run::prepared::Prepared;
 use crate::run::signals;
 use crate::scenario::Source;
-use crate::search::shrink;
 use crate::text::paths;
 use crate::text::words::{WIDTH, wrapped};
 use crate::view::terminal::{Color, complain};
@@ -108,28 +104,9 @@ impl Run {
         let property = violation.property;
         let message = violation.message.clone();
         let is_lesson = scenario.expectations().violated.contains(&property);
-        let flaw = flaw(catalogue, &*scenario, &explicit.text);
+        let flaw =
+            catalogue.flaw_of(&*scenario, &explicit.text).map(|flaw| (flaw.name, flaw.about));
         let text = explicit.text;
         Ok(Some(Self { source, seed, text, outcome, property, message, is_lesson, flaw }))
     }
-}
-
-/// The flaw that a scenario switches on, and its description.
-pub(super) fn flaw(
-    catalogue: &Catalogue,
-    scenario: &dyn Prepared,
-    text: &str,
-) -> Option<(&'static str, &'static str)> {
-    switched_on(catalogue, scenario, text).map(|flaw| (flaw.name, flaw.about))
-}
-
-/// The flaw that a scenario switches on, with the scenario that provokes it.
-pub(super) fn switched_on(
-    catalogue: &Catalogue,
-    scenario: &dyn Prepared,
-    text: &str,
-) -> Option<&'static Flaw> {
-    let entry = catalogue.entries().find(|entry| entry.name() == scenario.protocol())?;
-    let named = shrink::flaw_of(text)?;
-    entry.flaws().iter().find(|flaw| flaw.name == named)
 }

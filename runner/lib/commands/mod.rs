@@ -13,7 +13,6 @@ pub(crate) mod merge;
 pub(crate) mod new;
 mod planned;
 pub(crate) mod play;
-mod prepared;
 mod replay;
 mod reports;
 mod results;

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use sim_core::subject::Flaw;
 
-use super::failing::switched_on;
 use super::run::seeds;
 use super::{change, refuse};
 use crate::commands::args::Run;
@@ -126,7 +125,7 @@ fn plan(catalogue: &Catalogue, args: &Run, source: Source) -> Result<Planned, Sc
         }
     };
     let flaw = match &work {
-        Work::Sweep(scenario) => switched_on(catalogue, &**scenario, &source.text),
+        Work::Sweep(scenario) => catalogue.flaw_of(&**scenario, &source.text),
         Work::Grid(..) => None,
     };
     Ok(Planned { source, written, work, flaw })

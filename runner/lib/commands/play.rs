@@ -2,7 +2,6 @@
 
 mod guard;
 mod server;
-mod stage;
 
 use std::io::Write as _;
 use std::net::Ipv4Addr;
@@ -14,12 +13,12 @@ use clap::Args;
 use tiny_http::Server;
 
 use self::guard::Guard;
-use self::stage::Stage;
 use super::args::{self, Scenario};
 use super::replay;
 use crate::run::catalogue::Catalogue;
 use crate::run::signals;
 use crate::view::page::address::Address;
+use crate::view::page::stage::{Saver, Stage};
 use crate::view::terminal::{Color, Out};
 
 #[derive(Args, Debug)]
@@ -44,8 +43,15 @@ pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::
     let first = |scenario: &dyn crate::run::prepared::Prepared| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
     replay::check_draws(&run)?;
-    let stage = Stage::new(catalogue, run, args.scenario.path());
-    // What is wrong with the run is said here, and not in the browser.
+    let stage = Stage {
+        catalogue,
+        source: &run.source,
+        scenario: &*run.scenario,
+        seed: run.seed,
+        path: Some(args.scenario.path()),
+        saver: Saver::Server,
+    };
+    // An error of the run is reported here, and not in the browser.
     stage.page(&Address::default())?;
     let server = Server::http((Ipv4Addr::LOCALHOST, args.port)).map_err(|error| {
         anyhow!("port {} cannot be used: {error}. Without --port, any free one is", args.port)

@@ -9,8 +9,7 @@ use std::path::Path;
 use anyhow::{Context as _, anyhow, bail};
 use sim_core::{Duration, Time};
 
-use super::drawing::{self, Origin};
-use super::{change, prepare, seed_or_only};
+use super::{change, drawing, prepare, seed_or_only};
 use crate::commands::args::{Replay, Scenario};
 use crate::record::outcome::{Outcome, Verdict};
 use crate::record::recording::{Departure, Event, Recording, Retraced};
@@ -24,6 +23,7 @@ use crate::scenario::Source;
 use crate::text::words::{WIDTH, grouped, hex, many, wrapped};
 use crate::text::{PROGRAM, files};
 use crate::view::debugger::{self, DebuggerOptions, Ended};
+use crate::view::page::origin::Origin;
 use crate::view::terminal::{Color, Out, columns, complain};
 
 pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyhow::Result<u8> {

@@ -58,6 +58,18 @@ impl Catalogue {
         self.entries.iter().map(|entry| entry as &dyn Entry)
     }
 
+    /// The protocol of a scenario.
+    pub(crate) fn entry_of(&self, scenario: &dyn Prepared) -> Option<&dyn Entry> {
+        self.entries().find(|entry| entry.name() == scenario.protocol())
+    }
+
+    /// The flaw that a scenario switches on, given its text.
+    pub(crate) fn flaw_of(&self, scenario: &dyn Prepared, text: &str) -> Option<&'static Flaw> {
+        let tree = scenario::tree_of(text);
+        let named = tree.get("config")?.get("flaw")?.text()?;
+        self.entry_of(scenario)?.flaws().iter().find(|flaw| flaw.name == named)
+    }
+
     /// The JSON schema of scenarios of these protocols.
     pub(crate) fn json_schema(&self) -> Value {
         let protocols = self.entries().map(|entry| [entry.name(), entry.promise()]);

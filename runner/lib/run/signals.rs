@@ -266,7 +266,17 @@ mod system {
     }
 }
 
-#[cfg(not(unix))]
+/// A browser sends no signals.
+#[cfg(target_family = "wasm")]
+mod system {
+    pub(super) fn listen() -> std::io::Result<()> {
+        Err(std::io::ErrorKind::Unsupported.into())
+    }
+
+    pub(crate) const fn a_file_too_large_is_an_error() {}
+}
+
+#[cfg(not(any(unix, target_family = "wasm")))]
 mod system {
     pub(super) fn listen() -> Result<(), ctrlc::Error> {
         ctrlc::set_handler(|| super::asked_to_end(super::INTERRUPTED))

@@ -309,11 +309,6 @@ impl Shrunk {
     }
 }
 
-/// The flaw that a scenario switches on.
-pub(crate) fn flaw_of(text: &str) -> Option<String> {
-    Draft::new(text, 0).flaw().map(str::to_owned)
-}
-
 /// Removes everything that the run does not need in order to fail, on this seed or on others.
 fn remove_parts(search: &mut Search<'_>, way: &Way) {
     expect_only_the_property(search);

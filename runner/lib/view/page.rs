@@ -6,13 +6,14 @@
 pub(crate) mod address;
 mod bands;
 mod data;
+pub(crate) mod origin;
+pub(crate) mod stage;
 
 use std::io;
 
 use serde::Serialize;
 
 use crate::record::chronicle::{Chronicle, Excerpt};
-use crate::search::explain::Explanation;
 
 /// The context of the run.
 #[derive(Serialize)]
@@ -29,7 +30,7 @@ pub(crate) struct About<'a> {
     pub(crate) replay: String,
     /// The build that wrote the page.
     pub(crate) build: String,
-    /// What a user may do with the run, if the page is served.
+    /// The changes of the run, if the page can make any.
     pub(crate) play: Option<Play>,
     /// The part of the run that it has.
     #[serde(skip)]
@@ -51,13 +52,24 @@ pub(crate) struct Play {
     pub(crate) operations: Vec<&'static str>,
     /// The command that sweeps the scenario that was saved.
     pub(crate) sweep: Option<String>,
+    /// The scenario of the run, in a page that has no server to save it.
+    pub(crate) download: Option<Download>,
+}
+
+/// A scenario that the browser saves.
+#[derive(Serialize)]
+pub(crate) struct Download {
+    file: String,
+    text: String,
+    /// The command that sweeps the file.
+    sweep: String,
 }
 
 /// Writes the page of a run, with the explanation of its violation if there is one.
 pub(crate) fn write(
     chronicle: &Chronicle,
     about: &About<'_>,
-    explanation: Option<&Explanation>,
+    explanation: Option<&dyn erased_serde::Serialize>,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     let title = format!("{}, seed {}", about.scenario, chronicle.outcome.seed);
@@ -112,7 +124,7 @@ pub(crate) fn escaped(text: &str) -> String {
 
 const FRAME: &str = include_str!("page/frame.html");
 const STYLE: &str = include_str!("page/style.css");
-/// What only a page with a server needs.
+/// The script of a page that can change its run.
 const PLAY: &str = include_str!("page/play.js");
 const SCRIPTS: [&str; 9] = [
     include_str!("page/run.js"),

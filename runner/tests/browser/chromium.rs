@@ -88,7 +88,7 @@ impl Chromium {
 
     /// Opens a page of a server, which may lead to others of that server.
     pub(super) fn visit(&mut self, url: &str) {
-        self.site = url.into();
+        self.site = url.split('?').next().unwrap_or(url).into();
         self.navigate(url);
     }
 
@@ -98,9 +98,7 @@ impl Chromium {
     }
 
     fn load(&mut self) {
-        let loaded = "new Promise(done => document.readyState === 'complete' ? done() \
-                      : addEventListener('load', () => done()))";
-        self.eval(loaded);
+        self.wait_until("document.readyState === 'complete'");
         self.settle();
     }
 
@@ -117,17 +115,28 @@ impl Chromium {
     fn leave(&mut self, go: impl FnOnce(&mut Self)) {
         let from = self.text("location.href");
         go(self);
+        self.wait_until(&format!("location.href !== {from:?}"));
+        self.load();
+    }
+
+    /// Waits until an expression is true on the page.
+    pub(super) fn wait_until(&mut self, expression: &str) {
         let since = Instant::now();
+        let ask = json!({ "expression": expression, "returnByValue": true });
         // While a page is replaced, there is none to ask.
-        let here = json!({ "expression": "location.href", "returnByValue": true });
-        while self
-            .try_call("Runtime.evaluate", &here)
-            .is_none_or(|here| here["result"]["value"].as_str().is_none_or(|here| here == from))
+        while self.try_call("Runtime.evaluate", &ask).is_none_or(|it| it["result"]["value"] != true)
         {
-            assert!(since.elapsed() < PATIENCE, "it stays at {from}");
+            assert!(since.elapsed() < PATIENCE, "still false: {expression}");
             sleep(Duration::from_millis(10));
         }
-        self.load();
+    }
+
+    /// Lets the page save files in this folder.
+    pub(super) fn download_into(&mut self, folder: &Path) {
+        self.call(
+            "Page.setDownloadBehavior",
+            &json!({ "behavior": "allow", "downloadPath": folder }),
+        );
     }
 
     /// Waits for the next drawing.

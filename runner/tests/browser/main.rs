@@ -4,6 +4,7 @@
 mod chromium;
 mod pictures;
 mod played;
+mod site;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

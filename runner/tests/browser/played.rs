@@ -61,7 +61,7 @@ impl Drop for Played {
 }
 
 /// Marks the button with this text, so that it can be clicked.
-fn button(browser: &mut Chromium, text: &str) -> &'static str {
+pub(super) fn button(browser: &mut Chromium, text: &str) -> &'static str {
     let mark = format!(
         "(() => {{ document.querySelector('.sought')?.classList.remove('sought'); \
          const found = [...document.querySelectorAll('#body button')].find(it => it.textContent === {text:?}); \
@@ -71,12 +71,12 @@ fn button(browser: &mut Chromium, text: &str) -> &'static str {
     ".sought"
 }
 
-fn body(browser: &mut Chromium) -> String {
+pub(super) fn body(browser: &mut Chromium) -> String {
     browser.text("document.getElementById('body').innerText")
 }
 
 /// Chooses the event in which the first leader is elected; returns its name.
-fn choose_leader(browser: &mut Chromium) -> String {
+pub(super) fn choose_leader(browser: &mut Chromium) -> String {
     browser.eval(
         "page.choose([...page.run.role].findIndex(role => page.run.text(role) === 'leader'), true)",
     );
@@ -84,7 +84,7 @@ fn choose_leader(browser: &mut Chromium) -> String {
 }
 
 /// The names of the nodes that become leaders, in order.
-const LEADERS: &str = "[...page.run.role.keys()].filter(id => page.words.turns(id).includes('leader'))\
+pub(super) const LEADERS: &str = "[...page.run.role.keys()].filter(id => page.words.turns(id).includes('leader'))\
                        .map(id => page.words.place(page.run.place[id])).join()";
 
 #[test]

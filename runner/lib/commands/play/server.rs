@@ -1,12 +1,15 @@
 //! Answers the browser: a page for each run, and a way to save it.
 
 use std::io::Cursor;
+use std::path::PathBuf;
 
+use form_urlencoded::Serializer;
 use tiny_http::{Header, Method, Request, Response};
 
 use super::guard::{Asked, Guard};
-use super::stage::Stage;
+use crate::text::files;
 use crate::view::page::address::Address;
+use crate::view::page::stage::Stage;
 
 type Answer = Response<Cursor<Vec<u8>>>;
 
@@ -29,12 +32,31 @@ fn admitted(stage: &Stage<'_>, method: &Method, query: &str) -> Answer {
         Method::Get => stage.page(&Address::read(query)).map(|page| {
             with(Response::from_data(page), "Content-Type", "text/html; charset=utf-8")
         }),
-        Method::Post => stage
-            .save(query)
+        Method::Post => save(stage, query)
             .map(|saved| with(text(303, String::new()), "Location", &format!("?{saved}"))),
         _ => Ok(text(405, String::from("this page is read or saved"))),
     };
     answer.unwrap_or_else(|error| text(500, format!("{error:#}")))
+}
+
+/// Saves the run at the address with this query as a scenario in the current folder. Returns the query of the page that
+/// says so.
+fn save(stage: &Stage<'_>, query: &str) -> anyhow::Result<String> {
+    let changed = stage.change(&Address::read(query))?;
+    let file = unused(&changed.stem());
+    files::find_room_for(&file)?;
+    files::place_text(&file, &changed.played.source.text)?;
+    let known = form_urlencoded::parse(query.as_bytes()).filter(|(key, _)| key != "saved");
+    let saved = file.to_string_lossy();
+    Ok(Serializer::new(String::new()).extend_pairs(known).append_pair("saved", &saved).finish())
+}
+
+/// A file of the current folder that does not exist: `partition-7.yaml`, or else `partition-7-2.yaml`, and so on.
+fn unused(stem: &str) -> PathBuf {
+    let first = PathBuf::from(format!("{stem}.yaml"));
+    let others = (2_u64..).map(|number| PathBuf::from(format!("{stem}-{number}.yaml")));
+    let mut files = std::iter::once(first).chain(others);
+    files.find(|file| !file.exists()).expect("a folder has no end of files")
 }
 
 fn text(status: u16, text: String) -> Answer {

@@ -11,7 +11,6 @@ use super::About;
 use super::bands::{Band, bands};
 use crate::record::chronicle::{self, Chronicle, Effect, End, Event, EventId, Message, What};
 use crate::record::outcome::Verdict;
-use crate::search::explain::Explanation;
 use crate::text::words::hex;
 
 /// The data of a page. `run.js` reads it; the two change together.
@@ -36,7 +35,7 @@ pub(super) struct Data<'a> {
     violation: Option<usize>,
     /// The causal chains that led to the violation.
     chains: Vec<Chain>,
-    explanation: Option<&'a Explanation>,
+    explanation: Option<&'a dyn erased_serde::Serialize>,
     texts: Vec<Box<str>>,
 }
 
@@ -110,7 +109,7 @@ impl<'a> Data<'a> {
     pub(super) fn new(
         chronicle: &'a Chronicle,
         about: &'a About<'a>,
-        explanation: Option<&'a Explanation>,
+        explanation: Option<&'a dyn erased_serde::Serialize>,
     ) -> Self {
         let mut texts = Texts::default();
         let events = Events::of(chronicle, &mut texts);

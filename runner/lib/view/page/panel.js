@@ -16,7 +16,7 @@ function make(tag, properties = {}, ...inside) {
 class Panel {
   constructor(run, words, painter, go) {
     Object.assign(this, { run, words, painter, go });
-    // Only a page with a server has the first one.
+    // Only a page that can change its run has the first one.
     const play = run.about.play ? { play: "Change" } : {};
     this.tabs = { ...play, why: "Why", event: "Event", history: "History", key: "Legend" };
     this.open = run.about.play ? "play" : run.violation === null ? "event" : "why";

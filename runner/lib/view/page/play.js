@@ -1,11 +1,15 @@
 "use strict";
 
-// Changes to the run, in a page that has a server. Each change is an entry of the scenario, and stands in the address:
-// the server answers with the page of the changed run, and the browser's way back leads to the one before.
+// Changes to the run. Each change is an entry of the scenario, and stands in the address: the engine, in a server or in
+// the browser, answers with the page of the changed run, and the browser's way back leads to the one before.
+
+/** The keys by which an address names its scenario, where no server knows it. */
+const SCENARIO_KEYS = ["scenario", "yaml", "set"];
 
 /** Opens the page of the run with these changes, at this event. */
 function visit(changes, seed, event) {
-  const query = new URLSearchParams(changes);
+  const scenario = [...new URLSearchParams(location.search)].filter(([key]) => SCENARIO_KEYS.includes(key));
+  const query = new URLSearchParams([...scenario, ...changes]);
   if (seed !== null) query.set("seed", seed);
   if (event >= 0) query.set("event", event);
   location.search = query;
@@ -15,7 +19,7 @@ function visit(changes, seed, event) {
 const seedHere = () => new URLSearchParams(location.search).get("seed");
 
 Object.assign(Panel.prototype, {
-  /** What a user can do now: to the node that is held, or else to the one of the shown event. */
+  /** The changes on offer now: to the node that is held, or else to the one of the shown event. */
   play() {
     const { run, words } = this;
     const { changes, refused, has_lost_goals: hasLostGoals, sweep } = run.about.play;
@@ -144,7 +148,7 @@ Object.assign(Panel.prototype, {
     return [make("h3", {}, "Send a request"), form];
   },
 
-  /** What comes next: faults, crashes, new roles and the violation. */
+  /** The events that follow: faults, crashes, new roles and the violation. */
   following(id) {
     const { run, words } = this;
     const next = [];
@@ -158,11 +162,25 @@ Object.assign(Panel.prototype, {
   /** Save, undo, another seed. */
   ways() {
     const { changes } = this.run.about.play;
-    const save = make("form", { method: "post", action: location.search || "?" }, make("button", { type: "submit", className: "act" }, "save as a scenario"));
     const undo = make("button", { type: "button", className: "act", disabled: !changes.length }, "undo the last one");
     undo.onclick = () => visit(changes.slice(0, -1), seedHere(), this.shown);
     const another = make("button", { type: "button", className: "act" }, "another seed");
     another.onclick = () => visit(changes, String(BigInt(this.run.seed) + 1n), -1);
-    return make("div", { className: "hand" }, save, undo, another);
+    return make("div", { className: "hand" }, this.save(), undo, another);
+  },
+
+  /** The button that has the server write the scenario or, without one, the browser. */
+  save() {
+    const { play } = this.run.about;
+    const form = make("form", { method: "post", action: location.search || "?" }, make("button", { type: "submit", className: "act" }, "save as a scenario"));
+    if (!play.download) return form;
+    const { file, text, sweep } = play.download;
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      make("a", { href: URL.createObjectURL(new Blob([text], { type: "application/yaml" })), download: file }).click();
+      play.sweep = sweep;
+      this.draw();
+    };
+    return form;
   },
 });

@@ -1,0 +1,158 @@
+//! The page that needs no server, in a real browser. `SITE` names the folder that `runner/web/build` wrote.
+
+use std::fs;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::thread::{self, sleep};
+use std::time::Duration;
+
+use sim_runner::Catalogue;
+use sim_runner::scenario::Source;
+use tiny_http::{Header, Response, Server};
+
+use super::chromium::Chromium;
+use super::played::{LEADERS, body, button, choose_leader};
+
+/// A host of static files on this machine, and a browser.
+struct Site {
+    host: Arc<Server>,
+    browser: Chromium,
+}
+
+impl Site {
+    fn new() -> Self {
+        let folder = PathBuf::from(std::env::var_os("SITE").expect("SITE names the folder"));
+        let host = Arc::new(Server::http("127.0.0.1:0").expect("a free port"));
+        let requests = Arc::clone(&host);
+        thread::spawn(move || {
+            for request in requests.incoming_requests() {
+                let (file, kind) = match request.url() {
+                    "/engine.wasm" => ("engine.wasm", "application/wasm"),
+                    _ => ("index.html", "text/html"),
+                };
+                let file = fs::File::open(folder.join(file)).expect("it was built");
+                let kind = Header::from_bytes("Content-Type", kind).expect("these are letters");
+                // The browser may have left the page.
+                let _ = request.respond(Response::from_file(file).with_header(kind));
+            }
+        });
+        let mut browser = Chromium::start();
+        browser.size(1280, 900, false);
+        Self { host, browser }
+    }
+
+    fn visit(&mut self, query: &str) {
+        self.browser.visit(&format!("http://{}/{query}", self.host.server_addr()));
+    }
+
+    /// Waits for the engine; returns the fingerprint of the run, or the reason why there is none.
+    fn run(&mut self) -> Result<u64, String> {
+        let is_refused = "document.getElementById('refused')?.hidden === false";
+        self.browser.wait_until(&format!("typeof page === 'object' || {is_refused}"));
+        if self.browser.is(is_refused) {
+            return Err(self.browser.text("document.getElementById('refused').textContent"));
+        }
+        let fingerprint = self.browser.text("page.run.fingerprint");
+        Ok(u64::from_str_radix(&fingerprint, 16).expect("it is hexadecimal"))
+    }
+
+    fn open(&mut self, query: &str) -> Result<u64, String> {
+        self.visit(query);
+        self.run()
+    }
+}
+
+impl Drop for Site {
+    fn drop(&mut self) {
+        self.host.unblock();
+    }
+}
+
+/// The fingerprint that a sweep on this machine gives a seed.
+fn native(source: &Source, seed: u64) -> u64 {
+    let scenario =
+        Catalogue::standard().prepare(source).unwrap_or_else(|errors| panic!("{errors}"));
+    scenario.worker().run(seed).fingerprint
+}
+
+fn built_in(name: &str) -> Source {
+    let found = sim_scenarios::ALL.iter().find(|(known, _)| *known == name);
+    Source::new(name, found.unwrap_or_else(|| panic!("there is no scenario {name}")).1)
+}
+
+#[test]
+#[ignore = "needs Chromium and the built page; .ci/run site has both"]
+fn every_protocol_gives_the_fingerprints_of_a_sweep() {
+    let catalogue = Catalogue::standard();
+    let of_protocols = catalogue.entries().map(|entry| entry.flaws()[0].scenario);
+    let mut site = Site::new();
+    // With a bandwidth, the sizes of messages decide their delays.
+    for name in of_protocols.chain(["raft/connections"]) {
+        let here = native(&built_in(name), 1);
+        assert_eq!(site.open(&format!("?scenario={name}&seed=1")), Ok(here), "{name}");
+    }
+    assert_eq!(site.browser.complaints(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium and the built page; .ci/run site has both"]
+fn every_link_of_the_front_page_and_its_form_open_a_run() {
+    let mut site = Site::new();
+    site.visit("");
+    let links = site.browser.text("[...document.links].map(link => link.search).join(' ')");
+    site.browser.follow("form button");
+    assert_eq!(site.run().err(), None);
+    assert_eq!(links.split(' ').count(), 12);
+    for link in links.split(' ') {
+        assert_eq!(site.open(link).err(), None, "{link}");
+        let is_violated = site.browser.text("page.run.verdict") == "violated";
+        assert_eq!(is_violated, link.contains("flaw"), "{link}");
+    }
+    assert_eq!(site.browser.complaints(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium and the built page; .ci/run site has both"]
+fn a_changed_run_is_a_link_and_can_be_saved() {
+    let mut site = Site::new();
+    let unchanged = site.open("?scenario=raft/lossy&set=run.for=5s&seed=3").expect("a run");
+    let leader = choose_leader(&mut site.browser);
+    let crash = button(&mut site.browser, &format!("crash {leader}"));
+    site.browser.follow(crash);
+    let changed = site.run().expect("a run");
+    assert_ne!(changed, unchanged);
+    assert!(site.browser.text(LEADERS).starts_with(&format!("{leader},")), "there is a new leader");
+    let link = site.browser.text("location.search");
+    assert_eq!(Site::new().open(&link), Ok(changed), "another browser shows the same run");
+
+    let folder = tempfile::tempdir().expect("a folder");
+    site.browser.download_into(folder.path());
+    let save = button(&mut site.browser, "save as a scenario");
+    site.browser.click_on(save);
+    assert!(body(&mut site.browser).contains("sim run lossy-3.yaml --seeds 10000"));
+    // The browser gives the file its name when it is whole.
+    let file = folder.path().join("lossy-3.yaml");
+    for _ in (0..1_000).take_while(|_| !file.exists()) {
+        sleep(Duration::from_millis(10));
+    }
+    assert_eq!(native(&Source::read(&file).expect("it was saved"), 3), changed);
+
+    site.browser.back();
+    assert_eq!(site.run(), Ok(unchanged));
+    assert_eq!(site.browser.complaints(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium and the built page; .ci/run site has both"]
+fn an_address_without_a_run_says_why() {
+    let mut site = Site::new();
+    let mut says = |query: &str, part: &str| {
+        let said = site.open(query).expect_err("there is no such run");
+        assert!(said.contains(part), "{query}: {said}");
+    };
+    says("?scenario=raft/lost_vot", "did you mean `raft/lost_vote`");
+    says("?scenario=partition&yaml=x", "names one scenario");
+    says("?scenario=raft/lossy&set=run.for=1h", "too long for a page");
+    says("?yaml=protocol: <b>raft</b>", "there is no protocol `<b>raft</b>`");
+    assert_eq!(site.browser.text("document.getElementById('yaml').value"), "protocol: <b>raft</b>");
+}

@@ -1,0 +1,49 @@
+//! The engine as WebAssembly: the query of an address in, the page of its run out.
+//!
+//! The module imports nothing. It shares one buffer with `index.html`, which calls [`room`], writes the query there, calls
+//! [`answer`], and reads [`length`] bytes from [`start`] on.
+
+#![cfg(target_family = "wasm")]
+#![expect(
+    unsafe_code,
+    reason = "the page finds the functions by their names, which no other symbol has"
+)]
+
+use std::cell::RefCell;
+
+use sim_runner_lib::{Catalogue, ship, site};
+
+thread_local! {
+    /// First the query, then the answer.
+    static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Makes room for a query of so many bytes.
+#[unsafe(export_name = "sim_room")]
+pub extern "C" fn room(bytes: usize) {
+    BUFFER.set(vec![0; bytes]);
+}
+
+/// Replaces the query by the page of its run and returns true, or else by the reason why there is none.
+#[unsafe(export_name = "sim_answer")]
+pub extern "C" fn answer() -> bool {
+    ship(sim_scenarios::ALL);
+    let engines = sim_protocols::engines().into_iter().chain([sim_programs::engine()]);
+    let catalogue = engines.fold(Catalogue::empty(), Catalogue::with_engine);
+    let page = site::page(&catalogue, &String::from_utf8_lossy(&BUFFER.take()));
+    let is_page = page.is_ok();
+    BUFFER.set(page.unwrap_or_else(String::into_bytes));
+    is_page
+}
+
+/// The address of the buffer in the module's memory.
+#[unsafe(export_name = "sim_start")]
+pub extern "C" fn start() -> *mut u8 {
+    BUFFER.with_borrow_mut(Vec::as_mut_ptr)
+}
+
+/// The length of the buffer.
+#[unsafe(export_name = "sim_length")]
+pub extern "C" fn length() -> usize {
+    BUFFER.with_borrow(Vec::len)
+}
