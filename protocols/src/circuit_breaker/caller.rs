@@ -63,9 +63,15 @@ impl Caller {
         if let Some(outcome) = self.told.output(id) {
             return cx.reply(id, *outcome);
         }
-        if !self.calls.contains_key(&id) && !self.told.is_past(id) {
-            self.call(cx, Attempt { id, number: 1 });
+        if self.calls.contains_key(&id) || self.told.is_past(id) {
+            return;
         }
+        if cx.buggify("invalid_request") {
+            cx.reached("invalid");
+            self.breaker.note_own_error(cx);
+            return self.end(cx, id, Outcome::TurnedAway);
+        }
+        self.call(cx, Attempt { id, number: 1 });
     }
 
     fn call(&mut self, cx: &mut Context<Shielded>, attempt: Attempt) {

@@ -53,4 +53,8 @@ pub enum Flaw {
     #[breaks(outcome_is_true, opens_for_a_reason)]
     #[flaw(trigger = "opened", scenario = "circuit_breaker/five_failures")]
     ConfirmsTheUnanswered,
+    /// A caller's own errors count as failures, so invalid requests open the circuit to a healthy service.
+    #[breaks(opens_for_a_reason)]
+    #[flaw(trigger = "invalid", scenario = "circuit_breaker/invalid_requests", no_swarm)]
+    CountsOwnErrors,
 }

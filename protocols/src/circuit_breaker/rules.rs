@@ -32,6 +32,14 @@ impl Breaker {
         permit == self.permit() || self.flaw == Some(Flaw::CountsStragglers)
     }
 
+    /// An invalid request is an error of the caller or its client, and says nothing about the service.
+    #[track_caller]
+    pub(super) fn note_own_error(&mut self, cx: &mut Context<Shielded>) {
+        if self.flaw == Some(Flaw::CountsOwnErrors) {
+            self.failed(cx, self.permit());
+        }
+    }
+
     /// The outcome of a request whose calls were not answered: the payment may have been made, or not.
     pub(super) fn unanswered(&self) -> Outcome {
         let confirms = self.flaw == Some(Flaw::ConfirmsTheUnanswered);

@@ -32,6 +32,8 @@ impl Subject for Payments {
     const ROLES: &'static [&'static str] = &["service", "caller"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
+    const SITES: &'static [Point] =
+        &[point("invalid_request", "a caller finds a request invalid, and makes no call for it")];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -72,6 +74,7 @@ const OPERATIONS: OperationsOf<Payments> = Operations {
 const POINTS: &[Point] = &[
     point("opened", "too many calls in a row failed, and a caller stopped calling the service"),
     point("spared", "a caller made no call, because its circuit was open"),
+    point("invalid", "a caller made no call, because the request was invalid"),
     point("tried_again", "the rest was over, and a single call probed the service"),
     point("closed_again", "the call that probed the service was answered"),
     point("late", "an answer arrived after its call had timed out"),

@@ -15,8 +15,8 @@ pub struct Pay;
 pub enum Outcome {
     /// The payment is made.
     Paid,
-    /// The request was rejected without a call, because the circuit is open. Another caller, or this one before a crash, may
-    /// have called the service for it.
+    /// The request was rejected without a call, because the circuit is open or the request is invalid. Another caller, or this
+    /// one before a crash, may have called the service for it.
     TurnedAway,
     /// The payment may have been made, or may still be made.
     Unanswered,

@@ -63,11 +63,14 @@ impl<M: Machine> State<M> {
         self.sessions.is_past(id)
     }
 
-    fn apply(&mut self, sequence: Sequence, batch: &Batch<M::Command>) {
+    fn apply(&mut self, sequence: Sequence, batch: &Batch<M::Command>, once: bool) {
         self.executed = sequence;
         self.history = Digest(content(&(self.history, batch)));
         for request in batch.requests() {
-            self.sessions.apply(&mut self.machine, request.id(), request.command());
+            let output = self.sessions.apply(&mut self.machine, request.id(), request.command());
+            if output.is_none() && !once {
+                self.machine.apply(request.command());
+            }
         }
     }
 }
@@ -94,7 +97,7 @@ impl<M: Machine> Pbft<M> {
         let before = self.state.executed;
         while let Some((sequence, certificate)) = self.next_committed() {
             let batch = &certificate.batch;
-            self.state.apply(sequence, batch);
+            self.state.apply(sequence, batch, self.recognises_retries());
             self.executions.done.push((sequence, batch.digest()));
             for id in batch.requests().iter().map(|request| request.id()) {
                 if let Some(output) = self.state.output(id) {

@@ -69,4 +69,8 @@ pub enum Flaw {
     #[breaks(patience_returns)]
     #[flaw(trigger = "out_of_patience", scenario = "pbft/dead_primary")]
     StaysPatient,
+    /// A request that its client sends again is executed again, and undoes later writes.
+    #[breaks(linearizable)]
+    #[flaw(trigger = "answered_again", scenario = "pbft/retried")]
+    ExecutesAgain,
 }

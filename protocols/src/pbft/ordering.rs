@@ -34,7 +34,7 @@ impl<C> Default for Slot<C> {
 
 impl<M: Machine> Pbft<M> {
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
-        if let Some(output) = self.state.output(id) {
+        if let Some(output) = self.state.output(id).filter(|_| self.recognises_retries()) {
             cx.reached("answered_again");
             return cx.reply(id, Reply { view: self.view, output: output.clone() });
         }
@@ -56,7 +56,8 @@ impl<M: Machine> Pbft<M> {
         let id = request.id();
         let known = self.waiting.iter().position(|other| other.id().client == id.client);
         let latest = known.map_or(0, |place| self.waiting[place].id().number);
-        if !self.state.is_past(id) && latest < id.number {
+        let is_past = self.state.is_past(id) && self.recognises_retries();
+        if !is_past && latest < id.number {
             // The client has gone on, and no longer waits for its earlier request.
             known.map(|place| self.waiting.remove(place));
             self.waiting.push(request);

@@ -69,6 +69,12 @@ impl<M: Machine> Pbft<M> {
         }
     }
 
+    /// A replica knows the last request of each client, and repeats its reply instead of executing it again: a client cannot
+    /// tell a lost reply from a lost request (§4.1).
+    pub(super) fn recognises_retries(&self) -> bool {
+        self.flaw != Some(Flaw::ExecutesAgain)
+    }
+
     /// The next batch to execute, if it is committed: all replicas execute the batches in the order of their numbers.
     pub(super) fn next_committed(&self) -> Option<(Sequence, Rc<Certificate<M::Command>>)> {
         let next = self.state.executed().next();

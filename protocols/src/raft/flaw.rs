@@ -191,4 +191,12 @@ pub enum Flaw {
     #[breaks(leader_completeness, state_machine_safety)]
     #[flaw(trigger = "log_truncated", scenario = "raft/late_acknowledgement", no_swarm)]
     CountsOldAnswers,
+    /// A leader sends the next heartbeat when all followers have replied, so a dead one silences it.
+    #[breaks(stable_leader, same_log, reply)]
+    #[flaw(trigger = "leader_elected", scenario = "raft/leader_dies", no_swarm)]
+    AwaitsEveryFollower,
+    /// A leader ignores later terms, and still leads when its partition has healed.
+    #[breaks(same_log, stable_leader, reply)]
+    #[flaw(trigger = "leader_deposed", scenario = "partition")]
+    NeverStepsDown,
 }

@@ -4,11 +4,11 @@ use sim_core::Context;
 use sim_core::id::{NodeId, NodeSet, RequestId};
 use sim_core::time::{Duration, Time};
 
-use super::Raft;
 use super::flaw::Flaw;
 use super::log::{Action, Entry, EntryId, Index, Term};
 use super::members::Members;
 use super::wire::{Message, Record};
+use super::{Raft, Role};
 use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::request::Reply;
@@ -66,6 +66,21 @@ impl<M: Machine> Raft<M> {
     /// (dissertation §6.2).
     pub(super) fn is_heard(&self) -> bool {
         self.is_quorum(&self.answered) || self.flaw == Some(Flaw::DeafLeaderStays)
+    }
+
+    /// A later term ends every role, also that of a leader: a majority may have elected another one (§5.1).
+    pub(super) fn yields_to_later_terms(&self) -> bool {
+        !(self.flaw == Some(Flaw::NeverStepsDown) && self.is_leader())
+    }
+
+    /// Heartbeats wait for no reply: one follower may be down, and the others would start an election (§5.2).
+    pub(super) fn may_send_heartbeat(&self) -> bool {
+        let (Some(Flaw::AwaitsEveryFollower), Role::Leader(leadership)) = (self.flaw, &self.role)
+        else {
+            return true;
+        };
+        let last = self.log.last().index;
+        self.members.others(self.me).iter().all(|follower| leadership.matched(follower) == last)
     }
 
     /// Sends a message to every other member. The lab prints it instead.

@@ -1,0 +1,25 @@
+# opens_for_a_reason does not hold under the flaw counts_own_errors: Caller opened its circuit after
+# 0 failures, not 1.
+# Shrunk from seed 4 of scenarios/circuit_breaker/invalid_requests.yaml with
+# config.flaw=counts_own_errors:
+#   from 1 fault, 2 requests, 2 nodes, 181ms, 10 events
+#   to   1 fault, 1 request, 2 nodes, 1 decision, 1.00ms, 7 events
+# It fails on every seed.
+#   sim replay scenarios/circuit_breaker/flaws/counts_own_errors.yaml --seed 0
+about: >-
+  Breaks opens_for_a_reason: a caller's own errors count as failures, so invalid requests open the
+  circuit to a healthy service.
+protocol: circuit_breaker
+nodes: [Service, Caller]
+config: { flaw: counts_own_errors, failures: 1 }
+network: { latency: 1ms }
+script:
+  - { at: 0s, through: Service, do: pay }
+faults:
+  - buggify: invalid_request
+    at: 0s
+schedule:
+  - choice: Caller#1
+    is: 1
+run: { for: 2100us, seeds: 0..1 }
+expect: { violated: [opens_for_a_reason] }

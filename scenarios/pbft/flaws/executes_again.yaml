@@ -1,0 +1,29 @@
+# linearizable does not hold under the flaw executes_again: key x is not linearizable: these 3 fit
+# in no order (ms):
+#   c2#1  1.000..1.000      get x    told 1
+#   c2#2  1.000..1.000      put x 2  told done
+#   c1#2  102.000..104.000  get x    told 1
+# Shrunk (not to the end) from seed 5 of scenarios/pbft/retried.yaml with
+# config.flaw=executes_again:
+#   from 0 faults, 36 requests, 4 nodes, 3.00s, 2,194 events
+#   to   0 faults, 4 requests, 1 node, 1 decision, 210ms, 17 events
+# It fails on every seed.
+#   sim replay scenarios/pbft/flaws/executes_again.yaml --seed 0
+about: >-
+  Breaks linearizable: a request that its client sends again is executed again, and undoes later
+  writes.
+protocol: pbft
+nodes: [A]
+config: { flaw: executes_again }
+network: { latency: 1ms }
+clients: { count: 1, retry: 100ms }
+script:
+  - { at: 0s, by: c1, do: put x 1 }
+  - { at: 1ms, through: A, do: get x }
+  - { at: 1ms, through: A, do: put x 2 }
+  - { at: 1ms, by: c1, do: get x }
+schedule:
+  - message: A -> c1 reply#1
+    drop: true
+run: { for: 210ms, seeds: 0..1 }
+expect: { violated: [linearizable] }
