@@ -21,6 +21,10 @@ pub trait Prepared: Send + Sync {
     fn about(&self) -> &str;
     /// The protocol's name.
     fn protocol(&self) -> &'static str;
+    /// The roles in which its nodes start, if these differ: `A as database; B and C as cache`.
+    fn roles(&self) -> Option<String> {
+        None
+    }
     /// The scenario's seeds.
     fn seeds(&self) -> Range<u64>;
     /// The scenario's expectations.

@@ -14,6 +14,7 @@ mod faults;
 mod measure;
 mod network;
 mod quorum;
+mod roles;
 mod schedule;
 mod sites;
 mod swarm;
@@ -32,6 +33,7 @@ use sim_yaml::Node;
 use self::checker::{Checker, given, section};
 pub(super) use self::config::merged;
 use self::expect::Calm;
+pub(crate) use self::roles::Roles;
 use self::topology::Topology;
 use super::de;
 use super::de::At;
@@ -51,6 +53,8 @@ pub(super) fn scenario(
     terms: &mut dyn Terms,
 ) -> Result<(Compiled, Vec<Problem>), Vec<Problem>> {
     let words = &Vocabulary::new(facts);
+    let arranged = roles::arranged(text, tree, words, terms);
+    let tree = arranged.as_ref().unwrap_or(tree);
     let mut problems = Vec::new();
     let Some(document) = document(tree, &mut problems) else { return Err(problems) };
     let mut check = Checker { text, problems, warnings: Vec::new(), chaos: None };
@@ -124,10 +128,20 @@ pub(super) fn scenario(
     };
     let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
     doubtful::warn(&mut check, &plan.doubtful, terms, &cluster);
+    let roles = || Roles::of(terms, &cluster);
+    roles::check(&mut check, tree, (words, &topology.names), roles);
     let (needed, tolerated) = (terms.quorum(&cluster), terms.liars(&cluster));
     let quorum_remains = quorum::remains(&world, needed);
     byzantine::budget(&mut check, words, &document, &world.faults, (&expect, tolerated));
-    quorum::quorum(&mut check, words, &document, &topology.names, &world, &expect, needed);
+    quorum::quorum(
+        &mut check,
+        words,
+        &document,
+        &topology.names,
+        &world,
+        &expect,
+        (needed, &roles),
+    );
     let (Some(seeds), true) = (run.seeds, check.problems.is_empty()) else {
         return Err(check.problems);
     };

@@ -143,7 +143,11 @@ impl Made<'_> {
         };
         let nodes = (0..self.world.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
-            let node = written.get(index as usize).cloned().unwrap_or_else(|| scalar(&name));
+            // A node that names its role may have another number than its place in the list.
+            let is_it = |node: &&Node| node.get("name").unwrap_or(node).text() == Some(&name);
+            let node = written.get(index as usize).filter(is_it);
+            let node = node.or_else(|| written.iter().find(is_it));
+            let node = node.cloned().unwrap_or_else(|| scalar(&name));
             self.with_clock(node, &name, Seat(index), keys)
         });
         let nodes: Vec<Node> = nodes.collect();

@@ -52,6 +52,7 @@ use sim_core::world::{Traffic, World};
 use sim_yaml::{Node, Value};
 
 pub(crate) use self::added::{Added, LISTS};
+pub(crate) use self::compile::Roles;
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
 pub(crate) use self::counterexample::retell;

@@ -64,6 +64,9 @@ pub(super) enum NodeSpec {
 #[serde(deny_unknown_fields)]
 pub(super) struct FullNode {
     pub(super) name: Maybe<String>,
+    /// `roles` reads it before the nodes are numbered.
+    #[serde(rename = "role")]
+    _role: Maybe<String>,
     pub(super) region: Maybe<String>,
     pub(super) start: Maybe<String>,
     #[serde(rename = "config")]

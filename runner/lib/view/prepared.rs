@@ -42,6 +42,22 @@ impl Prepared for Runs {
         self.facts.name
     }
 
+    fn roles(&self) -> Option<String> {
+        if self.facts.roles.len() < 2 {
+            return None;
+        }
+        let world = &self.outline().world;
+        let cluster = self.scenario.configs.cluster(world.nodes);
+        let cluster = cluster.with_regions(&world.network.regions.of);
+        let mut roles = None;
+        // A node that panics at its start is a violation of every seed, which the report shows.
+        panics::quietly(|| {
+            let start = || scenario::Roles::of(&*self.terms, &cluster);
+            roles = std::panic::catch_unwind(std::panic::AssertUnwindSafe(start)).ok();
+        });
+        roles?.told(self.names())
+    }
+
     fn seeds(&self) -> Range<u64> {
         self.outline().seeds.clone()
     }

@@ -44,6 +44,8 @@ pub(crate) struct Report<'a> {
     pub(crate) protocol: &'static str,
     /// The description of the scenario.
     pub(crate) about: &'a str,
+    /// The scenario, ready to run.
+    pub(crate) prepared: &'a dyn Prepared,
     /// The sums over all runs.
     pub(crate) summary: &'a Summary,
     /// The result of running seeds twice, if that was requested.
@@ -68,6 +70,7 @@ impl<'a> Report<'a> {
             overrides: &source.overrides,
             protocol: scenario.protocol(),
             about: scenario.about(),
+            prepared: scenario,
             summary,
             determinism: None,
             ending,

@@ -14,6 +14,7 @@ mod mistakes;
 #[path = "../register/mod.rs"]
 mod register;
 mod remedies;
+mod roles;
 mod stories;
 mod transcripts;
 

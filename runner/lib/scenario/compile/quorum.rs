@@ -13,6 +13,7 @@ use sim_core::time::Time;
 use sim_core::world::{Endpoint, World};
 
 use super::checker::{Checker, section};
+use super::roles::Roles;
 use crate::scenario::Expect;
 use crate::scenario::de::At;
 use crate::scenario::schema::{Document, ScriptLine};
@@ -28,7 +29,7 @@ pub(super) fn quorum(
     names: &Names,
     world: &World,
     expect: &Expect,
-    needed: usize,
+    (needed, roles): (usize, &dyn Fn() -> Roles),
 ) {
     let unplanned = document.swarm.is_some() || !world.traps.is_empty();
     if needed <= 1 || unplanned || may_change_members(words, document, world) {
@@ -37,7 +38,11 @@ pub(super) fn quorum(
     let plan = Plan { world, needed };
     let nodes = world.nodes;
     let who = words.protocol;
-    let help = format!("{who} needs {needed} of {nodes} nodes to answer: let more be up by then");
+    let help = || {
+        let roles = (words.roles.len() > 1).then(|| roles().told(names)).flatten();
+        let roles = roles.map_or_else(String::new, |roles| format!(" ({roles})"));
+        format!("{who} needs {needed} of {nodes} nodes to answer{roles}: let more be up by then")
+    };
     let shown = |group: &[NodeId]| match group {
         [] => String::from("no node is up"),
         [one] => format!("only {} is up and connected", names.node(*one)),
@@ -53,7 +58,7 @@ pub(super) fn quorum(
         && let Some(group) = plan.shortfall(calm, world.end, None)
     {
         let what = format!("no request can be answered: from {calm:?} on {}", shown(&group));
-        check.error(&span, what, help.clone());
+        check.error(&span, what, help());
     }
     for line in section(&document.script).map_or(&[][..], |lines| lines) {
         let Some((span, at)) = wants_an_answer(line) else { continue };
@@ -62,7 +67,7 @@ pub(super) fn quorum(
         let through = through.and_then(|name| names.find(name));
         if let Some(group) = plan.shortfall(at, until, through) {
             let what = format!("this cannot happen: from {at:?} to {until:?} {}", shown(&group));
-            check.error(&span, what, help.clone());
+            check.error(&span, what, help());
         }
     }
 }

@@ -76,6 +76,10 @@ fn header(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     for one in report.overrides {
         lines.push(format!("  with {one}"));
     }
+    if let Some(roles) = report.prepared.roles() {
+        let roles = wrapped(&format!("roles: {roles}"), WIDTH - 2);
+        lines.extend(roles.iter().map(|line| format!("  {line}")));
+    }
     lines
 }
 
