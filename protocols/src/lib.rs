@@ -35,6 +35,9 @@ pub use sim_circuit_breaker as circuit_breaker;
 #[cfg(feature = "all")]
 #[doc(inline)]
 pub use sim_clocks as clocks;
+#[cfg(feature = "all")]
+#[doc(inline)]
+pub use sim_consistent_hashing as consistent_hashing;
 use sim_core::engine::Engine;
 #[cfg(feature = "all")]
 #[doc(inline)]
@@ -54,6 +57,9 @@ pub use sim_hash_ring as hash_ring;
 #[cfg(feature = "all")]
 #[doc(inline)]
 pub use sim_kademlia as kademlia;
+#[cfg(feature = "all")]
+#[doc(inline)]
+pub use sim_kraft as kraft;
 #[cfg(feature = "all")]
 #[doc(inline)]
 pub use sim_lock_manager as lock_manager;
@@ -119,6 +125,9 @@ pub use sim_swim as swim;
 pub use sim_table_commits as table_commits;
 #[cfg(feature = "all")]
 #[doc(inline)]
+pub use sim_transfers as transfers;
+#[cfg(feature = "all")]
+#[doc(inline)]
 pub use sim_two_phase_commit as two_phase_commit;
 #[cfg(feature = "all")]
 #[doc(inline)]
@@ -138,11 +147,15 @@ pub fn engines() -> Vec<Box<dyn Engine>> {
         #[cfg(feature = "all")]
         replicated_log::engine(),
         #[cfg(feature = "all")]
+        kraft::engine(),
+        #[cfg(feature = "all")]
         quorum_store::engine(),
         #[cfg(feature = "all")]
         causal_store::engine(),
         #[cfg(feature = "all")]
         causal_memory::engine(),
+        #[cfg(feature = "all")]
+        consistent_hashing::engine(),
         #[cfg(feature = "all")]
         hash_ring::engine(),
         #[cfg(feature = "all")]
@@ -153,6 +166,8 @@ pub fn engines() -> Vec<Box<dyn Engine>> {
         erasure_code::engine(),
         #[cfg(feature = "all")]
         regions::engine(),
+        #[cfg(feature = "all")]
+        transfers::engine(),
         #[cfg(feature = "all")]
         kademlia::engine(),
         #[cfg(feature = "all")]

@@ -1,0 +1,183 @@
+//! A broker: that of the replicated log, which has a replica only while the metadata says so.
+
+use sim_core::Context;
+use sim_core::context::{Destination, Effect, Lift};
+use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_core::protocol::{Cluster, Found, Protocol, Recovered};
+use sim_replicated_log::{CONTROLLER, LeaderAndIsr, ReplicatedLog, Stored};
+
+use super::metadata::Partition;
+use super::wire::{Message, Record, Reply, Timer};
+use super::{Config, Kraft};
+use sim_protocol_parts::replica::Replica;
+
+/// A broker.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Broker {
+    me: NodeId,
+    controllers: NodeSet,
+    /// The controller that it has heard from last.
+    controller: Option<NodeId>,
+    /// The latest metadata that it has heard of.
+    pub(super) partition: Partition,
+    pub(super) log: ReplicatedLog,
+}
+
+/// The effects of the log become those of the broker, which knows this metadata.
+struct Outward<'a>(&'a Partition);
+
+impl Lift<ReplicatedLog> for Outward<'_> {
+    type Outer = Kraft;
+
+    fn message(&mut self, message: sim_replicated_log::Message) -> Message {
+        Message::Broker(message)
+    }
+
+    fn timer(&mut self, timer: sim_replicated_log::Timer) -> Timer {
+        Timer::Broker(timer)
+    }
+
+    /// The leader and the replicas are one record, so that no crash separates them.
+    fn record(&mut self, record: Stored) -> Record {
+        match record {
+            Stored::LeaderAndIsr(_) => Record::Partition(self.0.clone()),
+            other => Record::Broker(other),
+        }
+    }
+
+    fn reply(&mut self, cx: &mut Context<Kraft>, id: RequestId, reply: sim_replicated_log::Reply) {
+        cx.reply(id, Reply::Log(reply));
+    }
+}
+
+impl Broker {
+    pub(super) fn new(me: NodeId, nodes: usize, controllers: NodeSet, config: &Config) -> Self {
+        let config = sim_replicated_log::Config {
+            heartbeat: config.heartbeat,
+            replica_lag: config.replica_lag,
+            min_insync_replicas: config.min_insync_replicas,
+            ..sim_replicated_log::Config::default()
+        };
+        let log = ReplicatedLog::new(me, &Cluster::new(vec![config; nodes]));
+        Self { me, controllers, controller: None, partition: Partition::default(), log }
+    }
+
+    /// Whether it considers itself the leader.
+    #[must_use]
+    pub fn is_leader(&self) -> bool {
+        self.log.is_leader()
+    }
+
+    /// Whether the partition is assigned to it, as far as it knows.
+    #[must_use]
+    pub fn is_replica(&self) -> bool {
+        self.partition.replicas.contains(self.me)
+    }
+
+    /// The controller that it has heard from last.
+    pub(super) const fn controller(&self) -> Option<NodeId> {
+        self.controller
+    }
+
+    pub(super) fn restore(&mut self, record: Record) {
+        match record {
+            Record::Partition(partition) => {
+                let state = self.adopt(partition);
+                self.change_log(Stored::LeaderAndIsr(state));
+            }
+            Record::Broker(stored) => self.change_log(stored),
+            Record::Quorum(_) => {}
+        }
+    }
+
+    /// Takes in the metadata, if it is later than the known one.
+    pub(super) fn on_partition(&mut self, cx: &mut Context<Kraft>, from: NodeId, next: Partition) {
+        if next.state.version <= self.partition.state.version {
+            return;
+        }
+        self.controller = Some(from);
+        let (was_replica, epoch) = (self.is_replica(), self.partition.state.epoch);
+        let message = sim_replicated_log::Message::LeaderAndIsr(self.adopt(next));
+        self.run(cx, |log, cx| log.on_message(cx, CONTROLLER, message));
+        match (was_replica, self.is_replica()) {
+            (true, false) => cx.reached("replica_deleted"),
+            // The log begins to fetch by itself only in a new epoch.
+            (false, true) if epoch == self.partition.state.epoch => {
+                self.run(cx, |log, cx| log.on_timer(cx, sim_replicated_log::Timer::Fetch));
+            }
+            _ => {}
+        }
+    }
+
+    /// Keeps the metadata, and returns the part that the log needs. A broker without a replica has no records, and no leader
+    /// to fetch from.
+    fn adopt(&mut self, partition: Partition) -> LeaderAndIsr {
+        self.partition = partition;
+        let state = self.partition.state.clone();
+        if self.is_replica() {
+            return state;
+        }
+        self.change_log(Stored::Truncated(0));
+        LeaderAndIsr { leader: None, ..state }
+    }
+
+    fn change_log(&mut self, stored: Stored) {
+        self.log.restore(Recovered::new(vec![Found::Record(stored)]));
+    }
+
+    /// Runs the log inside this node. Its messages to the one controller that it knows go to all controllers.
+    pub(super) fn run(
+        &mut self,
+        cx: &mut Context<Kraft>,
+        run: impl FnOnce(&mut ReplicatedLog, &mut Context<ReplicatedLog>),
+    ) {
+        cx.within(&mut Outward(&self.partition), |inner| {
+            run(&mut self.log, inner);
+            for effect in inner.effects_mut() {
+                if let Effect::Send { to: to @ Destination::One(CONTROLLER), .. } = effect {
+                    *to = Destination::Many(self.controllers.clone());
+                }
+            }
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_replicated_log::Epoch;
+
+    use super::*;
+    use sim_protocol_parts::testing::Alone;
+
+    /// The metadata in which n3 leads, and these brokers are replicas.
+    fn partition(version: u64, epoch: u64, replicas: &[u32]) -> Partition {
+        let (leader, isr) = (Some(NodeId(3)), [NodeId(3)].into_iter().collect());
+        let state = LeaderAndIsr { version, epoch: Epoch(epoch), leader, isr };
+        let replicas = replicas.iter().copied().map(NodeId).collect();
+        Partition { state, replicas, eligible: NodeSet::new() }
+    }
+
+    #[test]
+    fn a_broker_fetches_only_while_it_is_a_replica() {
+        let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
+        let mut fetches = |partition| {
+            let effects = node.hears(0, Message::Partition(partition));
+            effects.iter().any(|effect| effect.starts_with("-> n3 Broker(Fetch("))
+        };
+        assert!(!fetches(partition(1, 1, &[3])));
+        assert!(fetches(partition(2, 1, &[3, 4])));
+        assert!(!fetches(partition(3, 2, &[3])));
+    }
+
+    #[test]
+    fn a_deleted_log_stays_deleted_after_a_restart() {
+        let id = sim_protocol_parts::testing::request(1);
+        let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
+        let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
+        let appended = Record::Broker(Stored::Appended(record));
+        node.finds([Record::Partition(partition(1, 1, &[3, 4])), appended]);
+        assert_eq!(node.held().last, 1);
+        node.finds([Record::Partition(partition(2, 2, &[3]))]);
+        assert_eq!(node.held().last, 0);
+    }
+}

@@ -1,0 +1,130 @@
+//! The checks of the replicated log, applied to the brokers here, and the goal of the controllers.
+
+use sim_core::check::{Goal, Invariant, Step};
+use sim_core::context::Effect;
+use sim_core::id::{NodeSet, RequestId};
+use sim_core::time::Time;
+use sim_replicated_log::{Epoch, ReplicatedLog};
+
+use super::Kraft;
+use super::metadata::Partition;
+use super::wire::{Reply, Request};
+use sim_protocol_parts::replica::{Held, Replica};
+use sim_protocol_parts::replies::Accountable;
+
+/// An invariant of the replicated log, which sees the logs of the brokers and their replies.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct OfBrokers<I>(I);
+
+impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
+    fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
+        let Some(Kraft::Broker(broker)) = step.state else { return Ok(()) };
+        let replies = step.replies().filter_map(|(request, reply)| match *reply {
+            Reply::Log(reply) => Some(Effect::Reply { request, reply }),
+            _ => None,
+        });
+        let effects: Vec<Effect<ReplicatedLog>> = replies.collect();
+        let Step { time, seat, node, incarnation, .. } = *step;
+        let state = Some(&broker.log);
+        self.0.observe(&Step { time, seat, node, incarnation, state, effects: &effects })
+    }
+}
+
+/// A broker replies by its log, and a controller by the committed metadata.
+impl Accountable for Kraft {
+    fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
+        match (self, request, reply) {
+            (Self::Broker(broker), Request::Log(request), Reply::Log(reply)) => {
+                broker.log.account(id, request, reply)
+            }
+            (Self::Controller(controller), Request::Reassign(target), _) => {
+                let ended = controller.metadata().ended.output(id).copied();
+                match if controller.is_valid(target) { ended } else { Some(Reply::Invalid) } {
+                    Some(due) if due == *reply => Ok(()),
+                    Some(due) => Err(format!("the reassignment is {due:?}")),
+                    None => Err("the reassignment has not ended".into()),
+                }
+            }
+            _ => Err("that is no reply to such a request".into()),
+        }
+    }
+}
+
+/// For the goals that there is one leader, and that all replicas have its log.
+impl Replica for Kraft {
+    type Reign = Epoch;
+
+    fn reign(&self) -> Epoch {
+        self.partition().state.epoch
+    }
+
+    fn is_leader(&self) -> bool {
+        matches!(self, Self::Broker(broker) if broker.is_leader())
+    }
+
+    fn held(&self) -> Held {
+        match self {
+            Self::Controller(_) => Held { digest: 0, committed: 0, last: 0 },
+            Self::Broker(broker) => broker.log.held(),
+        }
+    }
+
+    fn members_since(&self) -> u64 {
+        self.partition().state.version
+    }
+
+    fn members(&self) -> Option<NodeSet> {
+        Some(self.partition().replicas.clone())
+    }
+}
+
+impl Kraft {
+    fn partition(&self) -> &Partition {
+        match self {
+            Self::Controller(controller) => &controller.metadata().partition,
+            Self::Broker(broker) => &broker.partition,
+        }
+    }
+}
+
+/// `in_sync`: no reassignment is under way, and all replicas are in sync; and that remains so.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct InSync {
+    /// The latest committed metadata.
+    partition: Partition,
+    target: Option<NodeSet>,
+    since: Option<Time>,
+}
+
+impl Goal<Kraft> for InSync {
+    fn observe(&mut self, step: &Step<'_, Kraft>) {
+        let Some(Kraft::Controller(controller)) = step.state else { return };
+        let metadata = controller.metadata();
+        if metadata.partition.state.version > self.partition.state.version {
+            self.partition.clone_from(&metadata.partition);
+            self.target = metadata.target.as_ref().map(|(_, target)| target.clone());
+            let is_met =
+                self.target.is_none() && self.partition.state.isr == self.partition.replicas;
+            self.since = is_met.then(|| self.since.unwrap_or(step.time));
+        }
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn waiting_for(&self) -> String {
+        let Partition { state, replicas, .. } = &self.partition;
+        match &self.target {
+            _ if state.version == 0 => "the controllers have not placed the partition".into(),
+            Some(target) => {
+                format!("the partition moves to {target:?}, and {:?} are in sync", state.isr)
+            }
+            None => format!("of the replicas {replicas:?}, {:?} are in sync", state.isr),
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! The state machine of the controllers: the partition, and its reassignments.
+
+use std::fmt;
+
+use sim_core::id::{NodeSet, RequestId};
+use sim_replicated_log::LeaderAndIsr;
+
+use super::wire::Reply;
+use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::sessions::Sessions;
+
+/// The brokers of the partition, and their parts.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Partition {
+    /// The leader and the in-sync replicas. Its version counts all changes.
+    pub state: LeaderAndIsr,
+    /// The brokers with a replica: during a reassignment, the old and the new ones.
+    pub replicas: NodeSet,
+    /// The replicas that are not in sync, and yet have every committed record.
+    pub eligible: NodeSet,
+}
+
+/// The state that the controllers replicate.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub struct Metadata {
+    pub(super) partition: Partition,
+    /// The reassignment under way: its request, and the brokers that it names.
+    pub(super) target: Option<(RequestId, NodeSet)>,
+    /// The last reassignment of each client that has ended.
+    pub(super) ended: Sessions<Reply>,
+}
+
+/// An entry in the log of the controllers.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct Change {
+    pub(super) partition: Partition,
+    pub(super) target: Option<(RequestId, NodeSet)>,
+    /// The reassignment that ends with this change.
+    pub(super) ends: Option<(RequestId, Reply)>,
+}
+
+impl Metadata {
+    /// Whether a reassignment has begun, or a later one of its client.
+    pub(super) fn has_begun(&self, id: RequestId) -> bool {
+        let is_later = |other: &RequestId| other.client == id.client && other.number >= id.number;
+        self.ended.is_past(id) || self.target.as_ref().is_some_and(|(other, _)| is_later(other))
+    }
+}
+
+impl Machine for Metadata {
+    type Command = Change;
+    type Output = ();
+
+    fn apply(&mut self, change: &Change) {
+        self.partition.clone_from(&change.partition);
+        self.target.clone_from(&change.target);
+        if let Some((id, reply)) = change.ends {
+            self.ended.remember(id, reply);
+        }
+    }
+
+    fn read(&self, _: &Change) -> Option<()> {
+        None
+    }
+}
+
+impl fmt::Debug for Partition {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?} of {:?}", self.state, self.replicas)?;
+        if self.eligible.is_empty() { Ok(()) } else { write!(f, ", eligible {:?}", self.eligible) }
+    }
+}
+
+impl fmt::Debug for Change {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.partition.fmt(f)?;
+        self.target.as_ref().map_or(Ok(()), |(_, target)| write!(f, ", moving to {target:?}"))
+    }
+}

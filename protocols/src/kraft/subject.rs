@@ -1,0 +1,147 @@
+//! The subject `kraft`: a partition, its brokers and its controllers.
+
+use sim_core::client::OneReply;
+use sim_core::id::{NodeId, RequestId};
+use sim_core::rng::Draw;
+use sim_core::subject::{
+    self, NodeByName, Operations, OperationsOf, Point, Property, Scope, Subject,
+};
+use sim_replicated_log::{
+    AcknowledgedIsKept, AppendedOnce, Epoch, OneLeaderPerEpoch, PartitionLog, ReadIsKept,
+    SameBelowHighWatermark,
+};
+
+use super::wire::{Message, Reply, Request, Timer};
+use super::{Config, Flaw, InSync, Kraft, OfBrokers};
+use sim_protocol_parts::replica::{SameLog, StableLeader};
+use sim_protocol_parts::replies::ReplyFits;
+use sim_protocol_parts::tables::point;
+
+/// A partition under a quorum of controllers.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct ControlledPartition;
+
+impl Subject for ControlledPartition {
+    type Protocol = Kraft;
+    type Client = OneReply<Kraft>;
+
+    const NAME: &'static str = "kraft";
+    const PROMISE: &'static str = "a partition of Kafka outlives its controller and its brokers, and keeps its acknowledged records";
+    const MESSAGES: &'static [&'static str] = Message::NAMES;
+    const TIMERS: &'static [&'static str] = Timer::NAMES;
+    const ROLES: &'static [&'static str] =
+        &["controller", "active", "broker", "leader", "follower"];
+    const OPERATIONS: OperationsOf<Self> = Operations {
+        names: &["produce", "consume", "reassign"],
+        orders: 1,
+        draw,
+        parse,
+        parse_told,
+        ..Operations::NONE
+    };
+    const POINTS: &'static [Point] = POINTS;
+    const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+}
+
+/// A random reassignment names up to three of the nodes behind the usual number of controllers.
+fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request {
+    if operation < PartitionLog::OPERATIONS.names.len() {
+        return Request::Log((PartitionLog::OPERATIONS.draw)(operation, scope, id, draw));
+    }
+    let first = Config::default().controllers.get().min(scope.nodes - 1);
+    let mut broker = || {
+        let place = draw.below(u64::from(scope.nodes - first));
+        NodeId(first + u32::try_from(place).expect("below a u32"))
+    };
+    Request::Reassign([broker(), broker(), broker()].into_iter().collect())
+}
+
+fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
+    let one = |name: &str| node(name.trim()).ok_or_else(|| format!("there is no node `{name}`"));
+    let text = text.trim();
+    match text.split_once(' ').unwrap_or((text, "")) {
+        ("produce" | "consume", _) => {
+            (PartitionLog::OPERATIONS.parse)(text, node).map(Request::Log)
+        }
+        ("reassign", names) if !names.is_empty() => {
+            names.split(',').map(one).collect::<Result<_, _>>().map(Request::Reassign)
+        }
+        _ => Err("write `produce 7`, `consume`, `consume 3` or `reassign A,B,D`".into()),
+    }
+}
+
+fn parse_told(text: &str) -> Result<Reply, String> {
+    match text.trim() {
+        "moved" => Ok(Reply::Moved),
+        "superseded" => Ok(Reply::Superseded),
+        "invalid" => Ok(Reply::Invalid),
+        _ => (PartitionLog::OPERATIONS.parse_told)(text).map(Reply::Log).map_err(|_| {
+            "write `offset 3`, `7 at 3`, `nothing`, `moved`, `superseded` or `invalid`".into()
+        }),
+    }
+}
+
+const POINTS: &[Point] = &[
+    point("leader_elected", "a controller received the votes of a majority, and became active"),
+    point("took_over", "a follower became the leader of the partition"),
+    point("eligible_elected", "no in-sync replica was up, and an eligible one became the leader"),
+    point("reassigned", "all new replicas were in sync, and the old ones were removed"),
+    point("replica_deleted", "a broker that is no replica any more deleted its log"),
+    point("too_few_in_sync", "a request was refused for lack of in-sync replicas"),
+];
+
+const PROPERTIES: &[Property<ControlledPartition>] = &[
+    Property::always::<OfBrokers<OneLeaderPerEpoch>>(
+        "one_leader_per_epoch",
+        "no two brokers lead in the same epoch",
+    ),
+    Property::always::<OfBrokers<AcknowledgedIsKept>>(
+        "acknowledged_is_kept",
+        "an acknowledged record is in the log of every later leader",
+    ),
+    Property::always::<OfBrokers<ReadIsKept>>(
+        "read_is_kept",
+        "a record that a consumer has read is in the log of every later leader",
+    ),
+    Property::always::<OfBrokers<SameBelowHighWatermark>>(
+        "same_below_high_watermark",
+        "logs agree up to the high watermark",
+    ),
+    Property::always::<OfBrokers<AppendedOnce>>(
+        "appended_once",
+        "no request has two committed records",
+    ),
+    Property::always::<ReplyFits<Request>>(
+        "reply_fits",
+        "each reply is what the log of the leader, or the metadata, has",
+    ),
+    Property::eventually::<StableLeader<Epoch>>("stable_leader", "one leader, which stays"),
+    Property::eventually::<SameLog<Epoch>>(
+        "same_log",
+        "all replicas that are up have the same log and the same high watermark",
+    ),
+    Property::eventually::<InSync>(
+        "in_sync",
+        "no reassignment is under way, and all replicas are in sync",
+    ),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn requests_and_replies_print_as_they_are_parsed() {
+        let node = |name: &str| name.strip_prefix('n')?.parse().ok().map(NodeId);
+        for text in ["produce 7", "consume", "consume 3", "reassign n3,n5"] {
+            assert_eq!(parse(text, &node).map(|it| format!("{it:?}")), Ok(text.into()));
+        }
+        for text in ["offset 3", "7 at 3", "nothing", "moved", "superseded", "invalid"] {
+            assert_eq!(parse_told(text).map(|it| format!("{it:?}")), Ok(text.into()));
+        }
+        assert_eq!(parse("reassign n3,E", &node), Err("there is no node `E`".into()));
+        assert!(parse("reassign", &node).is_err() && parse_told("done").is_err());
+    }
+}

@@ -1,0 +1,28 @@
+//! The flaws of transfers that a scenario can configure.
+
+use serde::Deserialize;
+use sim_core::subject::Flaws;
+
+/// A flaw: `config: { flaw: compares_before_locking }`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
+#[flaw(swarm = "transfers/swarm")]
+#[non_exhaustive]
+pub enum Flaw {
+    /// A transfer checks the balance before it has the lock, so that two spend the same money.
+    #[breaks(never_overdrawn, strictly_serializable)]
+    #[flaw(trigger = "insufficient", scenario = "transfers/contended")]
+    ComparesBeforeLocking,
+    /// A transfer locks the payer first, and deadlocks with one in the other direction.
+    #[breaks(settled, reply)]
+    #[flaw(trigger = "Prepared", scenario = "transfers/contended")]
+    LocksPayerFirst,
+    /// A read ignores the lock, and misses a transfer that the other account already shows.
+    #[breaks(strictly_serializable)]
+    #[flaw(trigger = "transferred", scenario = "transfers/slow_outcome")]
+    ReadsLockedAccounts,
+    /// A transfer whose outcome was lost is booked again on its second account.
+    #[breaks(settled, strictly_serializable, never_overdrawn)]
+    #[flaw(trigger = "asked_again", scenario = "transfers/lossy")]
+    DecidesAgain,
+}

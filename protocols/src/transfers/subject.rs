@@ -1,0 +1,123 @@
+//! The subject `transfers`: accounts in several regions.
+
+use sim_core::client::OneReply;
+use sim_core::id::RequestId;
+use sim_core::protocol::Cluster;
+use sim_core::rng::Draw;
+use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Scope, Subject};
+
+use super::wire::{Message, Reply, Request, Timer};
+use super::{Accounts, Bank, Config, Flaw, NeverOverdrawn, Settled};
+use sim_protocol_parts::kv::{self, Key, parse_key};
+use sim_protocol_parts::tables::point;
+
+/// Accounts in several regions, and transfers between them.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Transfers;
+
+impl Subject for Transfers {
+    type Protocol = Bank;
+    type Client = OneReply<Bank>;
+
+    const NAME: &'static str = "transfers";
+    const PROMISE: &'static str =
+        "money moves between regions: both accounts change or neither, and none is overdrawn";
+    const MESSAGES: &'static [&'static str] = Message::NAMES;
+    const TIMERS: &'static [&'static str] = Timer::NAMES;
+    const ROLES: &'static [&'static str] = &["follower", "leader"];
+    const OPERATIONS: OperationsOf<Self> = Operations {
+        names: &["transfer", "balance", "audit"],
+        draw,
+        parse: |text, _| parse(text),
+        parse_told,
+        ..Operations::NONE
+    };
+    const POINTS: &'static [Point] = POINTS;
+    const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn quorum(cluster: &Cluster<Config>) -> usize {
+        cluster.len() / 2 + 1
+    }
+}
+
+/// A transaction over different accounts. Amounts reach the opening balance, so that some are not covered.
+fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
+    let accounts = u64::from(scope.keys.max(2));
+    let one = draw.below(accounts);
+    let other = (one + 1 + draw.below(accounts - 1)) % accounts;
+    let [one, other, amount] =
+        [one, other, 1 + draw.below(100)].map(|it| u32::try_from(it).expect("below a u32"));
+    match operation {
+        0 => Request::Transfer { from: Key(one), to: Key(other), amount },
+        1 => Request::Balance(Key(one)),
+        _ => Request::Audit(Key(one), Key(other)),
+    }
+}
+
+fn parse(text: &str) -> Result<Request, String> {
+    match *text.split_whitespace().collect::<Vec<_>>() {
+        ["transfer", amount, "from", from, "to", to] => {
+            let wrong = |_| format!("`{amount}` is no amount: write a whole number");
+            let amount = amount.parse().map_err(wrong)?;
+            Ok(Request::Transfer { from: parse_key(from)?, to: parse_key(to)?, amount })
+        }
+        ["balance", account] => parse_key(account).map(Request::Balance),
+        ["audit", one, "and", other] => Ok(Request::Audit(parse_key(one)?, parse_key(other)?)),
+        _ => Err("write `transfer 30 from x to y`, `balance x` or `audit x and y`".into()),
+    }
+}
+
+fn parse_told(text: &str) -> Result<Reply, String> {
+    let reply = match *text.split_whitespace().collect::<Vec<_>>() {
+        ["done"] => Some(Reply::Done),
+        ["insufficient"] => Some(Reply::Insufficient),
+        [balance] => balance.parse().ok().map(Reply::Balance),
+        [one, "and", other] => {
+            one.parse().ok().zip(other.parse().ok()).map(|(one, other)| Reply::Balances(one, other))
+        }
+        _ => None,
+    };
+    reply.ok_or_else(|| "write `done`, `insufficient`, `70` or `70 and 130`".into())
+}
+
+const POINTS: &[Point] = &[
+    point("transferred", "a client was told that its money has moved"),
+    point("insufficient", "a transfer was refused, because the payer had less than the amount"),
+    point("asked_again", "a shard was asked for an outcome that it had decided"),
+    point("locks_taken_over", "a new leader found a transaction that was prepared before"),
+    point("leader_elected", "a replica of a shard received the votes of a majority"),
+];
+
+const PROPERTIES: &[Property<Transfers>] = &[
+    Property::always::<NeverOverdrawn>("never_overdrawn", "no account has a balance below zero"),
+    Property::of_the_history(
+        "strictly_serializable",
+        "each transaction takes effect at one instant between its request and its reply",
+        || kv::linearizable::<Accounts>(),
+    ),
+    Property::eventually::<Settled>(
+        "settled",
+        "no account is locked, and no money has appeared or disappeared",
+    ),
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn requests_and_replies_print_as_they_are_parsed() {
+        for text in ["transfer 30 from x to k3", "balance y", "audit x and y"] {
+            assert_eq!(parse(text).map(|it| format!("{it:?}")), Ok(text.into()));
+        }
+        for text in ["done", "insufficient", "70", "70 and 130"] {
+            assert_eq!(parse_told(text).map(|it| format!("{it:?}")), Ok(text.into()));
+        }
+        for text in ["transfer -1 from x to y", "transfer x y 30", "balance", "audit x and w"] {
+            assert!(parse(text).is_err(), "{text}");
+        }
+        assert!(parse_told("70 and").is_err());
+    }
+}

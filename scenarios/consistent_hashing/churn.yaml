@@ -1,0 +1,12 @@
+about: >
+  Servers of different weights come and go. Each key always has two different ones, and no copy moves between servers that stay.
+protocol: consistent_hashing
+nodes: [Ring]
+config: { virtual_nodes: 10, replicas: 2, keys: 100 }
+network: { latency: 1ms..5ms }
+disk: { fsync: 1ms }
+clients: { count: 2, think: 10ms..50ms, timeout: 1s }
+run: { for: 1s, seeds: 0..1_000 }
+expect:
+  always: all
+  sometimes: [added, removed]

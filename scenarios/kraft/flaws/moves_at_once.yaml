@@ -1,0 +1,26 @@
+# acknowledged_is_kept does not hold under the flaw moves_at_once: D leads in epoch 2 without the
+# records up to offset 0, of which c1#1 was told in epoch 1.
+# Shrunk (not to the end) from seed 4 of scenarios/kraft/moves.yaml with config.flaw=moves_at_once:
+#   from 0 faults, 35 requests, 9 nodes, 2.03s, 1,700 events
+#   to   0 faults, 2 requests, 9 nodes, 4 decisions, 263ms, 249 events
+# It fails on every seed.
+#   sim replay scenarios/kraft/flaws/moves_at_once.yaml --seed 0
+about: 'Breaks acknowledged_is_kept: the old replicas are removed before the new ones have the records.'
+protocol: kraft
+nodes: [K1, K2, K3, A, B, C, D, E, F]
+config: { flaw: moves_at_once }
+network: { latency: 1ms }
+script:
+  - { at: 0s, through: K1, do: produce 1 }
+  - { at: 200ms, through: K1, do: 'reassign D,E,F' }
+schedule:
+  - choice: K3 Quorum(Election)#1
+    is: 200ms
+  - message: B -> c1 reply#1
+    delay: 5ms
+  - message: C -> c1 reply#1
+    delay: 10ms
+  - message: D -> A Broker#1
+    delay: 10ms
+run: { for: 327885299ns, seeds: 0..1 }
+expect: { violated: [acknowledged_is_kept] }

@@ -1,0 +1,30 @@
+# acknowledged_is_kept does not hold under the flaw stays_eligible: B leads in epoch 3 without the
+# records up to offset 0, of which c1#1 was told in epoch 1.
+# Shrunk (not to the end) from seed 0 of scenarios/kraft/eligible_leader.yaml with
+# config.flaw=stays_eligible:
+#   from 3 faults, 3 requests, 6 nodes, 8.02s, 2,349 events
+#   to   3 faults, 1 request, 6 nodes, 1 decision, 1.15s, 376 events
+# It fails on every seed.
+#   sim replay scenarios/kraft/flaws/stays_eligible.yaml --seed 0
+about: >-
+  Breaks acknowledged_is_kept: a replica stays eligible while records are committed without it, and
+  then leads.
+protocol: kraft
+nodes: [K1, K2, K3, A, B, C]
+config: { flaw: stays_eligible }
+network: { latency: 1ms }
+script:
+  - { at: 0s, through: A, do: produce 1 }
+faults:
+  - crash: B
+    at: 0s
+    until: 1s
+  - crash: C
+    at: 1s
+  - crash: A
+    at: 1s
+schedule:
+  - choice: K2 Quorum(Election)#1
+    is: 400ms
+run: { for: 2400ms, seeds: 0..1 }
+expect: { violated: [acknowledged_is_kept] }

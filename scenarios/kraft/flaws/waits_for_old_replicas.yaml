@@ -1,0 +1,23 @@
+# in_sync does not hold under the flaw waits_for_old_replicas: not within 3s of the last fault: the
+# partition moves to {A, B, D}, and {A, B, D} are in sync.
+# Shrunk (not to the end) from seed 1 of scenarios/kraft/dead_replica.yaml with
+# config.flaw=waits_for_old_replicas:
+#   from 1 fault, 27 requests, 7 nodes, 7.00s, 3,296 events
+#   to   1 fault, 1 request, 7 nodes, 1 decision, 3.04s, 1,271 events
+# It fails on every seed.
+#   sim replay scenarios/kraft/flaws/waits_for_old_replicas.yaml --seed 0
+about: 'Breaks in_sync: a reassignment waits for the dead broker that it is to replace.'
+protocol: kraft
+nodes: [K1, K2, K3, A, B, C, D]
+config: { flaw: waits_for_old_replicas }
+network: { latency: 1ms }
+script:
+  - { at: 1s, through: K1, do: 'reassign A,B,D' }
+faults:
+  - crash: C
+    at: 0s
+schedule:
+  - choice: K1 Quorum(Election)#1
+    is: 400ms
+run: { for: 3046875us, seeds: 0..1 }
+expect: { eventually: { in_sync: 3s }, violated: [in_sync] }

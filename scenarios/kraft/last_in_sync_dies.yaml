@@ -1,0 +1,16 @@
+about: >
+  Under load both followers crash, and then the leader dies for good. The followers return, and neither is in sync. The one
+  that left last is eligible: it leads, and has every acknowledged record.
+protocol: kraft
+nodes: [K1, K2, K3, A, B, C]
+network: { latency: 1ms..10ms }
+disk: { fsync: 2ms }
+clients: { count: 2, rate: 10/s, timeout: 1s, retry: 200ms, until: 7s }
+faults:
+  - { crash: "B,C", at: 2s, until: 5s }
+  - { crash: A, at: 4s }
+run: { for: 9s, seeds: 0..1_000 }
+expect:
+  always: all
+  eventually: { stable_leader: 1s, same_log: 3s }
+  sometimes: [eligible_elected]

@@ -1,0 +1,13 @@
+about: >
+  Four clients move money between three accounts in both directions, and read them. No account is overdrawn, no transfer
+  waits for ever, and every read fits one order of all transactions.
+protocol: transfers
+nodes: [A, B, C]
+network: { latency: 1ms..30ms }
+disk: { fsync: 1ms }
+clients: { count: 4, think: 0ms..50ms, timeout: 3s, retry: 1s, keys: 3, from: 1s, until: 5s, mix: { transfer: 50%, balance: 40%, audit: 10% } }
+run: { for: 9s, seeds: 0..1_000 }
+expect:
+  always: all
+  eventually: { settled: 8s }
+  sometimes: [transferred, insufficient]

@@ -1,0 +1,23 @@
+# never_overdrawn does not hold under the flaw compares_before_locking: y has a balance of -32 on A.
+# Shrunk from seed 4 of scenarios/transfers/contended.yaml with config.flaw=compares_before_locking:
+#   from 0 faults, 11 requests, 3 nodes, 1.46s, 394 events
+#   to   0 faults, 3 requests, 1 node, 1 decision, 506ms, 93 events
+# It fails on every seed.
+#   sim replay scenarios/transfers/flaws/compares_before_locking.yaml --seed 0
+about: >-
+  Breaks never_overdrawn: a transfer checks the balance before it has the lock, so that two spend
+  the same money.
+protocol: transfers
+nodes: [A]
+config: { flaw: compares_before_locking }
+network: { latency: 1ms }
+clients: { count: 1 }
+script:
+  - { at: 0s, through: A, do: transfer 44 from y to k4 }
+  - { at: 400ms, through: A, do: transfer 44 from y to k4 }
+  - { at: 500ms, by: c1, do: transfer 44 from y to k4 }
+schedule:
+  - choice: A Raft(shard1, Election)#1
+    is: 500ms
+run: { for: 1100ms, seeds: 0..1 }
+expect: { violated: [never_overdrawn] }

@@ -1,0 +1,21 @@
+# settled does not hold under the flaw locks_payer_first: not within 8s of the last fault: 2
+# accounts are locked.
+# Shrunk from seed 6 of scenarios/transfers/contended.yaml with config.flaw=locks_payer_first:
+#   from 0 faults, 11 requests, 3 nodes, 9.00s, 1,668 events
+#   to   0 faults, 2 requests, 1 node, 1 decision, 8.10s, 397 events
+# It fails on every seed.
+#   sim replay scenarios/transfers/flaws/locks_payer_first.yaml --seed 0
+about: >-
+  Breaks settled: a transfer locks the payer first, and deadlocks with one in the other direction.
+protocol: transfers
+nodes: [A]
+config: { flaw: locks_payer_first }
+network: { latency: 1ms }
+script:
+  - { at: 0s, through: A, do: transfer 1 from k3 to y }
+  - { at: 200ms, through: A, do: audit y and k3 }
+schedule:
+  - choice: A Raft(shard0, Election)#1
+    is: 500ms
+run: { for: 8100ms, seeds: 0..1 }
+expect: { eventually: { settled: 8s }, violated: [settled] }

@@ -1,0 +1,12 @@
+about: >
+  Messages are lost, duplicated and delayed, so shards ask each other again for outcomes. Each transfer is booked once.
+protocol: transfers
+nodes: [A, B, C]
+network: { latency: 1ms..10ms, loss: 10%, duplicate: 10%, reorder: 20% }
+disk: { fsync: 1ms }
+clients: { count: 3, think: 50ms..200ms, timeout: 3s, retry: 300ms, keys: 4, until: 5s }
+run: { for: 14s, seeds: 0..1_000 }
+expect:
+  always: all
+  eventually: { settled: 13s }
+  sometimes: [transferred, asked_again]

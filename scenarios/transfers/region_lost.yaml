@@ -1,0 +1,23 @@
+about: >
+  Europe has locked the payer's account and sent the transfer to America, and is lost for good before it has the outcome. A new
+  leader finds the lock in the log, and finishes the transfer: the money is neither lost nor paid twice.
+protocol: transfers
+nodes:
+  - { name: eu, region: eu }
+  - { name: us, region: us }
+  - { name: asia, region: asia }
+network:
+  latency: 1ms
+  regions: { eu -> us: 40ms..50ms, us -> asia: 50ms..60ms, eu -> asia: 100ms..120ms }
+disk: { fsync: 1ms }
+clients: { timeout: 9s, retry: 1s }
+script:
+  - { at: 2s, through: us, do: transfer 30 from x to y, expect: value done }
+  - { at: 7s, through: asia, do: audit x and y, expect: value 70 and 130 }
+faults:
+  - { crash: eu, at: 2250ms }
+run: { for: 12s, seeds: 0..1_000 }
+expect:
+  always: all
+  eventually: { settled: 8s }
+  sometimes: [locks_taken_over]
