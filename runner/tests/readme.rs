@@ -72,7 +72,10 @@ fn the_table_names_the_whole_catalogue() {
     let catalogue = page("protocols");
     for entry in Catalogue::standard().entries() {
         let begins = format!("| `{}` |", entry.name());
-        assert!(catalogue.lines().any(|line| line.starts_with(&begins)), "no row begins {begins}");
+        let row = catalogue.lines().find(|line| line.starts_with(&begins));
+        let row = row.unwrap_or_else(|| panic!("no row begins {begins}"));
+        let ends = format!("| {} |", entry.flaws().len());
+        assert!(row.ends_with(&ends), "the row that begins {begins} does not end {ends}");
     }
 }
 

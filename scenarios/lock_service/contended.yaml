@@ -12,4 +12,3 @@ run: { for: 10s, seeds: 0..300 }
 expect:
   always: all
   eventually: { reply: 3s }
-measure: [latency]

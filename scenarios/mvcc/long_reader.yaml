@@ -6,6 +6,7 @@ nodes: [A, B, C]
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms }
 script:
+  - { at: 10ms, through: B, do: begin, expect: value as of 0 }
   - { at: 100ms, through: A, do: put x 1, expect: value done }
   - { at: 150ms, through: A, do: put y 2, expect: value done }
   - { at: 200ms, through: A, do: commit, expect: value committed at 1 }
@@ -14,6 +15,8 @@ script:
   - { at: 650ms, through: A, do: put y 3, expect: value done }
   - { at: 700ms, through: A, do: get x, expect: value absent }
   - { at: 750ms, through: A, do: commit, expect: value committed at 2 }
+  # An older transaction ends, so versions are collected while the reader is open.
+  - { at: 800ms, through: B, do: abort, expect: value done }
   - { at: 1000ms, through: C, do: get x, expect: value 1 }
   - { at: 1050ms, through: C, do: get y, expect: value 2 }
   - { at: 1100ms, through: B, do: get x at 1, expect: value 1 }
