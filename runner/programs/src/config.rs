@@ -3,6 +3,7 @@
 use serde::Deserialize;
 
 use crate::flaw::Flaw;
+use crate::guest::Runtime;
 use crate::program::Program;
 use crate::service::Kind;
 
@@ -14,6 +15,10 @@ pub struct Config {
     pub program: Option<Program>,
     /// Its arguments.
     pub args: Vec<String>,
+    /// The runtime that executes it: the compiler, if this build has it.
+    pub runtime: Runtime,
+    /// The fields of its published state that properties judge.
+    pub state: Judged,
     /// The service that this node is, in place of a program.
     pub service: Option<Kind>,
     /// The workload, which the reference solution must know: nodes run it that have no program.
@@ -22,6 +27,20 @@ pub struct Config {
     pub flaw: Option<Flaw>,
     /// The neighbours of each node in the message `topology`. Without it, no such message is sent.
     pub topology: Option<Topology>,
+}
+
+/// The fields that each property judges in the states that programs publish. Of a list or an object, an invariant judges
+/// each entry by itself.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+#[non_exhaustive]
+pub struct Judged {
+    /// Whole numbers that never fall on a node, not even across a crash: a term, a counter, a vector clock.
+    pub never_falls: Vec<String>,
+    /// Values that are the same on all nodes and at all times, once they are there: a decision, a committed log.
+    pub agreement: Vec<String>,
+    /// Values that are the same on all nodes in the end: the contents of a replica.
+    pub converged: Vec<String>,
 }
 
 /// A workload of Maelstrom.

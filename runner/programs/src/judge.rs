@@ -13,6 +13,7 @@ use sim_histories::{Consistency, Explanation, Format, Model, Question, Verdict};
 use crate::Maelstrom;
 use crate::answer::Answer;
 use crate::ask::{Access, Ask, When};
+use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm};
 
 /// The promise of a workload.
 struct Promise {
@@ -36,7 +37,7 @@ macro_rules! promise {
     };
 }
 
-/// Those of all workloads. A scenario names the one of its workload.
+/// Those of all workloads, of which a scenario names the one of its workload; and those of published states.
 pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property {
         name: "well_formed",
@@ -113,6 +114,25 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
         None,
         Consistency::ReadCommitted
     ),
+    Property {
+        name: NeverFalls::NAME,
+        about: "the published numbers that `config.state` names never fall on a node",
+        check: Check::Invariant(|cluster| Box::new(NeverFalls::new(cluster))),
+    },
+    Property {
+        name: Agreement::NAME,
+        about: "the published values that `config.state` names never differ, once they are there",
+        check: Check::Invariant(|cluster| Box::new(Agreement::new(cluster))),
+    },
+    Property::always::<OneLeaderPerTerm>(
+        "one_leader_per_term",
+        "no two programs publish the `role` leader with the same `term`",
+    ),
+    Property {
+        name: Converged::NAME,
+        about: "the published values that `config.state` names are the same on all nodes, and stay so",
+        check: Check::Goal(|cluster| Box::new(Converged::new(cluster))),
+    },
 ];
 
 /// Whether every reply has the form of its workload.

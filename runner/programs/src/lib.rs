@@ -2,8 +2,9 @@
 //! (lines of JSON on standard input and output), built for WASI, as a node of the simulation.
 //!
 //! - `wasi`: the operating system of one process: clocks, random bytes, streams and files.
-//! - `program` and `guest`: a file that was read once, and its instances.
-//! - `node`: the program as a node; `service`: the stores that Maelstrom offers to programs.
+//! - `program` and `guest`: a file that was read once, and its instances in a runtime; `packed`: the files in that file.
+//! - `node`: the program as a node, from its `setup` on; `service`: the stores that Maelstrom offers to programs.
+//! - `published`: the messages of a program to the node `sim`; `invariants`: the properties of its state.
 //! - `reference`: solutions of the workloads, for nodes without a program, with `store`, `rules` and the flaws of `flaw`.
 //! - `ask`, `answer` and `client`: the requests of the workloads; `judge`: their promises.
 //!
@@ -17,12 +18,16 @@ mod client;
 mod config;
 mod flaw;
 mod guest;
+mod invariants;
 mod judge;
 mod node;
+mod packed;
 mod program;
+mod published;
 mod reference;
 mod rules;
 mod service;
+mod setup;
 mod store;
 mod wasi;
 
@@ -32,8 +37,9 @@ use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
 pub use self::answer::Answer;
 pub use self::ask::{Access, Ask, When};
 pub use self::client::Caller;
-pub use self::config::{Config, Topology, Workload};
+pub use self::config::{Config, Judged, Topology, Workload};
 pub use self::flaw::Flaw;
+pub use self::guest::Runtime;
 pub use self::node::{Message, Node, Request, Wake};
 pub use self::program::Program;
 pub use self::service::Kind as Service;
@@ -51,18 +57,8 @@ impl Subject for Maelstrom {
         "your own program, in any language, under the workloads of Maelstrom";
     const TIMERS: &'static [&'static str] = &["Wake"];
     const OPERATIONS: OperationsOf<Self> = Ask::OPERATIONS;
-    const POINTS: &'static [Point] = &[
-        Point { name: "answered", about: "a reference solution replied to a client" },
-        Point {
-            name: "restarted",
-            about: "a node found on its disk what it had acknowledged before a crash",
-        },
-        Point {
-            name: "told_again",
-            about: "a node sent others again what they had not acknowledged",
-        },
-        Point { name: "forwarded", about: "a node forwarded a request to the first one" },
-    ];
+    const ROLES: &'static [&'static str] = published::ROLES;
+    const POINTS: &'static [Point] = published::POINTS;
     const PROPERTIES: &'static [Property<Self>] = judge::PROPERTIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }

@@ -1,48 +1,64 @@
 //! A node that is a program, or one of the services that programs use.
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
 use serde::Deserialize;
+use serde_json::Value;
 use serde_json::value::RawValue;
-use serde_json::{Value, json};
 use sim_core::files::{Call, Files};
+use sim_core::id::ClientId;
 use sim_core::protocol::{DiskDone, Medium, Recovered, Tag};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 
 use crate::config::Config;
-use crate::guest::{End, Guest};
+use crate::guest::Guest;
+use crate::published::{PUBLISHED, Published, ROLES, SIM, State};
 use crate::reference::Reference;
 use crate::service::{Kind, Service};
+use crate::setup::{self, Setup};
 use crate::wasi::{Deed, System};
 
-/// The body of a message between nodes: an object in JSON.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Message(Rc<str>);
+/// A message between nodes.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Message {
+    /// An object in JSON.
+    body: Rc<str>,
+    /// Its `src`, if that is not the sender: a node that forwards a request as it is lets the receiver reply to the client.
+    source: Option<Rc<str>>,
+}
+
+impl Hash for Message {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.body.hash(state);
+        self.source.iter().for_each(|source| source.hash(state));
+    }
+}
 
 /// The body of a request or a reply.
 pub type Request = Message;
 
 impl Message {
     pub(crate) fn new(body: &Value) -> Self {
-        Self(body.to_string().into())
+        Self { body: body.to_string().into(), source: None }
     }
 
     pub(crate) fn body(&self) -> &str {
-        &self.0
+        &self.body
     }
 
     /// The object that it is.
     fn value(&self) -> Value {
-        serde_json::from_str(&self.0).unwrap_or_default()
+        serde_json::from_str(&self.body).unwrap_or_default()
     }
 }
 
 /// Its type, and its other fields.
 impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Ok(Value::Object(mut fields)) = serde_json::from_str(&self.0) else {
-            return f.write_str(&self.0);
+        let Ok(Value::Object(mut fields)) = serde_json::from_str(&self.body) else {
+            return f.write_str(&self.body);
         };
         if let Some(Value::String(kind)) = fields.remove("type") {
             write!(f, "{kind}")?;
@@ -50,13 +66,16 @@ impl fmt::Debug for Message {
         for (name, value) in &fields {
             write!(f, " {name} {value}")?;
         }
-        Ok(())
+        self.source.iter().try_for_each(|source| write!(f, " (src {source})"))
     }
 }
 
 /// The timer of a node: the program goes on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Wake;
+
+/// The variables of every process. By `SIM`, a program knows that there is a node `sim`, which Maelstrom lacks.
+const ENVIRONMENT: [&str; 3] = ["PWD=/", "HOME=/", "SIM=1"];
 
 /// A node.
 #[derive(Debug)]
@@ -66,6 +85,9 @@ pub struct Node {
     names: Rc<[String]>,
     config: Config,
     process: Process,
+    setup: Setup,
+    /// The state that the program last published.
+    state: Option<State>,
     /// The files that the last process left.
     found: Files,
     /// When the timer wakes the program.
@@ -79,7 +101,7 @@ pub struct Node {
 #[derive(Debug)]
 enum Process {
     NotStarted,
-    Program(Box<Guest>),
+    Program(Guest),
     Service(Service),
     Reference(Box<Reference>),
 }
@@ -87,6 +109,7 @@ enum Process {
 /// A line of a program.
 #[derive(Deserialize)]
 struct Line<'a> {
+    src: Option<String>,
     dest: String,
     #[serde(borrow)]
     body: &'a RawValue,
@@ -117,6 +140,8 @@ impl Protocol for Node {
             names: (0..cluster.size()).map(name).collect(),
             config: cluster.config(me).clone(),
             process: Process::NotStarted,
+            setup: Setup::default(),
+            state: None,
             found: Files::default(),
             wakes: None,
             syncs: 0,
@@ -141,34 +166,34 @@ impl Protocol for Node {
             return;
         };
         let program = program.loaded();
-        let arguments = [vec![program.path.clone()], self.config.args.clone()].concat();
-        let environment =
-            [("PWD", "/"), ("HOME", "/")].map(|(name, value)| (name.into(), value.into()));
-        let files = std::mem::take(&mut self.found);
-        let mut system = System::new(&arguments, environment, !program.polls, files, cx.entropy());
-        system.set_clocks(cx.now(), cx.wall());
-        for body in self.first_messages() {
-            system.hear(&envelope("c0", self.name(), &body.to_string()));
-        }
-        let (guest, end) = Guest::start(program, system);
-        self.process = Process::Program(Box::new(guest));
-        self.carry_out(cx, end);
+        let packed = &program.packed;
+        let name = std::slice::from_ref(&program.path);
+        let arguments = [name, &packed.arguments, &self.config.args].concat();
+        let environment = [&ENVIRONMENT.map(String::from)[..], &packed.environment].concat();
+        let (files, packed) = (std::mem::take(&mut self.found), packed.files.clone());
+        let system =
+            System::new(&arguments, &environment, !program.polls, files, packed, cx.entropy());
+        self.process = Process::Program(Guest::new(program, self.config.runtime, system));
+        let nodes: Vec<&String> = self.programs().collect();
+        self.setup = Setup::new(self.name(), &nodes, self.config.topology);
+        let first = self.setup.next(cx.now());
+        self.hear(cx, first);
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         if let Process::Reference(reference) = &mut self.process {
             return reference.message(cx, from, &message.value());
         }
-        let from = self.names[from.index()].clone();
+        let source = message.source.as_deref().unwrap_or(&self.names[from.index()]).to_owned();
         if let Process::Service(service) = &mut self.process {
             let request = message.value();
             let choose = |of: usize| usize::try_from(cx.choose(of as u64)).expect("below a usize");
-            let mut reply = service.serve(&from, &request, choose);
+            let mut reply = service.serve(&source, &request, choose);
             reply["in_reply_to"] = request["msg_id"].clone();
-            let to = self.node(&from).expect("it sent the request");
-            return cx.send(to, Message::new(&reply));
+            let (me, reply) = (self.name(), reply.to_string());
+            return self.say(cx, &envelope(me, &source, &reply));
         }
-        self.hear(cx, &from, &message.0);
+        self.hear(cx, [(source, message.body().into())]);
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, _: Wake) {
@@ -176,7 +201,7 @@ impl Protocol for Node {
             return reference.timer(cx);
         }
         self.wakes = None;
-        self.go_on(cx);
+        self.hear(cx, []);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
@@ -185,22 +210,34 @@ impl Protocol for Node {
             Process::Reference(reference) => return reference.request(cx, id, &request.value()),
             Process::NotStarted | Process::Program(_) => {}
         }
-        let fields = request.0.strip_suffix('}').expect("a request is an object");
+        let fields = request.body.strip_suffix('}').expect("a request is an object");
         let body = format!("{fields},\"msg_id\":{}}}", id.number);
-        self.hear(cx, &format!("c{}", id.client.0 + 1), &body);
+        let request = self.setup.admit(format!("c{}", id.client.0 + 1), body);
+        self.hear(cx, request);
     }
 
     fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
         let Process::Program(guest) = &mut self.process else { return };
-        guest.system().set_clocks(cx.now(), cx.wall());
-        let end = guest.synced(matches!(done, DiskDone::Synced(_)));
-        self.carry_out(cx, end);
+        guest.system().synced(matches!(done, DiskDone::Synced(_)));
+        self.hear(cx, []);
+    }
+
+    fn role(&self) -> &'static str {
+        self.state.as_ref().map_or(ROLES[0], |state| state.role)
     }
 }
 
 impl Node {
-    fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         &self.names[self.me.index()]
+    }
+
+    pub(crate) const fn state(&self) -> Option<&State> {
+        self.state.as_ref()
+    }
+
+    pub(crate) const fn is_service(&self) -> bool {
+        self.config.service.is_some()
     }
 
     fn node(&self, name: &str) -> Option<NodeId> {
@@ -214,66 +251,51 @@ impl Node {
         self.names.iter().filter(move |name| !services.contains(&name.as_str()))
     }
 
-    /// The messages that Maelstrom sends a node before any request.
-    fn first_messages(&self) -> Vec<Value> {
-        let nodes: Vec<&String> = self.programs().collect();
-        let init =
-            json!({ "type": "init", "msg_id": 1, "node_id": self.name(), "node_ids": nodes });
-        let topology = self.config.topology.map(|topology| {
-            let neighbours = |node: usize| {
-                let beside = topology.neighbours(node, nodes.len());
-                (nodes[node].clone(), beside.into_iter().map(|other| json!(nodes[other])).collect())
-            };
-            let map: serde_json::Map<String, Value> = (0..nodes.len()).map(neighbours).collect();
-            json!({ "type": "topology", "msg_id": 2, "topology": map })
-        });
-        [init].into_iter().chain(topology).collect()
-    }
-
-    fn hear(&mut self, cx: &mut Context<Self>, from: &str, body: &str) {
-        let line = envelope(from, self.name(), body);
-        if let Process::Program(guest) = &mut self.process {
-            guest.system().hear(&line);
-        }
-        self.go_on(cx);
-    }
-
-    fn go_on(&mut self, cx: &mut Context<Self>) {
-        let Process::Program(guest) = &mut self.process else { return };
-        guest.system().set_clocks(cx.now(), cx.wall());
-        let end = guest.go_on();
-        self.carry_out(cx, end);
-    }
-
-    /// Does what the program did, and has it woken when it wants to go on.
-    fn carry_out(&mut self, cx: &mut Context<Self>, end: Option<End>) {
-        let Process::Program(guest) = &mut self.process else { return };
-        let (deeds, deadline) = (guest.system().take_deeds(), guest.deadline());
-        for deed in deeds {
-            match deed {
-                Deed::Said(line) => self.say(cx, &line),
-                Deed::Logged(line) => {
-                    tracing::info!(target: "stderr", "{line}");
-                    self.last_words = line;
-                }
-                Deed::Wrote(call) => cx.write(call),
-                Deed::Syncs => {
-                    self.syncs += 1;
-                    cx.sync(Tag(self.syncs));
-                }
+    /// Gives the program these messages, each as its sender and its body, and lets it run as far as it can.
+    fn hear(&mut self, cx: &mut Context<Self>, news: impl IntoIterator<Item = (String, String)>) {
+        let mut news: Vec<(String, String)> = news.into_iter().collect();
+        loop {
+            let Process::Program(guest) = &mut self.process else { return };
+            guest.system().set_clocks(cx.now(), cx.wall());
+            for (from, body) in news {
+                guest.system().hear(&envelope(&from, &self.names[self.me.index()], &body));
+            }
+            let end = guest.go_on();
+            let deeds = guest.system().take_deeds();
+            let deadline = guest.system().deadline();
+            deeds.into_iter().for_each(|deed| self.carry_out(cx, deed));
+            if let Some(end) = end {
+                self.fail(&end.to_string());
+            }
+            news = self.setup.next(cx.now());
+            if news.is_empty() {
+                return self.wake_at(cx, deadline);
             }
         }
-        if let Some(end) = end {
-            let why = match end {
-                End::Exited(code) => format!("ended with exit code {code}"),
-                End::Failed(why) => format!("failed: {why}"),
-            };
-            panic!(
-                "the program of {} {why}; its last log line: {:?}",
-                self.name(),
-                self.last_words
-            );
+    }
+
+    /// Does what the program did.
+    fn carry_out(&mut self, cx: &mut Context<Self>, deed: Deed) {
+        match deed {
+            Deed::Said(line) => self.say(cx, &line),
+            Deed::Logged(line) => {
+                tracing::info!(target: "stderr", "{line}");
+                self.last_words = line;
+            }
+            Deed::Wrote(call) => cx.write(call),
+            Deed::Syncs => {
+                self.syncs += 1;
+                cx.sync(Tag(self.syncs));
+            }
         }
+    }
+
+    /// Has the node woken when the program wants to go on, or when its reply to the setup is due.
+    fn wake_at(&mut self, cx: &mut Context<Self>, deadline: Option<Time>) {
+        if let Some(why) = self.setup.overdue(cx.now()) {
+            self.fail(&why);
+        }
+        let deadline = deadline.into_iter().chain(self.setup.deadline()).min();
         if self.wakes != deadline {
             match deadline {
                 Some(at) => cx.set_timer(Wake, at.since(cx.now().min(at))),
@@ -283,8 +305,13 @@ impl Node {
         }
     }
 
+    /// Ends the process: the engine reports a panic of a node as a violation of `no_panic`.
+    fn fail(&self, why: &str) -> ! {
+        panic!("the program of {} {why}; its last log line: {:?}", self.name(), self.last_words);
+    }
+
     /// Sends a line of the program to the node or client that it names.
-    fn say(&self, cx: &mut Context<Self>, line: &str) {
+    fn say(&mut self, cx: &mut Context<Self>, line: &str) {
         let me = self.name();
         let said: Line<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
             panic!(
@@ -293,14 +320,21 @@ impl Node {
         });
         let body = said.body.get();
         if let Some(node) = self.node(&said.dest) {
-            return cx.send(node, Message(body.into()));
+            let is_other = |source: &String| {
+                source != me && (self.node(source).is_some() || client(source).is_some())
+            };
+            let source = said.src.filter(is_other).map(Rc::from);
+            return cx.send(node, Message { body: body.into(), source });
         }
-        let client = said.dest.strip_prefix('c').and_then(|number| number.parse::<u32>().ok());
-        let Some(client) = client else {
+        if said.dest == SIM {
+            return self.publish(cx, body);
+        }
+        if said.dest == setup::CLIENT {
+            return self.setup.replied(body).unwrap_or_else(|why| self.fail(&why));
+        }
+        let Some(client) = client(&said.dest) else {
             panic!("{me} sent a message to {:?}, and there is no such node: {line}", said.dest)
         };
-        // The replies to the first messages go nowhere.
-        let Some(client) = client.checked_sub(1).map(sim_core::id::ClientId) else { return };
         let reply = serde_json::from_str::<Reply>(body).ok().and_then(|reply| reply.in_reply_to);
         let Some(number) = reply else {
             panic!(
@@ -308,8 +342,25 @@ impl Node {
                 said.dest
             )
         };
-        cx.reply(RequestId { client, number }, Message(body.into()));
+        cx.reply(RequestId { client, number }, Message { body: body.into(), source: None });
     }
+
+    /// Takes a message to the node `sim`.
+    fn publish(&mut self, cx: &mut Context<Self>, body: &str) {
+        match Published::read(body) {
+            Ok(Published::Reached(point)) => cx.reached(point),
+            Ok(Published::State(state)) => {
+                self.state = Some(state);
+                cx.reached(PUBLISHED);
+            }
+            Err(why) => panic!("{} sent `{SIM}` {body}: {why}", self.name()),
+        }
+    }
+}
+
+/// The client that programs know by this name.
+fn client(name: &str) -> Option<ClientId> {
+    name.strip_prefix('c')?.parse::<u32>().ok()?.checked_sub(1).map(ClientId)
 }
 
 /// A message as programs read it.

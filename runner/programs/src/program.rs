@@ -6,10 +6,13 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use serde::de::{Deserialize, Deserializer, Error};
 use sim_core::hash::content;
-use wasmi::{Engine, Linker, Module};
+use wasmi::{ExternType, FuncType, Module};
 
-use crate::guest::{self, Host};
-use crate::wasi::FUNCTIONS;
+#[cfg(feature = "compiler")]
+use crate::guest::compiler;
+use crate::guest::{MOST_MEMORY, interpreter};
+use crate::packed::Packed;
+use crate::wasi::{self, FUNCTIONS};
 
 /// A program that was built for WASI.
 #[derive(Clone)]
@@ -19,17 +22,16 @@ pub(crate) struct Loaded {
     /// The file as it is named, and a hash of its contents.
     pub(crate) path: String,
     hash: String,
-    pub(crate) module: Module,
-    pub(crate) linker: Linker<Host>,
+    pub(crate) interpreted: interpreter::Code,
+    #[cfg(feature = "compiler")]
+    pub(crate) compiled: compiler::Code,
+    pub(crate) packed: Packed,
     /// Whether it reads its standard input without waiting. Go does: one read would stop all goroutines.
     pub(crate) polls: bool,
 }
 
 /// The files that were read. A sweep prepares its scenario once, and a replay, a story and a page once more each.
 static READ: LazyLock<Mutex<BTreeMap<String, Program>>> = LazyLock::new(Mutex::default);
-
-/// Only one engine: its programs can share their functions.
-static ENGINE: LazyLock<Engine> = LazyLock::new(guest::engine);
 
 impl Program {
     /// Reads a program file. `file#hash` is a file with these contents.
@@ -68,31 +70,57 @@ impl Program {
 impl Loaded {
     fn new(path: &str, hash: String, bytes: &[u8]) -> Result<Self, String> {
         refuse_others(path, bytes)?;
-        let module = Module::new(&ENGINE, bytes)
-            .map_err(|error| format!("{path} is no valid WebAssembly: {error}; build it again"))?;
-        if module.get_export("_start").is_none() {
-            return Err(format!("{path} has no `main`: it is a library; build it as a program"));
-        }
-        for import in module.imports() {
-            let (from, name) = (import.module(), import.name());
-            let is_known = from == "wasi_snapshot_preview1"
-                && FUNCTIONS.iter().any(|(known, ..)| *known == name);
-            if !is_known {
-                let why =
-                    if name.contains("thread") { "threads" } else { "more than WASI preview 1" };
-                return Err(format!(
-                    "{path} needs {why}: it imports {from}.{name}; build it for wasm32-wasip1"
-                ));
-            }
-        }
+        // The interpreter judges the file for both runtimes, so that they take the same programs.
+        let interpreted = interpreter::Code::new(bytes).map_err(|error| {
+            format!("{path} is no WebAssembly that nodes can run: {error}; build it again for wasm32-wasip1")
+        })?;
+        let module = &interpreted.0;
+        let sections = module.custom_sections().map(|section| (section.name(), section.data()));
+        let packed = check_interface(module).and_then(|()| Packed::of(sections));
+        let packed = packed.map_err(|why| format!("{path} {why}"))?;
         // https://github.com/WebAssembly/tool-conventions/blob/main/ProducersSection.md
         let is_go = |name: &str, data: &[u8]| {
             name == "go:buildid"
                 || name == "producers" && data.windows(3).any(|word| word == b"\x02Go")
         };
         let polls = module.custom_sections().any(|section| is_go(section.name(), section.data()));
-        let linker = guest::linker(&ENGINE);
-        Ok(Self { path: path.into(), hash, module, linker, polls })
+        Ok(Self {
+            path: path.into(),
+            hash,
+            interpreted,
+            #[cfg(feature = "compiler")]
+            compiled: compiler::Code::new(bytes),
+            packed,
+            polls,
+        })
+    }
+}
+
+/// Checks that a module exports and imports what a program for WASI does.
+fn check_interface(module: &Module) -> Result<(), String> {
+    const PAGE: u64 = 1 << 16;
+    let main = module.get_export("_start");
+    if main.as_ref().and_then(ExternType::func) != Some(&FuncType::new([], [])) {
+        return Err("has no `main`: it is a library; build it as a program".into());
+    }
+    for import in module.imports() {
+        let (from, name) = (import.module(), import.name());
+        let is_it = |(known, arguments, _): &(&str, &str, _)| {
+            *known == name && import.ty().func() == Some(&interpreter::signature(name, arguments))
+        };
+        if from != wasi::MODULE || !FUNCTIONS.iter().any(is_it) {
+            let why = if name.contains("thread") { "threads" } else { "more than WASI preview 1" };
+            return Err(format!(
+                "needs {why}: it imports {from}.{name}; build it for wasm32-wasip1"
+            ));
+        }
+    }
+    match module.get_export("memory") {
+        Some(ExternType::Memory(memory)) if memory.minimum() * PAGE <= MOST_MEMORY as u64 => Ok(()),
+        Some(ExternType::Memory(_)) => {
+            Err("begins with more than one gigabyte of memory; link it with less".into())
+        }
+        _ => Err("exports no `memory`; build it for wasm32-wasip1".into()),
     }
 }
 
@@ -107,7 +135,9 @@ fn refuse_others(path: &str, bytes: &[u8]) -> Result<(), String> {
         [b'\x7f', b'E', b'L', b'F', ..] | [b'M', b'Z', ..] | [0xcf | 0xca, 0xfa | 0xfe, ..] => {
             Err(format!("{path} is a program for this machine; {build}"))
         }
-        [b'#', b'!', ..] => Err(format!("{path} is a script; {build}")),
+        [b'#', b'!', ..] => Err(format!(
+            "{path} is a script; pack it with its interpreter, as `runner/programs/examples/python/pack.py` does"
+        )),
         _ => Err(format!("{path} is no WebAssembly; {build}")),
     }
 }

@@ -12,16 +12,21 @@ mod memory;
 mod polling;
 mod streams;
 
+use std::fmt;
+
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
 use sim_core::files::{Call, Files};
 
-pub(crate) use self::errno::IO;
-use self::errno::{Errno, INVAL, OK};
+use self::errno::{Errno, INVAL, IO, OK};
 use self::files::Folder;
 pub(crate) use self::memory::Memory;
 use self::polling::Poll;
+use crate::packed::PackedFiles;
+
+/// The name under which programs import the functions.
+pub(crate) const MODULE: &str = "wasi_snapshot_preview1";
 
 /// Why a program does not go on.
 #[derive(Debug)]
@@ -34,6 +39,24 @@ pub(crate) enum Stop {
     Fails(String),
 }
 
+/// How a program came to an end.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum End {
+    Exited(u32),
+    Failed(String),
+}
+
+impl fmt::Display for End {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Exited(code) => write!(f, "ended with exit code {code}"),
+            Self::Failed(why) => write!(f, "failed: {why}"),
+        }
+    }
+}
+
+impl std::error::Error for End {}
+
 /// A call that waits.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Waits {
@@ -41,8 +64,8 @@ pub(crate) enum Waits {
     Input { list: u64, count: u64, length: u64 },
     /// A `poll_oneoff`.
     Poll(Poll),
-    /// An `fsync`.
-    Disk,
+    /// An `fsync`, with its result when the disk has one.
+    Disk(Option<Errno>),
 }
 
 /// An act of a program that others notice.
@@ -77,32 +100,37 @@ pub(crate) struct System {
     wall: u64,
     /// How often it has yielded in this step.
     yields: u32,
+    /// How often in a row it has looked for input in vain.
+    looks: u32,
     random: ChaCha8Rng,
     streams: streams::Streams,
     folder: Folder,
     deeds: Vec<Deed>,
+    waits: Option<Waits>,
 }
 
 impl System {
     pub(crate) fn new(
         arguments: &[String],
-        environment: impl IntoIterator<Item = (String, String)>,
+        environment: &[String],
         is_blocking: bool,
         files: Files,
+        packed: PackedFiles,
         random: ChaCha8Rng,
     ) -> Self {
-        let ended = |text: String| [text.into_bytes(), vec![0]].concat();
-        let environment = environment.into_iter().map(|(name, value)| format!("{name}={value}"));
+        let ended = |text: &String| [text.as_bytes(), &[0]].concat();
         Self {
-            arguments: arguments.iter().cloned().map(ended).collect(),
-            environment: environment.map(ended).collect(),
+            arguments: arguments.iter().map(ended).collect(),
+            environment: environment.iter().map(ended).collect(),
             monotonic: 0,
             wall: 0,
             yields: 0,
+            looks: 0,
             random,
             streams: streams::Streams::new(is_blocking),
-            folder: Folder::new(files),
+            folder: Folder::new(files, packed),
             deeds: Vec::new(),
+            waits: None,
         }
     }
 
@@ -117,6 +145,7 @@ impl System {
     /// Gives the program a line on standard input.
     pub(crate) fn hear(&mut self, line: &str) {
         self.streams.hear(line);
+        self.looks = 0;
     }
 
     /// The acts of the program since the last call.
@@ -124,26 +153,59 @@ impl System {
         std::mem::take(&mut self.deeds)
     }
 
-    /// The result of a call that waits, if there is one now.
-    pub(crate) fn answer(
+    /// Carries out a call of the program; `None` if it waits.
+    pub(crate) fn call(
         &mut self,
+        function: Function,
         memory: &mut Memory<'_>,
-        waits: &Waits,
-    ) -> Result<Option<Errno>, Stop> {
-        match waits {
+        arguments: &[u64],
+    ) -> Result<Option<Errno>, End> {
+        function(self, memory, arguments).map(Some).or_else(|stop| self.stop(stop))
+    }
+
+    /// The result of the call that waits, if it has one now.
+    pub(crate) fn answer(&mut self, memory: &mut Memory<'_>) -> Result<Option<Errno>, End> {
+        let Some(waits) = self.waits.take() else { return Ok(None) };
+        let answer = match &waits {
             Waits::Input { list, count, length } => {
                 self.streams.read(memory, *list, *count, *length)
             }
             Waits::Poll(poll) => self.ready(memory, poll),
-            Waits::Disk => Ok(None),
+            Waits::Disk(result) => Ok(*result),
+        };
+        match answer {
+            Ok(Some(answer)) => Ok(Some(answer)),
+            Ok(None) => self.stop(Stop::Waits(waits)),
+            Err(stop) => self.stop(stop),
         }
     }
 
-    /// When a call that waits has a result without further input.
-    pub(crate) fn deadline(&self, waits: &Waits) -> Option<Time> {
-        match waits {
+    fn stop(&mut self, stop: Stop) -> Result<Option<Errno>, End> {
+        match stop {
+            Stop::Waits(waits) => self.waits = Some(waits),
+            Stop::Exits(code) => return Err(End::Exited(code)),
+            Stop::Fails(why) => return Err(End::Failed(why)),
+        }
+        Ok(None)
+    }
+
+    /// The disk has synced, or failed to.
+    pub(crate) fn synced(&mut self, is_durable: bool) {
+        if let Some(Waits::Disk(result)) = &mut self.waits {
+            *result = Some(if is_durable { OK } else { IO });
+        }
+    }
+
+    /// The call in which the program waits.
+    pub(crate) const fn waits(&self) -> Option<&Waits> {
+        self.waits.as_ref()
+    }
+
+    /// When that call has a result without further input.
+    pub(crate) fn deadline(&self) -> Option<Time> {
+        match self.waits.as_ref()? {
             Waits::Poll(poll) => poll.deadline(),
-            Waits::Input { .. } | Waits::Disk => None,
+            Waits::Input { .. } | Waits::Disk(_) => None,
         }
     }
 
@@ -173,8 +235,12 @@ impl System {
 /// A function of the system: it gets its arguments as unsigned numbers.
 pub(crate) type Function = fn(&mut System, &mut Memory<'_>, &[u64]) -> Result<Errno, Stop>;
 
-/// All functions, with the types of their arguments: `i` for 32 bits, `I` for 64. All return an error number, except
-/// `proc_exit`, which does not return.
+/// Whether a function returns, with an error number.
+pub(crate) fn returns(name: &str) -> bool {
+    name != "proc_exit"
+}
+
+/// All functions, with the types of their arguments: `i` for 32 bits, `I` for 64.
 pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
     ("args_get", "ii", |system, memory, at| list(&system.arguments, memory, at)),
     ("args_sizes_get", "ii", |system, memory, at| sizes(&system.arguments, memory, at)),

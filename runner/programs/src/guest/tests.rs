@@ -1,16 +1,22 @@
-//! Small programs, written as WebAssembly text.
+//! Small programs, written as WebAssembly text, in each runtime of the build.
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
-use sim_core::Duration;
 use sim_core::files::{Call, Files};
+use sim_core::{Duration, Time};
 
 use super::*;
 use crate::program::Program;
 use crate::wasi::Deed;
 
+const RUNTIMES: &[Runtime] = &[
+    Runtime::Interpreter,
+    #[cfg(feature = "compiler")]
+    Runtime::Compiler,
+];
+
 /// A module with the functions that these programs call, and `main` as the body of its main function. The text `hello` is
-/// at 100, with a buffer for it at 0.
+/// at 100, with a buffer for it at 0. The packed file `lib/a` has its path at 110.
 fn program(main: &str) -> Program {
     let text = format!(
         r#"(module
@@ -25,26 +31,32 @@ fn program(main: &str) -> Program {
             (memory (export "memory") 1)
             (data (i32.const 0) "\64\00\00\00\06\00\00\00")
             (data (i32.const 100) "hello\n")
+            (data (i32.const 110) "lib/a")
+            (@custom "sim:file:lib/a" "seven\n")
+            (table 1 funcref)
+            (func $down (param i32) (if (local.get 0) (then (call $down (i32.sub (local.get 0) (i32.const 1))))))
             (func (export "_start") {main}))"#
     );
-    let file = tempfile(&text);
-    let read = Program::read(&file).expect("it is a program");
-    std::fs::remove_file(file).expect("it was written");
-    read
+    read(&wat::parse_str(text).expect("it is WebAssembly")).expect("it is a program")
 }
 
-/// A file of its own for each text.
-fn tempfile(text: &str) -> String {
-    let name = format!("sim-{}-{:x}.wasm", std::process::id(), sim_core::hash::content(text));
-    let path = std::env::temp_dir().join(name);
-    std::fs::write(&path, wat::parse_str(text).expect("it is WebAssembly"))
-        .expect("it can be written");
-    path.to_string_lossy().into_owned()
+fn read(bytes: &[u8]) -> Result<Program, String> {
+    let file = tempfile::NamedTempFile::new().expect("a file");
+    std::fs::write(&file, bytes).expect("it can be written");
+    Program::read(&file.path().to_string_lossy())
 }
 
-fn started(main: &str) -> (Guest, Option<End>) {
-    let system = System::new(&[], [], true, Files::default(), ChaCha8Rng::seed_from_u64(1));
-    Guest::start(program(main).loaded(), system)
+/// The program in each runtime, when it first waits or has ended.
+fn started(main: &str) -> impl Iterator<Item = (Guest, Option<End>)> + use<> {
+    let program = program(main);
+    RUNTIMES.iter().map(move |runtime| {
+        let (packed, random) =
+            (program.loaded().packed.files.clone(), ChaCha8Rng::seed_from_u64(1));
+        let system = System::new(&[], &[], true, Files::default(), packed, random);
+        let mut guest = Guest::new(program.loaded(), *runtime, system);
+        let end = guest.go_on();
+        (guest, end)
+    })
 }
 
 const SAYS_HELLO: &str =
@@ -52,22 +64,53 @@ const SAYS_HELLO: &str =
 
 #[test]
 fn a_program_writes_lines_and_ends() {
-    let (mut guest, end) = started(SAYS_HELLO);
-    assert_eq!(end, Some(End::Exited(0)));
-    assert_eq!(guest.system().take_deeds(), [Deed::Said("hello".into())]);
-    let (_, end) = started("(call $exit (i32.const 3))");
-    assert_eq!(end, Some(End::Exited(3)));
+    for (guest, end) in started(SAYS_HELLO) {
+        assert_eq!(end, Some(End::Exited(0)));
+        assert_eq!(guest.system().take_deeds(), [Deed::Said("hello".into())]);
+    }
+    for (_, end) in started("(call $exit (i32.const 3))") {
+        assert_eq!(end, Some(End::Exited(3)));
+    }
 }
+
+const READS: &str = "(drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 20)))";
 
 #[test]
 fn a_program_waits_for_a_line() {
-    let reads = "(drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 20)))";
-    let (mut guest, end) = started(&format!("{reads} {SAYS_HELLO}"));
-    assert_eq!((end, guest.deadline()), (None, None));
-    assert_eq!(guest.go_on(), None, "there is nothing to read");
-    guest.system().hear("seven");
-    assert_eq!(guest.go_on(), Some(End::Exited(0)));
-    assert_eq!(guest.system().take_deeds(), [Deed::Said("seven".into())], "it read over hello");
+    for (mut guest, end) in started(&format!("{READS} {SAYS_HELLO}")) {
+        assert_eq!((end, guest.system().deadline()), (None, None));
+        assert_eq!(guest.go_on(), None, "there is nothing to read");
+        guest.system().hear("seven");
+        assert_eq!(guest.go_on(), Some(End::Exited(0)));
+        assert_eq!(guest.system().take_deeds(), [Deed::Said("seven".into())], "it read over hello");
+    }
+}
+
+#[test]
+fn the_count_of_instructions_begins_anew_after_each_wait() {
+    // Each round takes some 60,000 instructions, and all of them several times the limit. No call is as deep as these
+    // in an interpreter with its default stack.
+    for (mut guest, _) in started(&format!("(loop {READS} (call $down (i32.const 10000)) (br 0))"))
+    {
+        for _ in 0..100 {
+            guest.system().hear("seven");
+            assert_eq!(guest.go_on(), None);
+        }
+    }
+}
+
+#[test]
+fn skipped_instructions_do_not_count() {
+    // 10,000 rounds, each of which jumps over 2,000 instructions.
+    let skipped = "(i32.store (i32.const 904) (i32.load (i32.const 900)))".repeat(500);
+    let main = format!(
+        "(loop (block (br_if 0 (i32.load (i32.const 0))) {skipped})
+            (i32.store (i32.const 900) (i32.add (i32.load (i32.const 900)) (i32.const 1)))
+            (br_if 0 (i32.lt_u (i32.load (i32.const 900)) (i32.const 10000))))"
+    );
+    for (_, end) in started(&main) {
+        assert_eq!(end, Some(End::Exited(0)));
+    }
 }
 
 #[test]
@@ -75,68 +118,126 @@ fn a_program_sleeps_in_simulated_time() {
     // A subscription at 200: the monotonic clock, in two seconds.
     let sleeps = "(i32.store (i32.const 216) (i32.const 1)) (i64.store (i32.const 224) (i64.const 2000000000))
                   (drop (call $poll (i32.const 200) (i32.const 300) (i32.const 1) (i32.const 20)))";
-    let (mut guest, end) = started(&format!("{sleeps} {SAYS_HELLO}"));
-    let wakes = Time::ZERO + Duration::from_secs(2);
-    assert_eq!((end, guest.deadline()), (None, Some(wakes)));
-    guest.system().set_clocks(Time::ZERO + Duration::from_secs(1), Time::ZERO);
-    assert_eq!(guest.go_on(), None);
-    guest.system().set_clocks(wakes, Time::ZERO);
-    assert_eq!(guest.go_on(), Some(End::Exited(0)));
+    for (mut guest, end) in started(&format!("{sleeps} {SAYS_HELLO}")) {
+        let wakes = Time::ZERO + Duration::from_secs(2);
+        assert_eq!((end, guest.system().deadline()), (None, Some(wakes)));
+        guest.system().set_clocks(Time::ZERO + Duration::from_secs(1), Time::ZERO);
+        assert_eq!(guest.go_on(), None);
+        guest.system().set_clocks(wakes, Time::ZERO);
+        assert_eq!(guest.go_on(), Some(End::Exited(0)));
+    }
 }
 
 #[test]
+fn a_program_that_busy_waits_for_input_lets_time_pass() {
+    // Subscriptions at 200 and 248: no time at all, and standard input. Both have an event when there is input.
+    let spins = "(i32.store8 (i32.const 256) (i32.const 1))
+                 (loop (drop (call $poll (i32.const 200) (i32.const 300) (i32.const 2) (i32.const 20)))
+                       (br_if 0 (i32.ne (i32.load (i32.const 20)) (i32.const 2))))";
+    for (mut guest, end) in started(spins) {
+        let after = |millis| Time::ZERO + Duration::from_millis(millis);
+        assert_eq!((end, guest.system().deadline()), (None, Some(after(1))));
+        guest.system().set_clocks(after(1), Time::ZERO);
+        assert_eq!(guest.go_on(), None);
+        assert_eq!(guest.system().deadline(), Some(after(2)));
+        guest.system().hear("seven");
+        assert_eq!(guest.go_on(), Some(End::Exited(0)), "input does not wait for that time");
+    }
+}
+
+/// Opens the file whose name of five letters is at an address, as descriptor 4; creates it if it is not there.
+fn opens(at: u32) -> String {
+    format!(
+        "(drop (call $open (i32.const 3) (i32.const 0) (i32.const {at}) (i32.const 5) (i32.const 1) (i64.const 0)
+            (i64.const 0) (i32.const 0) (i32.const 20)))"
+    )
+}
+
+const WRITES: &str = "(call $write (i32.const 4) (i32.const 0) (i32.const 1) (i32.const 20))";
+
+#[test]
 fn a_program_waits_for_its_disk() {
-    // Creates the file `hello`, writes to it and syncs it.
-    let writes = "(drop (call $open (i32.const 3) (i32.const 0) (i32.const 100) (i32.const 5) (i32.const 1) (i64.const 0)
-                      (i64.const 0) (i32.const 0) (i32.const 20)))
-                  (drop (call $write (i32.const 4) (i32.const 0) (i32.const 1) (i32.const 20)))
-                  (call $exit (call $sync (i32.const 4)))";
-    let (mut guest, end) = started(writes);
-    assert_eq!(end, None);
-    let (file, new, text) = ("hello".to_owned(), Vec::new(), b"hello\n".to_vec());
-    let calls = [
-        Deed::Wrote(Call::Write { file: file.clone(), at: 0, bytes: new }),
-        Deed::Wrote(Call::Write { file: file.clone(), at: 0, bytes: text }),
-        Deed::Wrote(Call::Sync { file }),
-        Deed::Wrote(Call::SyncDirectory),
-        Deed::Syncs,
-    ];
-    assert_eq!(guest.system().take_deeds(), calls);
-    assert_eq!(guest.synced(false), Some(End::Exited(29)), "the disk failed: EIO");
+    let main = format!("{} (drop {WRITES}) (call $exit (call $sync (i32.const 4)))", opens(100));
+    for (mut guest, end) in started(&main) {
+        assert_eq!(end, None);
+        let (file, new, text) = ("hello".to_owned(), Vec::new(), b"hello\n".to_vec());
+        let calls = [
+            Deed::Wrote(Call::Write { file: file.clone(), at: 0, bytes: new }),
+            Deed::Wrote(Call::Write { file: file.clone(), at: 0, bytes: text }),
+            Deed::Wrote(Call::Sync { file }),
+            Deed::Wrote(Call::SyncDirectory),
+            Deed::Syncs,
+        ];
+        assert_eq!(guest.system().take_deeds(), calls);
+        assert_eq!(guest.go_on(), None, "the disk has not answered");
+        guest.system().synced(false);
+        assert_eq!(guest.go_on(), Some(End::Exited(29)), "the disk failed: EIO");
+    }
+}
+
+#[test]
+fn a_packed_file_can_be_read_and_not_written() {
+    let reads = "(drop (call $read (i32.const 4) (i32.const 0) (i32.const 1) (i32.const 20)))";
+    for (guest, end) in
+        started(&format!("{} {reads} {SAYS_HELLO} (call $exit {WRITES})", opens(110)))
+    {
+        assert_eq!(guest.system().take_deeds(), [Deed::Said("seven".into())]);
+        assert_eq!(end, Some(End::Exited(69)), "EROFS");
+    }
 }
 
 #[test]
 fn what_no_simulated_program_can_do_is_named() {
-    let failed = |main: &str| match started(main).1 {
-        Some(End::Failed(why)) => why,
-        other => panic!("{other:?}"),
-    };
-    assert!(failed("(loop $forever (br $forever))").starts_with("it computes for ever"));
-    let accepts = "(drop (call $accept (i32.const 3) (i32.const 0) (i32.const 0)))";
-    assert!(failed(accepts).starts_with("it uses a socket"));
-    assert!(failed("unreachable").contains("unreachable"));
-    let outside =
-        "(drop (call $write (i32.const 1) (i32.const 70000) (i32.const 1) (i32.const 0)))";
-    assert!(failed(outside).contains("outside of its memory"));
+    for (main, why) in [
+        ("(loop $forever (br $forever))", "it computes for ever"),
+        ("(drop (call $accept (i32.const 3) (i32.const 0) (i32.const 0)))", "it uses a socket"),
+        ("unreachable", "it aborted"),
+        ("(drop (i32.load (i32.const 70000)))", "it accessed an address outside of its memory"),
+        ("(call_indirect (i32.const 0))", "it called through an invalid function pointer"),
+        (
+            "(drop (i32.div_u (i32.const 1) (i32.load (i32.const 900))))",
+            "it divided an integer by zero",
+        ),
+        ("(drop (i32.trunc_f32_s (f32.const nan)))", "the result of a division or conversion"),
+        (
+            "(drop (call $write (i32.const 1) (i32.const 70000) (i32.const 1) (i32.const 0)))",
+            "it gave an address outside of its memory",
+        ),
+    ] {
+        for (_, end) in started(main) {
+            assert!(
+                matches!(&end, Some(End::Failed(it)) if it.starts_with(why)),
+                "{main}: {end:?}"
+            );
+        }
+    }
 }
 
 #[test]
 fn a_file_that_is_no_program_for_wasi_says_what_it_is() {
-    let refused = |bytes: &[u8]| {
-        let path = std::env::temp_dir().join(format!("sim-{}-{}", std::process::id(), bytes.len()));
-        std::fs::write(&path, bytes).expect("it can be written");
-        let refused = Program::read(&path.to_string_lossy()).expect_err("it is none");
-        std::fs::remove_file(path).expect("it was written");
-        refused
-    };
+    let refused = |bytes: &[u8]| read(bytes).expect_err("it is none");
     assert!(refused(b"\x7fELF").contains("a program for this machine"));
     assert!(refused(b"#!/usr/bin/python3").contains("a script"));
     assert!(refused(b"\0asm\x0d\0\x01\0").contains("a component"));
-    let library = wat::parse_str("(module)").expect("it is WebAssembly");
-    assert!(refused(&library).contains("has no `main`"));
-    let threads = r#"(module (import "wasi" "thread-spawn" (func)) (func (export "_start")))"#;
-    assert!(
-        refused(&wat::parse_str(threads).expect("it is WebAssembly")).contains("needs threads")
-    );
+    let (main, memory) = (r#"(func (export "_start"))"#, r#"(memory (export "memory") 1)"#);
+    for (fields, why) in [
+        (String::new(), "has no `main`"),
+        (r#"(memory (export "_start") 1)"#.into(), "has no `main`"),
+        (format!(r#"(import "wasi" "thread-spawn" (func)) {main}"#), "needs threads"),
+        (
+            format!(r#"(import "wasi_snapshot_preview1" "fd_read" (func)) {main}"#),
+            "needs more than WASI",
+        ),
+        (main.into(), "exports no `memory`"),
+        (format!(r#"{main} (memory (export "memory") 20000)"#), "more than one gigabyte"),
+        (
+            format!(r#"{main} {memory} (@custom "sim:file:../a" "")"#),
+            "a wrong section `sim:file:../a`",
+        ),
+        (format!(r#"{main} {memory} (@custom "sim:env" "A")"#), "a wrong section `sim:env`"),
+    ] {
+        let refused = refused(&wat::parse_str(format!("(module {fields})")).expect("WebAssembly"));
+        assert!(refused.contains(why), "{refused}");
+    }
     assert!(Program::read("no such file").expect_err("it is not there").starts_with("cannot read"));
 }

@@ -15,4 +15,5 @@ pub(crate) const NOENT: Errno = 44;
 pub(crate) const NOTDIR: Errno = 54;
 pub(crate) const NOTEMPTY: Errno = 55;
 pub(crate) const NOTSUP: Errno = 58;
+pub(crate) const ROFS: Errno = 69;
 pub(crate) const SPIPE: Errno = 70;

@@ -2,19 +2,25 @@
 //!
 //! A name may have slashes, and a folder is there as long as a file is in it or the process that made it runs. An `fsync`
 //! makes a file durable with its name, as the common file systems of Linux do: they commit the change of the folder
-//! together with the file (Pillai et al. 2014, table 1).
+//! together with the file (Pillai et al. 2014, table 1). The files that are packed into the program lie beside
+//! these, and cannot be changed.
 
 use std::collections::BTreeSet;
+use std::ops::Bound;
 
 use sim_core::files::{Call, Files};
 
-use super::errno::{BADF, EXIST, Errno, INVAL, ISDIR, NOENT, NOTDIR, NOTEMPTY, NOTSUP, OK, SPIPE};
+use super::errno::{
+    BADF, EXIST, Errno, INVAL, ISDIR, NOENT, NOTDIR, NOTEMPTY, NOTSUP, OK, ROFS, SPIPE,
+};
 use super::memory::Memory;
 use super::{Deed, Stop, System, Waits, streams};
+use crate::packed::PackedFiles;
 
 /// The files, and the descriptors of a process.
 pub(super) struct Folder {
     files: Files,
+    packed: PackedFiles,
     /// The folders that this process made.
     made: BTreeSet<String>,
     /// The file or folder of each descriptor, from that of the root on.
@@ -38,9 +44,9 @@ const DIRECTORY: u8 = 3;
 const REGULAR_FILE: u8 = 4;
 
 impl Folder {
-    pub(super) fn new(files: Files) -> Self {
+    pub(super) fn new(files: Files, packed: PackedFiles) -> Self {
         let root = Open { path: String::new(), is_folder: true, at: 0, appends: false };
-        Self { files, made: BTreeSet::new(), open: vec![Some(root)] }
+        Self { files, packed, made: BTreeSet::new(), open: vec![Some(root)] }
     }
 
     pub(super) fn is_open(&self, descriptor: u64) -> bool {
@@ -57,29 +63,42 @@ impl Folder {
         self.open.get_mut(place)?.as_mut()
     }
 
+    fn read(&self, path: &str) -> Option<&[u8]> {
+        self.packed.get(path).map(AsRef::as_ref).or_else(|| self.files.read(path))
+    }
+
+    fn is_packed(&self, path: &str) -> bool {
+        self.packed.contains_key(path)
+    }
+
+    /// The paths of the files that begin with a text.
+    fn below<'a>(&'a self, prefix: &'a str) -> impl Iterator<Item = &'a str> {
+        let packed = self.packed.range::<str, _>((Bound::Included(prefix), Bound::Unbounded));
+        let is_below = move |name: &&str| name.starts_with(prefix);
+        let packed = packed.map(|(name, _)| name.as_str()).take_while(is_below);
+        packed.chain(self.files.iter().map(|(name, _)| name).filter(is_below))
+    }
+
     fn is_folder(&self, path: &str) -> bool {
         let below = format!("{path}/");
-        path.is_empty()
-            || self.made.contains(path)
-            || self.files.iter().any(|(name, _)| name.starts_with(&below))
+        path.is_empty() || self.made.contains(path) || self.below(&below).next().is_some()
     }
 
     fn kind(&self, path: &str) -> Option<u8> {
-        match self.files.read(path) {
+        match self.read(path) {
             Some(_) => Some(REGULAR_FILE),
             None => self.is_folder(path).then_some(DIRECTORY),
         }
     }
 
     fn length(&self, path: &str) -> u64 {
-        self.files.read(path).map_or(0, |bytes| bytes.len() as u64)
+        self.read(path).map_or(0, |bytes| bytes.len() as u64)
     }
 
     /// The names in a folder, each with its kind.
     fn entries(&self, folder: &str) -> Vec<(String, u8)> {
         let prefix = if folder.is_empty() { String::new() } else { format!("{folder}/") };
-        let files = self.files.iter().map(|(name, _)| name);
-        let names = files.chain(self.made.iter().map(String::as_str));
+        let names = self.below(&prefix).chain(self.made.iter().map(String::as_str));
         let names = names.filter_map(|name| name.strip_prefix(&prefix)?.split('/').next());
         let names: BTreeSet<&str> = names.filter(|name| !name.is_empty()).collect();
         let entry = |name: &str| {
@@ -154,6 +173,9 @@ impl System {
         if is_folder && how & TRUNCATE != 0 {
             return Ok(ISDIR);
         }
+        if how & TRUNCATE != 0 && self.folder.is_packed(&path) {
+            return Ok(ROFS);
+        }
         if how & TRUNCATE != 0 && self.folder.length(&path) > 0 {
             self.change(Call::Truncate { file: path.clone(), length: 0 });
         }
@@ -193,7 +215,7 @@ impl System {
         if open.is_folder {
             return Ok(ISDIR);
         }
-        let contents = self.folder.files.read(&open.path).unwrap_or_default();
+        let contents = self.folder.read(&open.path).unwrap_or_default();
         let mut read = 0;
         for (buffer, room) in memory.buffers(list, count)? {
             let from = usize::try_from(at).unwrap_or(usize::MAX).min(contents.len());
@@ -241,6 +263,9 @@ impl System {
         if open.is_folder {
             return Ok(ISDIR);
         }
+        if self.folder.is_packed(&open.path) {
+            return Ok(ROFS);
+        }
         let file = open.path.clone();
         let mut bytes = Vec::new();
         for (buffer, size) in memory.buffers(list, count)? {
@@ -283,12 +308,12 @@ impl System {
 
     pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Result<Errno, Stop> {
         let Some(open) = self.folder.open(args[0]) else { return Ok(BADF) };
-        if !open.is_folder {
+        if !open.is_folder && !self.folder.is_packed(&open.path) {
             let file = open.path.clone();
             self.deeds.push(Deed::Wrote(Call::Sync { file }));
         }
         self.deeds.extend([Deed::Wrote(Call::SyncDirectory), Deed::Syncs]);
-        Err(Stop::Waits(Waits::Disk))
+        Err(Stop::Waits(Waits::Disk(None)))
     }
 
     pub(super) fn fd_fdstat_get(
@@ -361,6 +386,9 @@ impl System {
         args: &[u64],
     ) -> Result<Errno, Stop> {
         let Some(open) = self.folder.open(args[0]) else { return Ok(BADF) };
+        if self.folder.is_packed(&open.path) {
+            return Ok(ROFS);
+        }
         let file = open.path.clone();
         match usize::try_from(args[1]) {
             Ok(length) if length <= LARGEST_FILE => self.change(Call::Truncate { file, length }),
@@ -460,6 +488,7 @@ impl System {
             Err(error) => return Ok(error),
         };
         match self.folder.kind(&path) {
+            Some(_) if self.folder.is_packed(&path) => return Ok(ROFS),
             Some(REGULAR_FILE) => self.change(Call::Remove { file: path }),
             Some(_) => return Ok(ISDIR),
             None => return Ok(NOENT),
@@ -479,6 +508,7 @@ impl System {
             (Err(error), _) | (_, Err(error)) => return Ok(error),
         };
         match self.folder.kind(&from) {
+            Some(_) if self.folder.is_packed(&from) || self.folder.is_packed(&to) => Ok(ROFS),
             Some(REGULAR_FILE) => {
                 // Open files keep their contents under the new name.
                 for open in self.folder.open.iter_mut().flatten().filter(|open| open.path == from) {

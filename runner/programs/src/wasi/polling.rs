@@ -6,6 +6,13 @@ use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
 use super::{DATE, Stop, System, Waits};
 
+/// How often a program may look for input in vain, and without a timeout, before it counts as busy-waiting.
+const MOST_LOOKS: u32 = 64;
+
+/// The time that each further look takes, unless input arrives. Computing takes no simulated time, so such a loop would
+/// never let the next event happen.
+const A_LOOK_NS: u64 = 1_000_000;
+
 /// A `poll_oneoff` that waits.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Poll {
@@ -72,10 +79,26 @@ impl System {
         let subscriptions =
             (0..*number).map(|place| self.subscription(memory, list + SIZE * place));
         let subscriptions = subscriptions.collect::<Result<_, _>>()?;
-        let poll = Poll { subscriptions, events: *events, count: *count };
+        let mut poll = Poll { subscriptions, events: *events, count: *count };
+        self.slow_down_busy_waiting(&mut poll);
         match self.ready(memory, &poll)? {
             Some(done) => Ok(done),
             None => Err(Stop::Waits(Waits::Poll(poll))),
+        }
+    }
+
+    fn slow_down_busy_waiting(&mut self, poll: &mut Poll) {
+        let is_input = |it: &Subscription| it.to == Event::Read { file: 0 };
+        let is_in_vain = poll.subscriptions.iter().any(is_input)
+            && !self.streams.has_input()
+            && poll.deadline().is_some_and(|due| due.as_nanos() <= self.monotonic);
+        self.looks = if is_in_vain { self.looks.saturating_add(1) } else { 0 };
+        if self.looks > MOST_LOOKS {
+            for subscription in &mut poll.subscriptions {
+                if let Event::Clock { at } = &mut subscription.to {
+                    *at = self.monotonic.saturating_add(A_LOOK_NS).max(*at);
+                }
+            }
         }
     }
 

@@ -1,0 +1,195 @@
+//! The interpreter, wasmi. A call that waits ends with an error, and is resumed with its result.
+
+use std::fmt;
+use std::sync::LazyLock;
+
+use wasmi::errors::HostError;
+use wasmi::{
+    Caller, Config, Engine, Error, FuncType, Linker, Memory, Module, OperatorCost, ResumableCall,
+    ResumableCallHostTrap, Store, StoreLimits, StoreLimitsBuilder, TrapCode, Val, ValType,
+};
+
+use super::{Instance, MOST_INSTRUCTIONS, MOST_MEMORY, MOST_STACK, Shared, Trap};
+use crate::wasi::{self, End, FUNCTIONS};
+
+/// Only one engine: its programs can share their functions.
+static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
+    let mut config = Config::default();
+    // With fuel, a loop without end ends at the same instruction in every run.
+    config.consume_fuel(true).operator_cost(costs());
+    // Such a function would run before `_start`, where it cannot wait.
+    config.allow_start_fn(false);
+    // The default, a thousand calls, is less than CPython and Go allow. A compiled call takes 16 bytes at least.
+    config.set_max_recursion_depth(MOST_STACK / 16).set_max_stack_height(8 * MOST_STACK);
+    Engine::new(&config)
+});
+
+/// The fuel of one step. A unit is a call, a branch of an `if` or a round of a loop: some five instructions.
+const FUEL: u64 = MOST_INSTRUCTIONS / 5;
+
+/// The common instructions are free. wasmi charges each round of a loop for its whole body, also for the cases of a `switch`
+/// that it skips; the main loop of CPython, or of any long function in Go, would use up all fuel within a fraction of a second.
+fn costs() -> OperatorCost {
+    macro_rules! free {
+        ($($name:ident)*) => { OperatorCost { $($name: 0,)* ..OperatorCost::default() } };
+    }
+    free! {
+        if_ br br_if br_table call call_indirect select local_get local_set local_tee global_get global_set
+        i32_const i32_load i32_load8_s i32_load8_u i32_load16_s i32_load16_u i32_store i32_store8 i32_store16
+        i32_eqz i32_eq i32_ne i32_lt_s i32_lt_u i32_gt_s i32_gt_u i32_le_s i32_le_u i32_ge_s i32_ge_u
+        i32_add i32_sub i32_mul i32_and i32_or i32_xor i32_shl i32_shr_s i32_shr_u i32_wrap_i64
+        i64_const i64_load i64_load8_u i64_load16_u i64_load32_s i64_load32_u i64_store i64_store8 i64_store16 i64_store32
+        i64_eqz i64_eq i64_ne i64_lt_s i64_lt_u i64_gt_s i64_gt_u i64_le_s i64_le_u i64_ge_s i64_ge_u
+        i64_add i64_sub i64_mul i64_and i64_or i64_xor i64_shl i64_shr_s i64_shr_u i64_extend_i32_s i64_extend_i32_u
+    }
+}
+
+/// The functions that programs may import.
+static LINKER: LazyLock<Linker<Host>> = LazyLock::new(|| {
+    let mut linker = Linker::new(&ENGINE);
+    for (name, arguments, function) in FUNCTIONS {
+        let call = |caller: Caller<'_, Host>, given: &[Val], result: &mut [Val]| {
+            call(*function, caller, given, result)
+        };
+        linker
+            .func_new(wasi::MODULE, name, signature(name, arguments), call)
+            .expect("each has its own name");
+    }
+    linker
+});
+
+/// A valid program.
+pub(crate) struct Code(pub(crate) Module);
+
+/// Everything that an instance reaches outside of its memory.
+struct Host {
+    system: Shared,
+    limits: StoreLimits,
+    memory: Option<Memory>,
+    /// The end to which the last call led.
+    end: Option<End>,
+}
+
+struct Interpreted {
+    module: Module,
+    store: Store<Host>,
+    /// The call in which it waits; `None` before it has begun.
+    waits: Option<ResumableCallHostTrap>,
+}
+
+impl Code {
+    pub(crate) fn new(bytes: &[u8]) -> Result<Self, Error> {
+        Module::new(&ENGINE, bytes).map(Self)
+    }
+
+    pub(super) fn instance(&self, system: Shared) -> Box<dyn Instance> {
+        let limits = StoreLimitsBuilder::new().memory_size(MOST_MEMORY).build();
+        let mut store = Store::new(&ENGINE, Host { system, limits, memory: None, end: None });
+        store.limiter(|host| &mut host.limits);
+        Box::new(Interpreted { module: self.0.clone(), store, waits: None })
+    }
+}
+
+impl Instance for Interpreted {
+    fn go_on(&mut self) -> Result<(), End> {
+        let call = match self.waits.take() {
+            None => self.begin(),
+            Some(call) => {
+                let memory = self.store.data().memory.expect("it has begun");
+                let (bytes, host) = memory.data_and_store_mut(&mut self.store);
+                let answer = host.system.lock().answer(&mut wasi::Memory(bytes))?;
+                let Some(answer) = answer else {
+                    self.waits = Some(call);
+                    return Ok(());
+                };
+                let fuel = self.store.set_fuel(FUEL);
+                fuel.and_then(|()| {
+                    call.resume(&mut self.store, &[Val::I32(answer.into())], &mut [])
+                })
+            }
+        };
+        match (call, self.store.data_mut().end.take()) {
+            (_, Some(end)) => Err(end),
+            (Ok(ResumableCall::HostTrap(call)), None) => {
+                self.waits = Some(call);
+                Ok(())
+            }
+            (Ok(ResumableCall::Finished), None) => Err(End::Exited(0)),
+            (Ok(ResumableCall::OutOfFuel(_)), None) => Err(Trap::Fuel.into()),
+            (Err(error), None) => Err(ended(&error)),
+        }
+    }
+}
+
+impl Interpreted {
+    fn begin(&mut self) -> Result<ResumableCall, Error> {
+        let store = &mut self.store;
+        store.set_fuel(FUEL)?;
+        let instance = LINKER.instantiate_and_start(&mut *store, &self.module)?;
+        store.data_mut().memory = instance.get_memory(&*store, "memory");
+        let main = instance.get_func(&*store, "_start").expect("it was there when it was read");
+        main.call_resumable(store, &[], &mut [])
+    }
+}
+
+/// The type of a function of the system.
+pub(crate) fn signature(name: &str, arguments: &str) -> FuncType {
+    let number = |it| if it == 'I' { ValType::I64 } else { ValType::I32 };
+    let arguments: Vec<ValType> = arguments.chars().map(number).collect();
+    FuncType::new(arguments, wasi::returns(name).then_some(ValType::I32))
+}
+
+fn call(
+    function: wasi::Function,
+    mut caller: Caller<'_, Host>,
+    given: &[Val],
+    result: &mut [Val],
+) -> Result<(), Error> {
+    let memory = caller.data().memory.expect("it was there when it was read");
+    let given: Vec<u64> = given.iter().map(unsigned).collect();
+    let (bytes, host) = memory.data_and_store_mut(&mut caller);
+    match host.system.lock().call(function, &mut wasi::Memory(bytes), &given) {
+        Ok(Some(answer)) => {
+            result[0] = Val::I32(answer.into());
+            return Ok(());
+        }
+        Ok(None) => {}
+        Err(end) => host.end = Some(end),
+    }
+    Err(Error::host(Stopped))
+}
+
+fn unsigned(value: &Val) -> u64 {
+    match value {
+        Val::I32(number) => number.cast_unsigned().into(),
+        Val::I64(number) => number.cast_unsigned(),
+        _ => unreachable!("WASI has no other numbers"),
+    }
+}
+
+fn ended(error: &Error) -> End {
+    End::from(match error.as_trap_code() {
+        Some(TrapCode::UnreachableCodeReached) => Trap::Unreachable,
+        Some(TrapCode::MemoryOutOfBounds) => Trap::Memory,
+        Some(
+            TrapCode::TableOutOfBounds | TrapCode::IndirectCallToNull | TrapCode::BadSignature,
+        ) => Trap::Call,
+        Some(TrapCode::IntegerDivisionByZero) => Trap::DivisionByZero,
+        Some(TrapCode::IntegerOverflow | TrapCode::BadConversionToInteger) => Trap::Overflow,
+        Some(TrapCode::StackOverflow) => Trap::Stack,
+        Some(TrapCode::OutOfFuel) => Trap::Fuel,
+        _ => return End::Failed(error.to_string()),
+    })
+}
+
+/// The error by which a function of the system stops the program.
+#[derive(Debug)]
+struct Stopped;
+
+impl HostError for Stopped {}
+
+impl fmt::Display for Stopped {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a call of the system waits, or ended the program")
+    }
+}

@@ -1,0 +1,254 @@
+//! The properties of the states that programs publish. Each judges the state that a node has at the end of a step, and
+//! only after a step in which the node published one.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+use serde_json::Value;
+use sim_core::check::{Goal, Invariant, Step};
+use sim_core::context::Effect;
+use sim_core::{Cluster, NodeId, Time};
+
+use crate::config::Config;
+use crate::node::Node;
+use crate::published::{LEADER, PUBLISHED, State};
+
+/// The name of the node, and the state that it published in this step.
+fn published<'a>(step: &Step<'a, Node>) -> Option<(&'a str, &'a State)> {
+    let is_news =
+        |effect: &Effect<Node>| matches!(effect, Effect::Reached { point } if *point == PUBLISHED);
+    let node = step.state.filter(|_| step.effects.iter().any(is_news))?;
+    Some((node.name(), node.state()?))
+}
+
+/// The fields that a property judges.
+#[derive(Clone, Hash)]
+struct Fields {
+    property: &'static str,
+    names: Vec<String>,
+}
+
+impl Fields {
+    /// Those that any node's config names.
+    fn of(
+        cluster: &Cluster<Config>,
+        property: &'static str,
+        named: fn(&Config) -> &Vec<String>,
+    ) -> Self {
+        let configs = (0..cluster.size()).map(|node| cluster.config(NodeId(node)));
+        let mut names: Vec<String> = configs.flat_map(named).cloned().collect();
+        names.sort();
+        names.dedup();
+        Self { property, names }
+    }
+
+    /// A property without fields would hold for every program.
+    fn are_named(&self) -> Result<(), String> {
+        if !self.names.is_empty() {
+            return Ok(());
+        }
+        let property = self.property;
+        Err(format!(
+            "the scenario names no field for it; write `config: {{ state: {{ {property}: [FIELD] }} }}`"
+        ))
+    }
+
+    /// Each field of a state, or each entry of a field that is a list or an object, by its path. `null` is no value.
+    fn entries<'a>(
+        &self,
+        node: &str,
+        state: &'a State,
+    ) -> Result<Vec<(String, &'a Value)>, String> {
+        let mut entries = Vec::new();
+        for name in &self.names {
+            match state.field(name).map_err(|why| format!("{node} published {why}"))? {
+                Value::Array(list) => {
+                    entries
+                        .extend((0_u64..).zip(list).map(|(at, it)| (format!("{name}[{at}]"), it)));
+                }
+                Value::Object(map) => {
+                    entries.extend(map.iter().map(|(key, it)| (format!("{name}[{key}]"), it)));
+                }
+                value => entries.push((name.clone(), value)),
+            }
+        }
+        entries.retain(|(_, value)| !value.is_null());
+        Ok(entries)
+    }
+}
+
+/// No number falls on a node, not even across a crash.
+#[derive(Clone, Hash)]
+pub(crate) struct NeverFalls {
+    fields: Fields,
+    highest: BTreeMap<(NodeId, String), i128>,
+}
+
+impl NeverFalls {
+    pub(crate) const NAME: &str = "never_falls";
+
+    pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
+        let fields = Fields::of(cluster, Self::NAME, |config| &config.state.never_falls);
+        Self { fields, highest: BTreeMap::new() }
+    }
+}
+
+impl Invariant<Node> for NeverFalls {
+    fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
+        self.fields.are_named()?;
+        let Some((node, state)) = published(step) else { return Ok(()) };
+        for (path, value) in self.fields.entries(node, state)? {
+            let Some(now) = value.as_number().and_then(serde_json::Number::as_i128) else {
+                return Err(format!(
+                    "{node} published {value} as `{path}`; publish a whole number"
+                ));
+            };
+            match self.highest.insert((step.node, path.clone()), now) {
+                Some(was) if now < was => {
+                    return Err(format!("`{path}` of {node} fell from {was} to {now}"));
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}
+
+/// All nodes that ever have a value at a place have the same one.
+#[derive(Clone, Hash)]
+pub(crate) struct Agreement {
+    fields: Fields,
+    /// The first value of each path, and the node that published it.
+    decided: BTreeMap<String, (Value, String)>,
+}
+
+impl Agreement {
+    pub(crate) const NAME: &str = "agreement";
+
+    pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
+        let fields = Fields::of(cluster, Self::NAME, |config| &config.state.agreement);
+        Self { fields, decided: BTreeMap::new() }
+    }
+}
+
+impl Invariant<Node> for Agreement {
+    fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
+        self.fields.are_named()?;
+        let Some((node, state)) = published(step) else { return Ok(()) };
+        for (path, value) in self.fields.entries(node, state)? {
+            match self.decided.entry(path) {
+                Entry::Vacant(place) => drop(place.insert((value.clone(), node.into()))),
+                Entry::Occupied(place) if place.get().0 == *value => {}
+                Entry::Occupied(place) => {
+                    let (path, (was, first)) = (place.key(), place.get());
+                    return Err(format!("`{path}` is {value} on {node}, and was {was} on {first}"));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The leader of each term.
+#[derive(Clone, Default, Hash)]
+pub(crate) struct OneLeaderPerTerm(BTreeMap<String, String>);
+
+impl Invariant<Node> for OneLeaderPerTerm {
+    fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
+        let Some((node, state)) = published(step) else { return Ok(()) };
+        let field = |name| state.field(name).map_err(|why| format!("{node} published {why}"));
+        if field("role")? != LEADER {
+            return Ok(());
+        }
+        let term = field("term")?;
+        let first = self.0.entry(term.to_string()).or_insert_with(|| node.into());
+        if first == node {
+            return Ok(());
+        }
+        Err(format!("{first} and {node} both were the leader of term {term}"))
+    }
+}
+
+/// All programs that are up have the same values, and keep them to the end.
+pub(crate) struct Converged {
+    fields: Fields,
+    /// The values of each of these nodes as a text, or why it has none.
+    nodes: BTreeMap<NodeId, (String, Result<String, String>)>,
+    /// The number of nodes that have each.
+    counts: BTreeMap<Result<String, String>, usize>,
+    since: Option<Time>,
+}
+
+impl Converged {
+    pub(crate) const NAME: &str = "converged";
+
+    pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
+        let fields = Fields::of(cluster, Self::NAME, |config| &config.state.converged);
+        Self { fields, nodes: BTreeMap::new(), counts: BTreeMap::new(), since: None }
+    }
+
+    fn values(&self, state: &State) -> Result<String, String> {
+        let value = |name: &String| Ok(format!("`{name}` {}", state.field(name)?));
+        let values: Result<Vec<String>, String> = self.fields.names.iter().map(value).collect();
+        values.map(|values| values.join(", "))
+    }
+
+    fn forget(&mut self, node: NodeId) {
+        let Some((_, values)) = self.nodes.remove(&node) else { return };
+        if let Entry::Occupied(mut count) = self.counts.entry(values) {
+            *count.get_mut() -= 1;
+            if *count.get() == 0 {
+                count.remove();
+            }
+        }
+    }
+
+    fn judge(&mut self, now: Time) {
+        let are_equal = self.counts.len() == 1 && self.counts.keys().all(Result::is_ok);
+        let is_met = are_equal && !self.fields.names.is_empty();
+        self.since = is_met.then(|| self.since.unwrap_or(now));
+    }
+}
+
+impl Goal<Node> for Converged {
+    fn observe(&mut self, step: &Step<'_, Node>) {
+        let Some(node) = step.state.filter(|node| !node.is_service()) else { return };
+        let values = match published(step) {
+            Some((_, state)) => self.values(state),
+            None if self.nodes.contains_key(&step.node) => return,
+            None => Err("no state".into()),
+        };
+        self.forget(step.node);
+        *self.counts.entry(values.clone()).or_default() += 1;
+        self.nodes.insert(step.node, (node.name().into(), values));
+        self.judge(step.time);
+    }
+
+    fn crashed(&mut self, time: Time, node: NodeId) {
+        self.forget(node);
+        self.judge(time);
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    // Replicas are equal at their start, too.
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn waiting_for(&self) -> String {
+        if let Err(why) = self.fields.are_named() {
+            return why;
+        }
+        let told = |(node, values): &(String, Result<String, String>)| {
+            let (Ok(text) | Err(text)) = values;
+            format!("{node} published {text}")
+        };
+        let mut nodes = self.nodes.values();
+        let Some(first) = nodes.next() else { return "no program is up".into() };
+        let other = nodes.find(|(_, values)| *values != first.1);
+        [first].into_iter().chain(other).map(told).collect::<Vec<_>>().join("; ")
+    }
+}

@@ -1,0 +1,89 @@
+//! Programs, written as WebAssembly text, as the nodes of whole scenarios.
+
+mod messages;
+mod published;
+mod runtimes;
+
+use std::fmt::Write as _;
+
+use serde_json::{Value, json};
+use sim_runner_lib::Catalogue;
+use sim_runner_lib::scenario::Source;
+use sim_runner_lib::summary::Summary;
+
+/// A second without clients and faults.
+const IDLE: &str = "run: { for: 1s, seeds: 0..1 }\nexpect: { always: [no_panic] }";
+
+/// The sweep of a scenario with a node for each program, or the errors in that scenario.
+fn try_sweep(programs: &[String], scenario: &str) -> Result<Summary, String> {
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut text = format!("protocol: maelstrom\n{scenario}\nnodes:\n");
+    for (node, program) in programs.iter().enumerate() {
+        let file = folder.path().join(format!("{node}.wasm"));
+        std::fs::write(&file, wat::parse_str(program).expect("it is WebAssembly")).expect("a file");
+        writeln!(text, "  - {{ name: n{node}, config: {{ program: '{}' }} }}", file.display())
+            .expect("a string takes all");
+    }
+    let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
+    let prepared =
+        catalogue.prepare(&Source::new("test.yaml", text)).map_err(|it| it.to_string())?;
+    let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
+    prepared.seeds().for_each(|seed| summary.add(&worker.run(seed)));
+    Ok(summary)
+}
+
+fn sweep(programs: &[String], scenario: &str) -> Summary {
+    try_sweep(programs, scenario).unwrap_or_else(|errors| panic!("{errors}"))
+}
+
+/// The first violation of a sweep, as its property and its message; empty if there is none.
+fn violation(summary: &Summary) -> String {
+    let first = summary.failures.values().find_map(|failures| failures.lowest.first());
+    first.map_or_else(String::new, |it| {
+        format!("{}: {}", it.violation.property, it.violation.message)
+    })
+}
+
+fn faults(summary: &Summary) -> u64 {
+    summary.totals.faults.iter().sum()
+}
+
+/// A program that writes the next of these groups of messages after each read of its input. `$` in a message stands for
+/// the input of that read, which a test can thus see.
+fn player(groups: &[Vec<Value>]) -> String {
+    let (mut data, mut main, mut at) = (String::new(), String::new(), 8192);
+    for group in groups {
+        main += "(call $hear)";
+        let lines: String = group.iter().map(|message| format!("{message}\n")).collect();
+        for (place, part) in lines.split("\"$\"").enumerate() {
+            if place > 0 {
+                main += "(call $say (i32.const 1024) (i32.sub (i32.load (i32.const 16)) (i32.const 1)))";
+            }
+            let bytes: String = part.bytes().map(|byte| format!("\\{byte:02x}")).collect();
+            data += &format!("(data (i32.const {at}) \"{bytes}\")");
+            main += &format!("(call $say (i32.const {at}) (i32.const {}))", part.len());
+            at += part.len();
+        }
+    }
+    format!(
+        r#"(module
+            (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+            (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+            (memory (export "memory") 1)
+            (data (i32.const 0) "\00\04\00\00\00\10\00\00")
+            {data}
+            (func $hear (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 16))))
+            (func $say (param i32 i32)
+                (i32.store (i32.const 8) (local.get 0)) (i32.store (i32.const 12) (local.get 1))
+                (drop (call $write (i32.const 1) (i32.const 8) (i32.const 1) (i32.const 20))))
+            (func (export "_start") {main} (loop (call $hear) (br 0))))"#
+    )
+}
+
+fn to(receiver: &str, body: Value) -> Value {
+    json!({ "dest": receiver, "body": body })
+}
+
+fn init_ok() -> Value {
+    to("c0", json!({ "type": "init_ok", "in_reply_to": 1 }))
+}

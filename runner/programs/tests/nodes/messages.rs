@@ -1,0 +1,52 @@
+//! Maelstrom's rules for messages.
+
+use serde_json::json;
+
+use crate::{init_ok, player, sweep, to, violation};
+
+const ONE_REQUEST: &str = "
+network: { latency: 1ms }
+clients: { count: 1 }
+script: [{ at: 0s, by: c1, do: echo 7 }]
+run: { for: 6s, seeds: 0..1 }
+expect: { always: [well_formed] }";
+
+#[test]
+fn a_request_waits_for_the_replies_to_init_and_topology() {
+    // The reply to `init` needs a round trip to n1, and the request arrives meanwhile.
+    let topology_ok = to("c0", json!({ "type": "topology_ok", "in_reply_to": 2 }));
+    let greeting = |node| to(node, json!({ "type": "hello" }));
+    let late = [
+        vec![greeting("n1")],
+        vec![init_ok()],
+        vec![topology_ok.clone()],
+        vec![to("x", json!("$"))],
+    ];
+    let other = [vec![init_ok()], vec![topology_ok], vec![greeting("n0")]];
+    let scenario = format!("config: {{ topology: line }}{ONE_REQUEST}");
+    let told = violation(&sweep(&[player(&late), player(&other)], &scenario));
+    let fourth = r#"{"body":{"src":"c1","dest":"n0","body":{"echo":7,"type":"echo","msg_id":1}},"#;
+    assert!(told.contains(fourth), "{told}");
+}
+
+#[test]
+fn a_missing_or_wrong_reply_to_init_is_named() {
+    let silent = violation(&sweep(&[player(&[])], ONE_REQUEST));
+    assert!(silent.contains("the program of n0 did not reply to `init` within 5s"), "{silent}");
+    let error = to("c0", json!({ "type": "error", "in_reply_to": 1 }));
+    let wrong = violation(&sweep(&[player(&[vec![error]])], ONE_REQUEST));
+    assert!(wrong.contains("replied to `init` with another type than `init_ok`"), "{wrong}");
+}
+
+#[test]
+fn a_request_that_is_forwarded_as_it_is_comes_from_its_client() {
+    let forward = json!({ "src": "c1", "dest": "n1", "body": { "type": "echo" } });
+    let proxy = player(&[vec![init_ok()], vec![forward]]);
+    let shows = player(&[vec![init_ok()], vec![to("x", json!("$"))]]);
+    let told = violation(&sweep(&[proxy.clone(), shows], ONE_REQUEST));
+    assert!(told.contains(r#"{"src":"c1","dest":"n1","body":{"type":"echo"}}"#), "{told}");
+
+    let reply = to("c1", json!({ "type": "echo_ok", "echo": 7, "in_reply_to": 1 }));
+    let summary = sweep(&[proxy, player(&[vec![init_ok()], vec![reply]])], ONE_REQUEST);
+    assert_eq!((violation(&summary), summary.latencies.count()), (String::new(), 1));
+}
