@@ -1,0 +1,18 @@
+about: Maelstrom's workload kafka, without faults.
+protocol: maelstrom
+nodes:
+  - n0
+  - n1
+  - n2
+  - { name: lin-kv, config: { service: lin-kv }, spared: true }
+  - { name: seq-kv, config: { service: seq-kv }, spared: true }
+  - { name: lww-kv, config: { service: lww-kv }, spared: true }
+  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+config: { workload: kafka }
+network: { latency: 1ms..10ms }
+clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 3, mix: { send: 50%, poll: 35%, commit: 10%, assign: 5% } }
+script:
+  - { at: 8s, through: n0, do: drain 3, expect: ok }
+run: { for: 10s, seeds: 0..100 }
+measure: [latency, messages_per_request]
+expect: { always: [well_formed, logs_keep_order] }

@@ -1,0 +1,16 @@
+about: Maelstrom's workload lin-kv, without faults.
+protocol: maelstrom
+nodes:
+  - n0
+  - n1
+  - n2
+  - { name: lin-kv, config: { service: lin-kv }, spared: true }
+  - { name: seq-kv, config: { service: seq-kv }, spared: true }
+  - { name: lww-kv, config: { service: lww-kv }, spared: true }
+  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+config: { workload: lin-kv }
+network: { latency: 1ms..10ms }
+clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 3, mix: { read: 40%, write: 30%, cas: 30% } }
+run: { for: 10s, seeds: 0..100 }
+measure: [latency, messages_per_request]
+expect: { always: [well_formed, linearizable] }

@@ -1,0 +1,16 @@
+about: Maelstrom's workload echo, under each kind of fault by itself.
+protocol: maelstrom
+nodes: [n0]
+config: { workload: echo }
+network: { latency: 1ms..10ms }
+disk: { fsync: 1ms..5ms }
+clients: { count: 1, think: 20ms..200ms, until: 5s, mix: { echo: 1 } }
+matrix:
+  fault:
+    partition: { faults: [{ partition: "n0 | c1", at: 1s, until: 4s }] }
+    pause: { faults: [{ pause: n0, at: 1s, until: 3s }] }
+    clock jump: { faults: [{ jump: n0, by: -1s, at: 2s }] }
+    crash: { faults: [{ crash: n0, at: 2s, until: 3s }] }
+run: { for: 10s, seeds: 0..20 }
+measure: [latency, messages_per_request]
+expect: { always: [well_formed, echoes] }

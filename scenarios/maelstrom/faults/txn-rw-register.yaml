@@ -1,0 +1,27 @@
+about: Maelstrom's workload txn-rw-register, under each kind of fault by itself.
+protocol: maelstrom
+nodes:
+  - n0
+  - n1
+  - n2
+  - { name: lin-kv, config: { service: lin-kv }, spared: true }
+  - { name: seq-kv, config: { service: seq-kv }, spared: true }
+  - { name: lww-kv, config: { service: lww-kv }, spared: true }
+  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+config: { workload: txn-rw-register }
+network: { latency: 1ms..10ms }
+disk: { fsync: 1ms..5ms }
+clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 5, mix: { register: 1 } }
+matrix:
+  fault:
+    partition: { faults: [{ partition: "n0 | n1,n2", at: 1s, until: 4s }] }
+    one-way cut: { faults: [{ cut: "n0 -> n1,n2", at: 1s, until: 4s }] }
+    dropped messages: { faults: [{ link: all, loss: 20%, at: 1s, until: 4s }] }
+    duplicated messages: { faults: [{ link: all, duplicate: 20%, at: 1s, until: 4s }] }
+    reordered messages: { faults: [{ link: all, latency: 1ms..300ms, at: 1s, until: 4s }] }
+    pause: { faults: [{ pause: n0, at: 1s, until: 3s }] }
+    clock jump: { faults: [{ jump: n0, by: -1s, at: 2s }] }
+    crash: { faults: [{ crash: n0, at: 2s, until: 3s }] }
+run: { for: 10s, seeds: 0..20 }
+measure: [latency, messages_per_request]
+expect: { always: [well_formed, read_committed] }
