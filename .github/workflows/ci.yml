@@ -53,6 +53,16 @@ jobs:
       - uses: actions/checkout@v4
       - run: .ci/install
 
+  compiler:
+    # The runtime that compiles programs in other languages, which `.ci/run` builds only by this name.
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install stable --profile minimal --component clippy
+      - uses: Swatinem/rust-cache@v2
+      - run: .ci/run compiler
+
   programs:
     # Services on the simulated tokio, and production libraries: workspaces of their own, which `.ci/run` does not build.
     if: github.event_name == 'schedule'

@@ -44,12 +44,20 @@ func main() {
 			reply["type"] = "generate_ok"
 			reply["id"] = fmt.Sprintf("%s-%d", request.Dest, count)
 		}
-		text, err := json.Marshal(message{request.Dest, request.Src, reply})
-		if err != nil {
-			log.Fatal(err)
+		// Maelstrom has no node `sim`.
+		if os.Getenv("SIM") != "" {
+			send(request.Dest, "sim", map[string]any{"type": "state", "state": map[string]any{"count": count}})
 		}
-		fmt.Println(string(text))
+		send(request.Dest, request.Src, reply)
 	}
+}
+
+func send(from, to string, body map[string]any) {
+	text, err := json.Marshal(message{from, to, body})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(string(text))
 }
 
 // save replaces the file at once: a crash leaves the old number or the new one.

@@ -1,0 +1,65 @@
+"""Packs scripts with CPython for WASI and its standard library into one program, which `sim` runs as a node.
+
+The files lie in custom sections of the module, so the hash of the program covers them.
+"""
+
+import argparse
+import importlib.util
+import marshal
+import sys
+from pathlib import Path
+
+# Most of the library's size, and of no use to a node.
+LEFT_OUT = {"__pycache__", "ensurepip", "idlelib", "lib2to3", "pydoc_data", "site-packages", "test", "tests", "tkinter"}
+
+
+def number(value):
+    """A length as WebAssembly writes it: LEB128."""
+    return bytes([value]) if value < 128 else bytes([value & 127 | 128]) + number(value >> 7)
+
+
+def section(name, data):
+    name = name.encode()
+    head = number(len(name)) + name
+    return b"\0" + number(len(head) + len(data)) + head + data
+
+
+def library(folder):
+    """The modules, as bytecode if this Python has their version: otherwise a node compiles them at each start."""
+    is_same = folder.name == "python%d.%d" % sys.version_info[:2]
+    if not is_same:
+        print(f"Nodes start several times as fast if {folder.name} runs this script.", file=sys.stderr)
+    for file in sorted(folder.rglob("*.py")):
+        below = file.relative_to(folder)
+        if LEFT_OUT.intersection(below.parts):
+            continue
+        path, data = f"lib/{folder.name}/{below.as_posix()}", file.read_bytes()
+        if is_same:
+            code = compile(data, "/" + path, "exec", dont_inherit=True)
+            path, data = path + "c", importlib.util.MAGIC_NUMBER + bytes(12) + marshal.dumps(code)
+        yield section("sim:file:" + path, data)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("python", type=Path, help="CPython for WASI, such as python.wasm")
+    parser.add_argument("library", type=Path, help="its standard library, such as lib/python3.11")
+    parser.add_argument("scripts", type=Path, nargs="+", help="the script of the node, and the modules that it imports")
+    parser.add_argument("-o", "--output", type=Path, required=True, help="the program")
+    given = parser.parse_args()
+    if not (given.library / "os.py").is_file():
+        parser.error(f"{given.library} has no os.py; name the folder of the standard library, such as lib/python3.11")
+    try:
+        parts = [given.python.read_bytes(), *library(given.library.resolve())]
+        if not parts[0].startswith(b"\0asm"):
+            parser.error(f"{given.python} is no WebAssembly; name a CPython that was built for WASI")
+        parts += [section("sim:file:node/" + script.name, script.read_bytes()) for script in given.scripts]
+        parts.append(section("sim:env", b"PYTHONHOME=/"))
+        # -B: no bytecode on the node's disk. -S: no search for installed packages.
+        parts += [section("sim:arg", it.encode()) for it in ["-B", "-S", "/node/" + given.scripts[0].name]]
+        given.output.write_bytes(b"".join(parts))
+    except OSError as error:
+        parser.error(str(error))
+
+
+main()
