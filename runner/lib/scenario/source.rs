@@ -169,7 +169,10 @@ fn bytes(path: &Path) -> Result<Vec<u8>, Problem> {
             Err(Problem::new("this file is too large").help(help))
         }
         Ok(_) => Ok(bytes),
-        Err(error) if error.kind() == ErrorKind::NotFound => Err(missing(path)),
+        // A browser has no files at all.
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Unsupported) => {
+            Err(missing(path))
+        }
         Err(error) if error.kind() == ErrorKind::PermissionDenied => {
             let help = "it exists: ask its owner for read access";
             Err(Problem::new("you may not read this file").help(help))

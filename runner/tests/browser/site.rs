@@ -106,7 +106,11 @@ fn every_link_of_the_front_page_and_its_form_open_a_run() {
     for link in links.split(' ') {
         assert_eq!(site.open(link).err(), None, "{link}");
         let is_violated = site.browser.text("page.run.verdict") == "violated";
-        assert_eq!(is_violated, link.contains("flaw"), "{link}");
+        assert_eq!(
+            is_violated,
+            link.contains("flaw") || link.contains("coordinator_gone"),
+            "{link}"
+        );
     }
     assert_eq!(site.browser.complaints(), [""; 0]);
 }
