@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 
 use sim_core::check::linearizable::Model;
 use sim_core::check::{Goal, Invariant, Step};
+use sim_core::id::RequestId;
 use sim_core::time::Time;
 use sim_raft::Index;
 
 use super::wire::{Reply, Request};
 use super::{Bank, Ledger, OPENING_BALANCE};
 use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::replies::Accountable;
 
 /// The last entry of each shard that a check has seen applied. All replicas apply the same entries.
 #[derive(Clone, Default, Hash, Debug)]
@@ -81,6 +83,17 @@ impl Goal<Bank> for Settled {
             (0, gained) => format!("the sum of all balances has changed by {gained}"),
             (1, _) => "an account is locked".into(),
             (locked, _) => format!("{locked} accounts are locked"),
+        }
+    }
+}
+
+/// A leader replies with the outcome that the shard of the first account has committed.
+impl Accountable for Bank {
+    fn account(&self, id: RequestId, _: &Request, reply: &Reply) -> Result<(), String> {
+        match self.replicas.iter().find_map(|replica| replica.raft.machine().reply_to(id)) {
+            Some(outcome) if outcome == *reply => Ok(()),
+            Some(outcome) => Err(format!("its ledger has {outcome:?}")),
+            None => Err("its ledger has no outcome".into()),
         }
     }
 }

@@ -9,6 +9,7 @@ use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Scope, 
 use super::wire::{Message, Reply, Request, Timer};
 use super::{Accounts, Bank, Config, Flaw, NeverOverdrawn, Settled};
 use sim_protocol_parts::kv::{self, Key, parse_key};
+use sim_protocol_parts::replies::ReplyFits;
 use sim_protocol_parts::tables::point;
 
 /// Accounts in several regions, and transfers between them.
@@ -92,6 +93,7 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<Transfers>] = &[
     Property::always::<NeverOverdrawn>("never_overdrawn", "no account has a balance below zero"),
+    Property::always::<ReplyFits<Request>>("reply_fits", "each reply is the committed outcome"),
     Property::of_the_history(
         "strictly_serializable",
         "each transaction takes effect at one instant between its request and its reply",
