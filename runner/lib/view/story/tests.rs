@@ -157,9 +157,9 @@ fn of_a_long_run_the_last_events_before_a_violation_are_told_and_the_faults() {
 
 #[test]
 fn writes_that_a_crash_lost_long_before_a_violation_are_told() {
-    let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
-    let mut world = World { faults: vec![fault(4, Some(6), crash)], ..world() };
-    world.disk.fsync = Delay::Fixed(Duration::from_millis(3));
+    let crash = FaultKind::Crash { seats: vec![Seat(1)], mid_step: false };
+    let mut world = World { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
+    world.disk.fsync = Delay::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> = (0..11).map(|n| ask(2 + 8 * n, 0, Request::Put(n))).collect();
     script.push(ask(90, 0, Request::Put(13)));
     let told = run(world, script, StoryOptions::default());
