@@ -120,6 +120,7 @@ impl Chromium {
     }
 
     /// Waits until an expression is true on the page.
+    #[expect(clippy::disallowed_methods, reason = "a browser lives in real time")]
     pub(super) fn wait_until(&mut self, expression: &str) {
         let since = Instant::now();
         let ask = json!({ "expression": expression, "returnByValue": true });

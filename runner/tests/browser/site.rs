@@ -20,6 +20,10 @@ struct Site {
 }
 
 impl Site {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the host answers while the test waits for the browser"
+    )]
     fn new() -> Self {
         let folder = PathBuf::from(std::env::var_os("SITE").expect("SITE names the folder"));
         let host = Arc::new(Server::http("127.0.0.1:0").expect("a free port"));
@@ -117,6 +121,7 @@ fn every_link_of_the_front_page_and_its_form_open_a_run() {
 
 #[test]
 #[ignore = "needs Chromium and the built page; .ci/run site has both"]
+#[expect(clippy::disallowed_methods, reason = "a browser lives in real time")]
 fn a_changed_run_is_a_link_and_can_be_saved() {
     let mut site = Site::new();
     let unchanged = site.open("?scenario=raft/lossy&set=run.for=5s&seed=3").expect("a run");
