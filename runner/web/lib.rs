@@ -1,7 +1,7 @@
 //! The engine as WebAssembly: the query of an address in, the page of its run out.
 //!
-//! The module imports nothing. It shares one buffer with `index.html`, which calls [`room`], writes the query there, calls
-//! [`answer`], and reads [`length`] bytes from [`start`] on.
+//! The module imports nothing. It shares one buffer with `index.html`, which calls `sim_room`, writes the query there, calls
+//! `sim_answer`, and reads `sim_length` bytes from `sim_start` on.
 
 #![cfg(target_family = "wasm")]
 #![expect(
