@@ -132,7 +132,10 @@ fn sweep(task: &Task<'_>, scenario: &dyn Prepared) -> anyhow::Result<()> {
         Ok(ScenarioReport {
             name: source.name.clone(),
             seeds: summary.ran,
-            ran: human::seeds_of(summary),
+            ran: match summary.failures.keys().any(|property| summary.is_lesson(property)) {
+                true => format!("expected violation, {}", human::seeds_of(summary)),
+                false => human::seeds_of(summary),
+            },
             elapsed,
             summary: match args.quiet {
                 true => brief.clone(),

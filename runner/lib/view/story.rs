@@ -116,7 +116,14 @@ impl Story {
             printer.paragraph(out, "(no violation in this run)", Tone::Dim)?;
             return ending::write(self, outcome, &printer, out);
         }
-        for line in self.opening.told(self.ended, violation.is_some()) {
+        let mut opening = self.opening.told(self.ended, violation.is_some());
+        if self.has_further_clients() {
+            opening.insert(
+                1,
+                "further clients send the requests that arrive while these are busy".into(),
+            );
+        }
+        for line in opening {
             printer.paragraph(out, &line, Tone::Plain)?;
         }
         let columns = Columns::of(&self.blocks, &self.named, printer.width);
@@ -130,6 +137,13 @@ impl Story {
         }
         select::selection(self, violation).write(self, &printer, &columns, out)?;
         ending::write(self, outcome, &printer, out)
+    }
+
+    /// Whether an open load needed more clients than the scenario has.
+    fn has_further_clients(&self) -> bool {
+        let known = self.named.world.clients.count.max(self.scripted.end);
+        let lines = self.blocks.iter().flat_map(|block| &block.lines);
+        known > 0 && lines.filter_map(|line| line.request).any(|request| request.client.0 >= known)
     }
 
     /// An event is over: drops it if it is outside the selected time.

@@ -176,3 +176,16 @@ fn a_plot_has_the_scripted_requests_of_all_clients() {
     let drawn = place.sim(&["replay", "scenarios/small/agree.yaml", "--seed", "0", "--plot"]);
     assert!(!drawn.ends_with(0).out.contains(" after "), "random requests are not a part of it");
 }
+
+#[test]
+fn a_long_plot_is_cut_and_further_clients_are_mentioned() {
+    let place = Place::new();
+    let replay = ["replay", "raft/lost_vote", "--seed", "0"];
+    let short = place.sim(&replay).ends_with(0).out;
+    let whole = place.sim(&[&replay[..], &["--plot"]].concat()).ends_with(0).out;
+    assert!(short.contains("(the plot goes on: --plot") && !whole.contains("goes on: --plot"));
+    assert!(short.lines().count() * 2 < whole.lines().count(), "{short}");
+    assert!(short.contains("\nfurther clients send"), "{short}");
+    let queued = place.sim(&[&replay[..], &["--set", "clients.queue=true"]].concat()).out;
+    assert!(queued.contains("2 clients") && !queued.contains("further clients"), "{queued}");
+}

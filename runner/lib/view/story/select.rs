@@ -18,6 +18,8 @@ use crate::text::words::{grouped, many};
 const LAST_BLOCKS: usize = 60;
 /// The number of earlier faults that are told with them.
 const LAST_FAULTS: usize = 12;
+/// The number of blocks of a plot that are told if nothing is selected.
+const FIRST_OF_PLOT: usize = 80;
 /// A plot shows each time that a point was reached if there are at most this many, and otherwise only the first.
 const RARELY: u32 = 3;
 /// The smallest number of omitted events that a plot mentions.
@@ -28,6 +30,8 @@ pub(super) struct Selection {
     /// By block.
     parts: Vec<Part>,
     gaps: Gaps,
+    /// Whether the end of a long plot is left out.
+    is_cut: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -55,10 +59,13 @@ pub(super) fn selection(story: &Story, violation: Option<&Violation>) -> Selecti
     let mut parts = asked_for(story);
     if options.plot || options.is_default() && violation.is_none() {
         plot(story, &mut parts);
-        return Selection { parts, gaps: Gaps::OfManyEvents };
+        let most = if options.plot { usize::MAX } else { FIRST_OF_PLOT };
+        let cut = (0..parts.len()).filter(|place| parts[*place] != Part::Hidden).nth(most);
+        parts.iter_mut().skip(cut.unwrap_or(usize::MAX)).for_each(|part| *part = Part::Hidden);
+        return Selection { parts, gaps: Gaps::OfManyEvents, is_cut: cut.is_some() };
     }
     let Some(violation) = violation.filter(|_| !options.everything) else {
-        return Selection { parts, gaps: Gaps::Untold };
+        return Selection { parts, gaps: Gaps::Untold, is_cut: false };
     };
     let turn = turn(&story.blocks, violation);
     if let Some(window) = options.around_violation {
@@ -70,9 +77,9 @@ pub(super) fn selection(story: &Story, violation: Option<&Violation>) -> Selecti
     } else if options.is_default() {
         parts = most_telling(&story.blocks, turn, &operations_in(&violation.message));
     } else {
-        return Selection { parts, gaps: Gaps::Untold };
+        return Selection { parts, gaps: Gaps::Untold, is_cut: false };
     }
-    Selection { parts, gaps: Gaps::Told }
+    Selection { parts, gaps: Gaps::Told, is_cut: false }
 }
 
 /// The blocks that involve the selected nodes and are of the selected kinds.
@@ -172,6 +179,9 @@ impl Selection {
         }
         if hidden.is_worth_telling(self.gaps) {
             printer.gap(out, columns, &hidden.words(self.gaps))?;
+        }
+        if self.is_cut {
+            printer.paragraph(out, "(the plot goes on: --plot tells all of it)", Tone::Dim)?;
         }
         if !told {
             printer.paragraph(out, "(no event of this run matches the selection)", Tone::Dim)?;
