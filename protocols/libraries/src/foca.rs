@@ -21,8 +21,10 @@ use sim_core::id::NodeSet;
 use sim_core::protocol::{Cluster, Kind, Never};
 use sim_core::subject::{Check, Flaw, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, Time};
-use sim_protocol_parts::tables::{flaw, point};
+use sim_protocol_parts::tables::point;
 use sim_swim::{Accuracy, Completeness, Detector, Swim};
+
+use crate::flaw::flaw;
 
 type Library = Foca<Id, PostcardCodec, ChaCha8Rng, NoCustomBroadcast>;
 type Runtime = AccumulatingRuntime<Id>;

@@ -8,6 +8,7 @@
 //! ```
 
 mod connection;
+mod flaw;
 mod foca;
 mod hashed;
 mod members;

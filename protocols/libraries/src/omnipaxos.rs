@@ -21,12 +21,13 @@ use sim_core::protocol::{Cluster, Kind, Recovered};
 use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output};
-use sim_protocol_parts::tables::{flaw, point};
+use sim_protocol_parts::tables::point;
 use sim_raft::{Action, Claim, Index, Log, Node, Term};
 
 use self::disk::{Disk, Proposal, Write, term};
 use self::messages::{MESSAGES, Sent, kind};
 use crate::connection::{Connection, Packet, Process};
+use crate::flaw::flaw;
 use crate::members::{judged_by_goals, node, number};
 use crate::store::{Store, properties};
 use crate::ticks::{TICK, Tick, ticks};

@@ -22,10 +22,12 @@ use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::{HasCopy, SameCopies};
-use sim_protocol_parts::tables::{flaw, point};
+use sim_protocol_parts::tables::point;
 use sim_shared_text::{
     AnsweredIsKept, CollaborativeText, Command, Editor, Reply, SameEditsSameText, Spread,
 };
+
+use crate::flaw::flaw;
 
 /// A node with a copy of the text.
 pub(crate) struct Copy {
