@@ -7,7 +7,7 @@ nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 300ms }
 network: { latency: 1ms }
 disk: { fsync: 2ms }
-clients: { count: 2, rate: 20/s, timeout: 1s, until: 8s }
+clients: { count: 2, rate: 20/s, queue: true, timeout: 1s, until: 8s }
 faults:
   - { crash: D, at: 2s, until: 2.8s }
 schedule:
