@@ -64,7 +64,14 @@ impl Answer {
             }
             Ask::Read(_) => (Some("value"), |_| true),
             Ask::Txn(_) => (Some("txn"), Value::is_array),
-            Ask::Broadcast(_)
+            Ask::Acquire => (Some("token"), Value::is_u64),
+            Ask::Get(..) => (Some("values"), |it| {
+                is_list(it) && it.as_array().into_iter().flatten().all(Value::is_u64)
+            }),
+            Ask::Propose(..) => (Some("value"), Value::is_u64),
+            Ask::Release
+            | Ask::Put(..)
+            | Ask::Broadcast(_)
             | Ask::Insert(_)
             | Ask::Add(_)
             | Ask::Commit
@@ -107,7 +114,7 @@ fn with_empty_lists(ask: &Ask, mut value: Value) -> Value {
         }
     };
     match ask {
-        Ask::Messages(_) | Ask::Elements(_) => fill(&mut value),
+        Ask::Messages(_) | Ask::Elements(_) | Ask::Get(..) => fill(&mut value),
         Ask::Poll(_) | Ask::Drain(_) => {
             if let Some(logs) = value.as_object_mut() {
                 logs.values_mut().for_each(fill);

@@ -1,17 +1,22 @@
 //! The operations of Maelstrom's workloads, as clients ask for them and as checkers read them
-//! (<https://github.com/jepsen-io/maelstrom/blob/main/doc/workloads.md>).
+//! (<https://github.com/jepsen-io/maelstrom/blob/main/doc/workloads.md>), and those of a lock, a store with siblings and
+//! consensus on slots, which Maelstrom lacks.
 
 use std::fmt;
 
 use serde_json::{Value, json};
-use sim_core::RequestId;
 use sim_core::rng::Draw;
 use sim_core::subject::{Operations, Scope};
+use sim_core::{Duration, RequestId};
 
 use crate::answer::Answer;
 
+/// The length of a lease on the lock.
+pub(crate) const LEASE: Duration = Duration::from_secs(1);
+
 /// An operation of a client.
 #[derive(Clone, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub enum Ask {
     /// `echo`: the reply repeats the request.
     Echo(u64),
@@ -47,6 +52,16 @@ pub enum Ask {
     Cas(u32, u64, u64),
     /// `txn-list-append` and `txn-rw-register`: a transaction.
     Txn(Vec<Access>),
+    /// The lock, for the length of a lease; the reply has a fencing token.
+    Acquire,
+    /// Gives the lock back. The client sends the last token that it got.
+    Release,
+    /// The concurrent values of a key, and a context.
+    Get(u32, When),
+    /// Supersedes the values that the client last got of a key: it sends the context of that reply.
+    Put(u32, u64),
+    /// Proposes a value for a slot; the reply has the value that was chosen.
+    Propose(u32, u64),
 }
 
 /// Whether a read belongs to the workload, or to those that end it.
@@ -99,6 +114,12 @@ const NAMES: &[&str] = &[
     "cas",
     "append",
     "register",
+    "overwrite",
+    "acquire",
+    "release",
+    "get",
+    "put",
+    "propose",
 ];
 
 impl Ask {
@@ -127,6 +148,7 @@ impl Ask {
                 | Self::Drain(_)
                 | Self::Assign(_)
                 | Self::Read(_)
+                | Self::Get(..)
         )
     }
 }
@@ -155,6 +177,13 @@ fn draw(kind: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Ask {
         // Few values, so that a comparison can succeed.
         "write" => Ask::Write(key(draw), draw.below(5)),
         "cas" => Ask::Cas(key(draw), draw.below(5), draw.below(5)),
+        "overwrite" => Ask::Write(key(draw), value),
+        "acquire" => Ask::Acquire,
+        "release" => Ask::Release,
+        "get" => Ask::Get(key(draw), When::Meanwhile),
+        "put" => Ask::Put(key(draw), value),
+        // Clients go through the slots side by side, so that they compete for each.
+        "propose" => Ask::Propose(id.number, value),
         appends => {
             let accesses = (0..1 + draw.below(4)).map(|place| {
                 let (key, value) = (key(draw), 10 * value + place);
@@ -173,6 +202,7 @@ fn parse(text: &str) -> Result<Ask, String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let number = |word: &str| word.replace('_', "").parse::<u64>().ok();
     let small = |word: &str| word.parse::<u32>().ok();
+    let keyed = |ask: fn(u32, u64) -> Ask, key, value| Some(ask(small(key)?, number(value)?));
     let when = |rest: &[&str]| match rest {
         [] => Some(When::Meanwhile),
         ["finally"] => Some(When::Finally),
@@ -187,28 +217,32 @@ fn parse(text: &str) -> Result<Ask, String> {
         ["elements", rest @ ..] => when(rest).map(Ask::Elements),
         ["add", value] => value.parse().ok().map(Ask::Add),
         ["count", rest @ ..] => when(rest).map(Ask::Count),
-        ["send", key, value] => {
-            small(key).zip(number(value)).map(|(key, value)| Ask::Send(key, value))
-        }
+        ["send", key, value] => keyed(Ask::Send, key, value),
         ["poll", keys] => small(keys).map(Ask::Poll),
         ["drain", keys] => small(keys).map(Ask::Drain),
         ["commit"] => Some(Ask::Commit),
         ["assign", keys] => small(keys).map(Ask::Assign),
         ["read", key] => small(key).map(Ask::Read),
-        ["write", key, value] => {
-            small(key).zip(number(value)).map(|(key, value)| Ask::Write(key, value))
-        }
+        ["write", key, value] => keyed(Ask::Write, key, value),
         ["cas", key, from, to] => {
             let values = number(from).zip(number(to));
             small(key).zip(values).map(|(key, (from, to))| Ask::Cas(key, from, to))
         }
         ["txn", ..] => transaction(text.trim_start().trim_start_matches("txn")),
+        ["acquire"] => Some(Ask::Acquire),
+        ["release"] => Some(Ask::Release),
+        ["get", key, rest @ ..] => {
+            small(key).zip(when(rest)).map(|(key, when)| Ask::Get(key, when))
+        }
+        ["put", key, value] => keyed(Ask::Put, key, value),
+        ["propose", slot, value] => keyed(Ask::Propose, slot, value),
         _ => None,
     };
     parsed.ok_or_else(|| {
         "write `echo 7`, `generate`, `broadcast 7`, `messages`, `insert 7`, `elements`, `add 3`, `count`, `send 0 7`, \
-         `poll 2`, `drain 2`, `commit`, `assign 2`, `read 0`, `write 0 7`, `cas 0 7 8` or `txn [[\"r\", 0, null], [\"append\", 0, 7]]`; \
-         the last reads are `messages finally`, `elements finally` and `count finally`"
+         `poll 2`, `drain 2`, `commit`, `assign 2`, `read 0`, `write 0 7`, `cas 0 7 8`, `txn [[\"r\", 0, null], [\"append\", 0, 7]]`, \
+         `acquire`, `release`, `get 0`, `put 0 7` or `propose 0 7`; \
+         the last reads are `messages finally`, `elements finally`, `count finally` and `get 0 finally`"
             .into()
     })
 }
@@ -250,6 +284,11 @@ impl fmt::Debug for Ask {
                 let accesses: Vec<Value> = accesses.iter().map(|access| access.json()).collect();
                 write!(f, "txn {}", Value::from(accesses))
             }
+            Self::Acquire => f.write_str("acquire"),
+            Self::Release => f.write_str("release"),
+            Self::Get(key, it) => write!(f, "get {key}{}", when(it)),
+            Self::Put(key, value) => write!(f, "put {key} {value}"),
+            Self::Propose(slot, value) => write!(f, "propose {slot} {value}"),
         }
     }
 }
@@ -280,6 +319,11 @@ impl From<&Ask> for Value {
                 let accesses: Vec<Self> = accesses.iter().map(|access| access.json()).collect();
                 json!({ "type": "txn", "txn": accesses })
             }
+            Ask::Acquire => json!({ "type": "acquire", "lease_ms": LEASE.as_nanos() / 1_000_000 }),
+            Ask::Release => json!({ "type": "release" }),
+            Ask::Get(key, _) => json!({ "type": "get", "key": key }),
+            Ask::Put(key, value) => json!({ "type": "put", "key": key, "value": value }),
+            Ask::Propose(slot, value) => json!({ "type": "propose", "slot": slot, "value": value }),
         }
     }
 }

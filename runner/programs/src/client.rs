@@ -22,6 +22,10 @@ pub struct Caller {
     processed: BTreeMap<u32, u64>,
     /// The messages of a `drain` so far.
     drained: BTreeMap<String, Vec<Value>>,
+    /// The token of its last grant of the lock.
+    token: u64,
+    /// The context of its last `get` of each key.
+    contexts: BTreeMap<u32, Value>,
 }
 
 impl Client<Node> for Caller {
@@ -33,8 +37,8 @@ impl Client<Node> for Caller {
 
     fn new(setup: &ClientSetup) -> Self {
         let node = setup.beside.unwrap_or(NodeId(setup.me.0 % setup.nodes));
-        let (offsets, processed, drained) = Default::default();
-        Self { node, requests: 0, waits: None, offsets, processed, drained }
+        let (offsets, processed, drained, contexts) = Default::default();
+        Self { node, requests: 0, waits: None, offsets, processed, drained, token: 0, contexts }
     }
 
     fn next(&mut self, cx: &mut ClientContext<Node, Self>, ask: Ask) {
@@ -65,6 +69,7 @@ impl Client<Node> for Caller {
                 cx.complete(match Answer::to(&ask, reply.body()) {
                     Meaning::Done(answer) => {
                         self.learn(&ask, &answer);
+                        self.keep(&ask, &answer, &reply);
                         match self.drain(&ask, answer) {
                             Some(answer) => Outcome::Ok(answer),
                             None => return self.ask(cx, ask),
@@ -108,7 +113,7 @@ impl Caller {
         is_over.then(|| Answer::Value(json!(std::mem::take(&mut self.drained))))
     }
 
-    /// The request, with the offsets of a client that reads logs.
+    /// The request, with the offsets, the token or the context that the client has for it.
     fn body(&self, ask: &Ask) -> Value {
         let mut body = Value::from(ask);
         match ask {
@@ -122,9 +127,22 @@ impl Caller {
                 let names = self.processed.iter().map(|(key, offset)| (key.to_string(), *offset));
                 body["offsets"] = json!(names.collect::<BTreeMap<_, _>>());
             }
+            Ask::Release => body["token"] = self.token.into(),
+            Ask::Put(key, _) => body["context"] = json!(self.contexts.get(key)),
             _ => {}
         }
         body
+    }
+
+    /// Keeps the part of a reply that a later request returns to the node.
+    fn keep(&mut self, ask: &Ask, answer: &Answer, reply: &Request) {
+        match (ask, answer) {
+            (Ask::Acquire, Answer::Value(token)) => self.token = token.as_u64().unwrap_or_default(),
+            (Ask::Get(key, _), Answer::Value(_)) => {
+                self.contexts.insert(*key, reply.value()["context"].take());
+            }
+            _ => {}
+        }
     }
 
     /// Notes how far it has read.

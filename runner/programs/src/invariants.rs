@@ -169,6 +169,51 @@ impl Invariant<Node> for OneLeaderPerTerm {
     }
 }
 
+/// One program that is up leads, and stays the only one to the end.
+#[derive(Default)]
+pub(crate) struct StableLeader {
+    /// The name of each, and the time from which it leads.
+    leaders: BTreeMap<NodeId, (String, Time)>,
+    /// When a node last ceased to lead.
+    deposed: Time,
+}
+
+impl Goal<Node> for StableLeader {
+    fn observe(&mut self, step: &Step<'_, Node>) {
+        match published(step) {
+            Some((name, state)) if state.role == LEADER => {
+                self.leaders.entry(step.node).or_insert_with(|| (name.into(), step.time));
+            }
+            Some(_) => self.crashed(step.time, step.node),
+            None => {}
+        }
+    }
+
+    fn crashed(&mut self, time: Time, node: NodeId) {
+        if self.leaders.remove(&node).is_some() {
+            self.deposed = time;
+        }
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        let (_, elected) = self.leaders.values().next().filter(|_| self.leaders.len() == 1)?;
+        Some(self.deposed.max(*elected))
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn waiting_for(&self) -> String {
+        let names: Vec<&str> = self.leaders.values().map(|(name, _)| name.as_str()).collect();
+        match names[..] {
+            [] => "no program leads".into(),
+            [name] => format!("{name} leads, and another leader lost its role at {}", self.deposed),
+            _ => format!("{} lead", names.join(" and ")),
+        }
+    }
+}
+
 /// All programs that are up have the same values, and keep them to the end.
 pub(crate) struct Converged {
     fields: Fields,

@@ -1,4 +1,8 @@
-//! The promises of Maelstrom's workloads, judged by the checkers of `sim check`.
+//! The promises of the workloads. Those of Maelstrom's are judged by the checkers of `sim check`.
+
+mod leases;
+mod siblings;
+mod slots;
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -13,7 +17,7 @@ use sim_histories::{Consistency, Explanation, Format, Model, Question, Verdict};
 use crate::Maelstrom;
 use crate::answer::Answer;
 use crate::ask::{Access, Ask, When};
-use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm};
+use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm, StableLeader};
 
 /// The promise of a workload.
 struct Promise {
@@ -39,11 +43,11 @@ macro_rules! promise {
 
 /// Those of all workloads, of which a scenario names the one of its workload; and those of published states.
 pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
-    Property {
-        name: "well_formed",
-        about: "each reply has the form that its request asks for",
-        check: Check::History(|| Box::new(WellFormed)),
-    },
+    Property::of_the_history(
+        "well_formed",
+        "each reply has the form that its request asks for",
+        || Box::new(By(well_formed)),
+    ),
     promise!(
         "echoes",
         "`echo`: each reply repeats its request",
@@ -114,6 +118,41 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
         None,
         Consistency::ReadCommitted
     ),
+    Property::of_the_history(
+        "one_holder",
+        "`acquire`: no two clients hold the lock at one time",
+        || Box::new(By(leases::one_holder)),
+    ),
+    Property::of_the_history(
+        "tokens_rise",
+        "`acquire`: each grant has a higher token than all grants before it",
+        || Box::new(By(leases::tokens_rise)),
+    ),
+    Property::of_the_history(
+        "refused_only_if_held",
+        "`acquire`: the lock is refused only while another client holds it",
+        || Box::new(By(leases::refused_only_if_held)),
+    ),
+    Property::of_the_history(
+        "no_lost_write",
+        "`put`: a value stays until a client that has read it puts another one",
+        || Box::new(By(siblings::no_lost_write)),
+    ),
+    Property::of_the_history(
+        "no_stale_sibling",
+        "`get`: no value is returned beside one that supersedes it",
+        || Box::new(By(siblings::no_stale_sibling)),
+    ),
+    Property::of_the_history(
+        "same_siblings",
+        "`get`: all nodes have the same values in the end",
+        || Box::new(By(siblings::same_siblings)),
+    ),
+    Property::of_the_history(
+        "one_value_chosen",
+        "`propose`: all replies about a slot name the same one of its proposals",
+        || Box::new(By(slots::one_value_chosen)),
+    ),
     Property {
         name: NeverFalls::NAME,
         about: "the published numbers that `config.state` names never fall on a node",
@@ -128,6 +167,10 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
         "one_leader_per_term",
         "no two programs publish the `role` leader with the same `term`",
     ),
+    Property::eventually::<StableLeader>(
+        "stable_leader",
+        "one program publishes the `role` leader, and stays the only one",
+    ),
     Property {
         name: Converged::NAME,
         about: "the published values that `config.state` names are the same on all nodes, and stay so",
@@ -135,19 +178,38 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     },
 ];
 
-/// Whether every reply has the form of its workload.
-struct WellFormed;
+/// An operation of a history.
+type Done = Operation<Ask, Answer>;
 
-impl Judge<Ask, Answer> for WellFormed {
+/// A judge that is a function of the operations, in the order of their beginnings.
+struct By(fn(&[Done]) -> Result<(), String>);
+
+impl Judge<Ask, Answer> for By {
     fn judge(&mut self, history: &History<Ask, Answer>) -> Judgement {
-        let wrong = history.operations().iter().find_map(|operation| match &operation.outcome {
-            Outcome::Ok(Answer::Malformed(why)) => {
-                Some(format!("{} {:?}: {why}", operation.id, operation.asked))
-            }
-            _ => None,
-        });
-        wrong.map_or(Judgement::Holds, Judgement::Violated)
+        self.0(history.operations()).map_or_else(Judgement::Violated, |()| Judgement::Holds)
     }
+}
+
+/// The value of a reply that is well formed.
+const fn result(done: &Done) -> Option<&Value> {
+    match &done.outcome {
+        Outcome::Ok(Answer::Value(value)) => Some(value),
+        _ => None,
+    }
+}
+
+/// The operations that show a violation, each on a line below its message.
+fn shown<'a>(operations: impl IntoIterator<Item = &'a Done>) -> String {
+    let line = |done: &Done| format!("\n  {} {:?}: {}", done.id, done.asked, done.outcome);
+    operations.into_iter().map(line).collect()
+}
+
+/// Every reply has the form of its workload.
+fn well_formed(history: &[Done]) -> Result<(), String> {
+    history.iter().try_for_each(|done| match &done.outcome {
+        Outcome::Ok(Answer::Malformed(why)) => Err(format!("{} {:?}: {why}", done.id, done.asked)),
+        _ => Ok(()),
+    })
 }
 
 impl Judge<Ask, Answer> for Promise {
@@ -301,6 +363,9 @@ fn words(ask: &Ask, result: Option<&Value>) -> (&'static str, String) {
         Ask::Write(key, value) => ("write", keyed(*key, value.to_string())),
         Ask::Cas(key, from, to) => ("cas", keyed(*key, format!("[{from} {to}]"))),
         Ask::Txn(accesses) => ("txn", result.map_or_else(|| transaction(accesses), accessed)),
+        Ask::Acquire | Ask::Release | Ask::Get(..) | Ask::Put(..) | Ask::Propose(..) => {
+            unreachable!("no checker of `sim check` is about {ask:?}")
+        }
     }
 }
 
@@ -337,5 +402,43 @@ fn edn(value: &Value) -> String {
             format!("{{{}}}", entries.iter().map(entry).collect::<Vec<_>>().join(" "))
         }
         other => other.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::history::Moment;
+    use sim_core::id::ClientId;
+    use sim_core::{Duration, Time};
+
+    use super::*;
+
+    /// Operations in the order of their beginnings, each as `CLIENT FROM UNTIL REQUEST => RESULT` with milliseconds.
+    pub(super) fn history(lines: &str) -> Vec<Done> {
+        let operation = |(number, line): (u32, &str)| {
+            let (request, result) = line.trim().split_once(" => ").unwrap();
+            let words: Vec<&str> = request.splitn(4, ' ').collect();
+            let moment = |word: &str| {
+                let order = word.parse().unwrap();
+                Moment { time: Time::ZERO + Duration::from_millis(order), order }
+            };
+            Done {
+                id: RequestId { client: ClientId(words[0].parse().unwrap()), number },
+                asked: (Ask::OPERATIONS.parse)(words[3], &|_| None).unwrap(),
+                invoked: moment(words[1]),
+                ended: Some(moment(words[2])),
+                outcome: match result {
+                    "refused" => Outcome::Refused,
+                    "unknown" => Outcome::Unknown,
+                    value => Outcome::Ok(Answer::Value(serde_json::from_str(value).unwrap())),
+                },
+            }
+        };
+        (1..).zip(lines.split(';')).map(operation).collect()
+    }
+
+    /// The anomaly, or `holds`.
+    pub(super) fn verdict(judged: Result<(), String>) -> String {
+        judged.map_or_else(|why| why.split(':').next().unwrap().into(), |()| "holds".into())
     }
 }

@@ -49,7 +49,7 @@ impl Message {
     }
 
     /// The object that it is.
-    fn value(&self) -> Value {
+    pub(crate) fn value(&self) -> Value {
         serde_json::from_str(&self.body).unwrap_or_default()
     }
 }
@@ -167,8 +167,9 @@ impl Protocol for Node {
         };
         let program = program.loaded();
         let packed = &program.packed;
-        let name = std::slice::from_ref(&program.path);
-        let arguments = [name, &packed.arguments, &self.config.args].concat();
+        // Without its folder, so that a run does not depend on where the file lies.
+        let name = program.path.rsplit(['/', '\\']).take(1).map(String::from).collect::<Vec<_>>();
+        let arguments = [&name[..], &packed.arguments, &self.config.args].concat();
         let environment = [&ENVIRONMENT.map(String::from)[..], &packed.environment].concat();
         let (files, packed) = (std::mem::take(&mut self.found), packed.files.clone());
         let system =

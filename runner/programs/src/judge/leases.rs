@@ -1,0 +1,186 @@
+//! The promises of a lock with leases and fencing tokens, as its clients see them.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value;
+use sim_core::history::{Moment, Outcome};
+use sim_core::id::ClientId;
+use sim_core::{Duration, Time};
+
+use super::{Done, result, shown};
+use crate::ask::{Ask, LEASE};
+
+/// The time that a server may add to a lease, against the drift of clocks.
+const MARGIN: Duration = Duration::from_millis(100);
+
+/// A request for the lock that was not refused, and the release that its client sent next.
+struct Claim<'a> {
+    acquire: &'a Done,
+    release: Option<&'a Done>,
+}
+
+impl Claim<'_> {
+    /// The token, and the arrival of the reply.
+    fn grant(&self) -> Option<(u64, Moment)> {
+        result(self.acquire).and_then(Value::as_u64).zip(self.acquire.ended)
+    }
+
+    /// The end of the time in which the client may rely on the lock. It cannot know when the server began the lease, so
+    /// it counts from its request (Gray and Cheriton 1989).
+    fn safe_until(&self) -> Time {
+        let expiry = self.acquire.invoked.time + LEASE;
+        self.release.map_or(expiry, |release| expiry.min(release.invoked.time))
+    }
+
+    /// Whether the server may still hold the lock for this client.
+    fn may_last_until(&self, time: Time) -> bool {
+        let Some(ended) = self.acquire.ended else { return true };
+        let released = self.release.filter(|it| self.grant().is_some() && result(it).is_some());
+        let is_released = released.and_then(|it| it.ended).is_some_and(|end| end.time < time);
+        !is_released && time <= ended.time + LEASE + MARGIN
+    }
+}
+
+/// The claims of each client, in order.
+fn claims(history: &[Done]) -> BTreeMap<ClientId, Vec<Claim<'_>>> {
+    let mut claims: BTreeMap<ClientId, Vec<Claim<'_>>> = BTreeMap::new();
+    for done in history {
+        let own = claims.entry(done.id.client).or_default();
+        match (&done.asked, &done.outcome) {
+            (Ask::Acquire, Outcome::Ok(_) | Outcome::Unknown) => {
+                own.push(Claim { acquire: done, release: None });
+            }
+            (Ask::Release, _) => {
+                let open = own.iter_mut().rev().take_while(|claim| claim.release.is_none());
+                open.for_each(|claim| claim.release = Some(done));
+            }
+            _ => {}
+        }
+    }
+    claims
+}
+
+/// The granted claims with their tokens, in the order of the replies.
+fn grants(history: &[Done]) -> Vec<(Claim<'_>, u64, Moment)> {
+    let claims = claims(history).into_values().flatten();
+    let mut grants: Vec<_> =
+        claims.filter_map(|it| it.grant().map(|(token, arrived)| (it, token, arrived))).collect();
+    grants.sort_by_key(|(.., arrived)| arrived.order);
+    grants
+}
+
+/// No two clients may rely on the lock at one time.
+pub(super) fn one_holder(history: &[Done]) -> Result<(), String> {
+    let mut holder: Option<Claim<'_>> = None;
+    for (claim, _, arrived) in grants(history) {
+        let until = holder.as_ref().map_or(Time::ZERO, Claim::safe_until);
+        // A reply that took longer than the lease grants nothing.
+        if claim.safe_until() <= arrived.time {
+            continue;
+        }
+        let (new, old) = (claim.acquire, holder.as_ref().map(|held| held.acquire));
+        if let Some(old) = old.filter(|old| old.id.client != new.id.client && arrived.time < until)
+        {
+            return Err(format!(
+                "two holders: {} got the lock at {}, while {} held it until {until}{}",
+                new.id.client,
+                arrived.time,
+                old.id.client,
+                shown([old, new])
+            ));
+        }
+        if claim.safe_until() > until {
+            holder = Some(claim);
+        }
+    }
+    Ok(())
+}
+
+/// A grant has a higher token than each grant that arrived before its request was sent.
+pub(super) fn tokens_rise(history: &[Done]) -> Result<(), String> {
+    let grants = grants(history);
+    // For each grant, the one with the highest token up to it.
+    let mut highest: Vec<(&Done, u64)> = Vec::new();
+    for (claim, token, _) in &grants {
+        let new = claim.acquire;
+        let before = grants.partition_point(|(.., arrived)| arrived.order < new.invoked.order);
+        if let Some((old, was)) = highest[..before].last().filter(|(_, was)| was >= token) {
+            return Err(format!(
+                "old token: {} got the token {token} after {} had got {was}{}",
+                new.id,
+                old.id,
+                shown([*old, new])
+            ));
+        }
+        let earlier = highest.last().copied().filter(|(_, was)| was > token);
+        highest.push(earlier.unwrap_or((new, *token)));
+    }
+    Ok(())
+}
+
+/// The lock is refused only while another client may hold it.
+pub(super) fn refused_only_if_held(history: &[Done]) -> Result<(), String> {
+    let claims = claims(history);
+    for refused in history {
+        let (Ask::Acquire, Outcome::Refused, Some(ended)) =
+            (&refused.asked, &refused.outcome, refused.ended)
+        else {
+            continue;
+        };
+        let may_hold = |own: &Vec<Claim<'_>>| {
+            let sent = own.partition_point(|claim| claim.acquire.invoked.order < ended.order);
+            // The last request may have been sent too late to count, so the one before it counts too.
+            own[..sent].iter().rev().take(2).any(|it| it.may_last_until(refused.invoked.time))
+        };
+        if !claims.iter().any(|(client, own)| *client != refused.id.client && may_hold(own)) {
+            return Err(format!(
+                "needless refusal: {} did not get the lock at {}, and no other client held it{}",
+                refused.id,
+                refused.invoked.time,
+                shown([refused])
+            ));
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tests::{history, verdict};
+    use super::*;
+
+    #[test]
+    fn a_lock_passes_on_after_its_lease_or_its_release() {
+        let judged = |lines| verdict(one_holder(&history(lines)));
+        assert_eq!(judged("1 0 10 acquire => 1; 2 995 1005 acquire => 2"), "holds");
+        assert_eq!(judged("1 0 10 acquire => 1; 2 980 990 acquire => 2"), "two holders");
+        let released = "1 0 10 acquire => 1; 1 20 90 release => unknown; 2 30 40 acquire => 2";
+        assert_eq!(judged(released), "holds");
+        let renewed = "1 0 10 acquire => 1; 1 500 510 acquire => 2; 2 1200 1210 acquire => 3";
+        assert_eq!(judged(renewed), "two holders");
+        assert_eq!(judged("1 0 1500 acquire => 1; 2 1100 1110 acquire => 2"), "holds");
+    }
+
+    #[test]
+    fn only_tokens_of_concurrent_requests_may_arrive_out_of_order() {
+        let judged = |lines| verdict(tokens_rise(&history(lines)));
+        assert_eq!(judged("1 0 1500 acquire => 1; 2 1100 1110 acquire => 2"), "holds");
+        assert_eq!(judged("1 0 10 acquire => 2; 1 20 30 acquire => 2"), "old token");
+        let late = "1 0 50 acquire => 1; 2 10 20 acquire => 5; 2 60 70 acquire => 3";
+        assert_eq!(judged(late), "old token");
+    }
+
+    #[test]
+    fn a_free_lock_is_granted() {
+        let judged = |lines| verdict(refused_only_if_held(&history(lines)));
+        assert_eq!(judged("1 0 10 acquire => 1; 2 900 910 acquire => refused"), "holds");
+        assert_eq!(judged("1 0 500 acquire => unknown; 2 1400 1410 acquire => refused"), "holds");
+        for needless in [
+            "1 0 10 acquire => 1; 2 1200 1210 acquire => refused",
+            "1 0 10 acquire => 1; 1 20 30 acquire => refused",
+            "1 0 10 acquire => 1; 1 20 30 release => null; 2 40 50 acquire => refused",
+        ] {
+            assert_eq!(judged(needless), "needless refusal", "{needless}");
+        }
+    }
+}
