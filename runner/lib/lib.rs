@@ -40,6 +40,9 @@ pub use self::catalogue::Catalogue;
 pub use self::commands::assertion::assert_passes;
 #[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
+pub use self::commands::learn::course::ship_course;
+#[cfg(not(target_family = "wasm"))]
+#[doc(hidden)]
 pub use self::commands::new::service::ship_service_starter;
 #[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]

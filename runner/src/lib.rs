@@ -39,6 +39,8 @@
 pub use sim_runner_lib::*;
 
 pub mod catalogue;
+#[cfg(feature = "programs")]
+mod course;
 
 use std::process::ExitCode;
 
@@ -51,6 +53,8 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     ship(sim_scenarios::ALL);
     ship_starter(STARTER, ASYNC);
     ship_service_starter(SERVICE);
+    #[cfg(feature = "programs")]
+    ship_course(course::exercises, course::libraries);
     sim_runner_lib::main(&catalogue)
 }
 

@@ -15,6 +15,7 @@ use sim_histories::Format as HistoryFormat;
 
 use crate::commands::check::model::{ModelName, ModelNames};
 use crate::commands::check::promise::Promise;
+use crate::commands::learn::Learn;
 use crate::commands::merge::Merge;
 use crate::commands::play::Play;
 use crate::run::shards::Shard;
@@ -100,6 +101,12 @@ pub(crate) enum Command {
     /// Reads histories of Jepsen (EDN, JSON or its log) and those of `sim replay --export`. Ends with 0 if all are
     /// as promised, 1 if one is not, 2 if one cannot be read, and 3 if the budget was too small to tell.
     Check(Check),
+    /// Learn by doing: write a protocol in Rust, Go or Python, and have each save judged under faults
+    ///
+    /// Without an exercise, it lists them. With one, it writes a folder with the task, a skeleton and scenarios, and
+    /// judges the solution until it passes them all. A failure is shrunk and drawn. Teachers have `--mark`, and
+    /// `--course` with `--verify` for exercises of their own.
+    Learn(Learn),
     /// List protocols and scenarios, and the names that a scenario can use
     List(List),
     /// Write a crate with a protocol of your own: a small one to begin with, its scenarios and its tests
@@ -761,7 +768,7 @@ pub(crate) fn seed(text: &str) -> Result<u64, String> {
     })
 }
 
-fn jobs(text: &str) -> Result<NonZeroUsize, String> {
+pub(crate) fn jobs(text: &str) -> Result<NonZeroUsize, String> {
     match text.parse::<NonZeroUsize>() {
         Ok(jobs) if jobs.get() <= MOST_JOBS => Ok(jobs),
         _ => Err(format!("write a number of threads, 1 to {MOST_JOBS}")),

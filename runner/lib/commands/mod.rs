@@ -7,6 +7,7 @@ mod drawing;
 mod explain;
 mod explore;
 mod failing;
+pub(crate) mod learn;
 mod list;
 mod matrix;
 pub(crate) mod merge;
@@ -49,6 +50,7 @@ pub(crate) fn execute(catalogue: &Catalogue, cli: &Cli) -> u8 {
         Command::Explore(args) => explore::explore(catalogue, args, cli.color),
         Command::Explain(args) => explain::explain(catalogue, args, cli.color),
         Command::Check(args) => check::check(catalogue, args, cli.color),
+        Command::Learn(args) => learn::learn(catalogue, args, cli.color),
         Command::List(args) => list::list(catalogue, args, cli.color),
         Command::New(args) => new::new(args, cli.color),
         Command::Show(scenario) => show(scenario, cli.color),

@@ -212,7 +212,7 @@ pub(super) fn seeds(args: &Run, scenario: &dyn Prepared) -> Range<u64> {
 }
 
 /// A first seed that follows from a text. Two texts are at least a million seeds apart, unless they lead to the same.
-fn salted(text: &str) -> u64 {
+pub(super) fn salted(text: &str) -> u64 {
     content(text) % 1_000_000_000 * 1_000_000
 }
 

@@ -4,9 +4,11 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 
+use serde::de::DeserializeOwned;
+
 use super::error::{Problem, ScenarioErrors};
 use super::splice::follow;
-use super::{overrides, shipped, warnings, yaml};
+use super::{de, overrides, shipped, warnings, yaml};
 use crate::text::{paths, suggest};
 
 /// The text of a scenario, with all overrides in place.
@@ -105,6 +107,15 @@ impl Source {
             // Errors of the scenario are reported when it is read.
             _ => self,
         }
+    }
+
+    /// Reads a file that is no scenario, with the same errors; `what` names it in them.
+    pub(crate) fn read_as<T: DeserializeOwned>(&self, what: &str) -> Result<T, ScenarioErrors> {
+        let tree = yaml::parse(&self.text).map_err(|problem| self.errors(vec![problem]))?;
+        let mut problems = Vec::new();
+        let read =
+            de::read_part(&tree, what, &mut problems, |part| erased_serde::deserialize(part));
+        read.filter(|_| problems.is_empty()).ok_or_else(|| self.errors(problems))
     }
 
     /// Whether its runs consist of chaos and calm.

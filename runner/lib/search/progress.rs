@@ -289,6 +289,14 @@ impl Spinner {
         }
     }
 
+    /// Shows the time of a work whose runs are not counted here.
+    pub(crate) fn waited(&self, elapsed: Duration) {
+        if let Some(bar) = &self.bar {
+            bar.set_message(spent(elapsed));
+            bar.tick();
+        }
+    }
+
     /// Removes the line.
     pub(crate) fn over(&self) {
         if let Some(bar) = &self.bar {

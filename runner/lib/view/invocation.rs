@@ -42,6 +42,13 @@ impl Invocation {
         format!("{} list", self.program())
     }
 
+    /// The line that begins or resumes an exercise, of the course in a folder or of the built-in one.
+    pub(crate) fn learn(&self, exercise: &str, course: Option<&Path>) -> String {
+        let course =
+            course.map(|folder| format!("--course {}", path_word(&folder.to_string_lossy())));
+        self.line("learn", exercise, course.as_slice(), &[])
+    }
+
     fn program(&self) -> String {
         self.words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")
     }

@@ -44,6 +44,9 @@ pub use self::node::{Message, Node, Request, Wake};
 pub use self::program::Program;
 pub use self::service::Kind as Service;
 
+/// The script that packs programs in Python with their interpreter.
+pub const PACK_PY: &str = include_str!("../examples/python/pack.py");
+
 /// Programs under the workloads of Maelstrom.
 #[derive(Debug)]
 pub struct Maelstrom;

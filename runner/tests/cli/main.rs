@@ -9,6 +9,7 @@ mod explores;
 mod exports;
 #[cfg(unix)]
 mod interactive;
+mod learns;
 mod lists;
 mod measures;
 mod names;

@@ -24,20 +24,34 @@ def section(name, data):
     return b"\0" + number(len(head) + len(data)) + head + data
 
 
+def is_own(library):
+    """Whether this Python has the version of that library, and so writes bytecode that the other one reads."""
+    return library.name == "python%d.%d" % sys.version_info[:2]
+
+
+def module(library, path, file):
+    """A module, as bytecode if possible: otherwise a node compiles it at each start."""
+    data = file.read_bytes()
+    if is_own(library):
+        code = compile(data, file.name, "exec", dont_inherit=True)
+        path, data = path + "c", importlib.util.MAGIC_NUMBER + bytes(12) + marshal.dumps(code)
+    return section("sim:file:" + path, data)
+
+
 def library(folder):
-    """The modules, as bytecode if this Python has their version: otherwise a node compiles them at each start."""
-    is_same = folder.name == "python%d.%d" % sys.version_info[:2]
-    if not is_same:
+    if not is_own(folder):
         print(f"Nodes start several times as fast if {folder.name} runs this script.", file=sys.stderr)
     for file in sorted(folder.rglob("*.py")):
         below = file.relative_to(folder)
-        if LEFT_OUT.intersection(below.parts):
-            continue
-        path, data = f"lib/{folder.name}/{below.as_posix()}", file.read_bytes()
-        if is_same:
-            code = compile(data, "/" + path, "exec", dont_inherit=True)
-            path, data = path + "c", importlib.util.MAGIC_NUMBER + bytes(12) + marshal.dumps(code)
-        yield section("sim:file:" + path, data)
+        if not LEFT_OUT.intersection(below.parts):
+            yield module(folder, f"lib/{folder.name}/{below.as_posix()}", file)
+
+
+def command(*arguments):
+    """The environment and the arguments of the interpreter."""
+    # -B: no bytecode on the node's disk. -S: no search for installed packages.
+    arguments = [section("sim:arg", it.encode()) for it in ["-B", "-S", *arguments]]
+    return [section("sim:env", b"PYTHONHOME=/"), *arguments]
 
 
 def main():
@@ -54,12 +68,11 @@ def main():
         if not parts[0].startswith(b"\0asm"):
             parser.error(f"{given.python} is no WebAssembly; name a CPython that was built for WASI")
         parts += [section("sim:file:node/" + script.name, script.read_bytes()) for script in given.scripts]
-        parts.append(section("sim:env", b"PYTHONHOME=/"))
-        # -B: no bytecode on the node's disk. -S: no search for installed packages.
-        parts += [section("sim:arg", it.encode()) for it in ["-B", "-S", "/node/" + given.scripts[0].name]]
+        parts += command("/node/" + given.scripts[0].name)
         given.output.write_bytes(b"".join(parts))
     except OSError as error:
         parser.error(str(error))
 
 
-main()
+if __name__ == "__main__":
+    main()

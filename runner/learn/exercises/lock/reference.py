@@ -1,0 +1,29 @@
+from node import Node
+
+
+class Solution(Node):
+    def __init__(self, cx):
+        """Sets up the state of the server, with what an earlier process has saved."""
+        # BEGIN SOLUTION
+        self.holder, self.token, lease_ms = cx.load() or (None, 0, 0)
+        # The length of the outage is unknown, so the whole lease may be left.
+        self.expiry = cx.now() + lease_ms
+        # END SOLUTION
+
+    def on_request(self, cx, client, request):
+        if request["type"] == "acquire":
+            # BEGIN SOLUTION: grant the lock with cx.reply(client, token=…)
+            if self.holder in (None, cx.name(client)) or cx.now() >= self.expiry:
+                self.holder, self.token = cx.name(client), self.token + 1
+                self.expiry = cx.now() + request["lease_ms"]
+                cx.save([self.holder, self.token, request["lease_ms"]])
+                return cx.reply(client, token=self.token)
+            # END SOLUTION
+            cx.refuse(client)
+        elif request["type"] == "release":
+            # BEGIN SOLUTION
+            # A late release is about an earlier grant, even if it comes from the holder.
+            if request["token"] == self.token:
+                self.holder = None
+            # END SOLUTION
+            cx.reply(client)

@@ -1,0 +1,15 @@
+about: >
+  For a second, all messages between nodes are lost. No reply comes, not even a refusal: what does the proposer do?
+protocol: maelstrom
+nodes: [n0, n1, n2]
+network: { latency: 1ms..10ms }
+disk: { fsync: 2ms }
+clients: { timeout: 4s }
+script:
+  - { at: 100ms, through: n0, do: propose 1 7, expect: value 7 }
+faults:
+  - { partition: n0 | n1 | n2, at: 50ms, until: 1s }
+run: { for: 4200ms, seeds: 0..20 }
+limits: { events: 20_000 }
+expect:
+  always: [well_formed, one_value_chosen]

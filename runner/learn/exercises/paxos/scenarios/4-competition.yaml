@@ -1,0 +1,13 @@
+about: >
+  Four clients propose for the same slots at the same time, and all need a reply. Which ballots may an acceptor
+  accept, once it has promised?
+protocol: maelstrom
+nodes: [n0, n1, n2]
+network: { latency: 1ms..30ms }
+disk: { fsync: 2ms }
+clients: { count: 4, think: 1ms..30ms, timeout: 3s, until: 600ms, mix: { propose: 1 } }
+run: { for: 3700ms, seeds: 0..40 }
+limits: { events: 20_000 }
+expect:
+  always: [well_formed, one_value_chosen]
+  answered_within: 3s

@@ -1,0 +1,199 @@
+order: 8
+promises:
+  agreement: a node has one vote in a term, and an index has one committed entry, on all nodes and for ever
+  never_falls: the term of a node never falls, not even in a crash
+  converged: all nodes have the same commit index in the end
+  stable_leader: one node becomes the leader, and stays the only one
+mistakes:
+  - name: timer_not_reset
+    about: >
+      No leader stays: it does not repeat its heartbeat, a follower does not reset its timer on one, or all nodes
+      have the same timeout.
+    fails: 1a-first-leader
+    breaks: stable_leader
+    edits:
+      rust:
+        - ["(Role::Follower, Some(from));\n                self.wait_for_leader(cx);", '(Role::Follower, Some(from));']
+  - name: vote_kept
+    about: >
+      No second leader is elected: a node keeps its vote when the term rises, a candidate does not try again, or it
+      needs more votes than a majority.
+    fails: 1b-leader-dies
+    breaks: stable_leader
+    edits:
+      rust:
+        - ['(self.term, self.voted_for) = (term, None);', 'self.term = term;']
+  - name: never_steps_down
+    about: >
+      A leader that sees a higher term takes that term, but does not become a follower.
+    fails: 1c-leader-returns
+    breaks: one_leader_per_term
+    edits:
+      rust:
+        - - '(self.role, self.leader) = (Role::Follower, None);'
+          - 'if self.role != Role::Leader { (self.role, self.leader) = (Role::Follower, None); }'
+  - name: votes_twice
+    about: >
+      A node votes twice in one term: it does not check its earlier vote, or forgets it without a new term.
+    fails: 1d-close-elections
+    breaks: agreement
+    says: '`vote['
+    edits:
+      rust:
+        - ['term == self.term && is_free &&', 'term == self.term &&']
+  - name: stale_vote
+    about: >
+      A vote of an earlier term counts: the candidate does not compare the term of a reply, or keeps the votes of
+      its last election.
+    fails: 1d-close-elections
+    breaks: one_leader_per_term
+    edits:
+      rust:
+        - ['granted && term == self.term && self.role', 'granted && self.role']
+  - name: counts_replies
+    about: >
+      The candidate counts votes and not voters, so the copy of a message counts twice; or it needs fewer than a
+      majority.
+    fails: 1e-copies
+    breaks: one_leader_per_term
+    edits:
+      rust:
+        - ['self.votes.insert(voter);', 'self.votes.insert(self.votes.len());']
+  - name: commit_not_sent
+    about: >
+      Followers never learn the commit index: the leader does not send it, or a follower ignores it in a heartbeat.
+    fails: 2a-first-entries
+    breaks: converged
+    edits:
+      rust:
+        - - 'self.commit_index = self.commit_index.max(commit.min(index));'
+          - 'if !entries.is_empty() { self.commit_index = self.commit_index.max(commit.min(index)); }'
+  - name: never_backs_up
+    about: >
+      The leader does not go back in its log when a follower rejects entries, so that follower never catches up.
+    fails: 3a-leader-cut-off
+    breaks: converged
+    edits:
+      rust:
+        - ['self.next_index[from] = self.match_index[from].max(index) + 1;', '']
+  - name: truncates_always
+    about: >
+      A follower cuts its log behind each AppendEntries, so a late one removes entries that it has acknowledged. It
+      may cut only at a conflict.
+    fails: 2a-first-entries
+    breaks: converged
+    edits:
+      rust:
+        - ['if known < entries.len() {', 'if true {']
+  - name: match_is_log_length
+    about: >
+      The leader takes a reply to be about its whole log, though it has appended entries since it sent the request.
+    fails: 2c-late-messages
+    breaks: converged
+    edits:
+      rust:
+        - ['self.match_index[from] = self.match_index[from].max(index);', 'self.match_index[from] = self.log.len();']
+  - name: no_term_check
+    about: >
+      A follower keeps entries that conflict with the leader's: it does not compare the terms of the previous entry
+      or of the new ones.
+    fails: 3a-leader-cut-off
+    breaks: agreement
+    says: '`committed['
+    edits:
+      rust:
+        - ['self.term_at(at + 1) == new.term', '*at < self.log.len()']
+  - name: commits_alone
+    about: >
+      The leader commits an entry that no majority has.
+    fails: 3a-leader-cut-off
+    breaks: agreement
+    says: '`committed['
+    edits:
+      rust:
+        - ['matched[cx.nodes - cx.majority()]', 'matched[cx.nodes - 1]']
+        - - "self.save(cx);\n        self.replicate(cx);"
+          - "self.save(cx);\n        self.advance_commit(cx);\n        self.replicate(cx);"
+  - name: votes_for_any_log
+    about: >
+      A node votes for a candidate whose log is less up to date than its own, so the new leader lacks committed
+      entries.
+    fails: 3b-stale-candidate
+    breaks: agreement
+    says: '`committed['
+    edits:
+      rust:
+        - ['(last_term, last_index) >= own', 'true']
+  - name: longer_log_wins
+    about: >
+      Voters compare the lengths of logs, though the terms of the last entries come first.
+    fails: 3c-longer-log
+    breaks: script
+    edits:
+      rust:
+        - ['(last_term, last_index) >= own', 'last_index >= own.1']
+  - name: late_vote
+    about: >
+      A vote of an earlier term counts for the present election.
+    fails: 3e-late-vote
+    breaks: agreement
+    says: '`committed['
+    edits:
+      rust:
+        - ['granted && term == self.term && self.role', 'granted && self.role']
+  - name: commits_own_entries
+    about: >
+      A follower commits up to the leader's commit index, though the entries behind those of this message may be its
+      own, which the leader lacks; or it does so before it has checked the previous entry.
+    fails: 3f-hunted-leaders
+    breaks: agreement
+    says: '`committed['
+    edits:
+      rust:
+        - - 'if prev_index > self.log.len() ||'
+          - 'self.commit_index = self.commit_index.max(commit.min(self.log.len())); if prev_index > self.log.len() ||'
+  - name: commits_old_term
+    about: >
+      The leader commits an entry of an earlier term because a majority has it. It may count copies only for entries
+      of its own term (Figure 8).
+    fails: 3d-figure-8
+    breaks: script
+    edits:
+      rust:
+        - [' && self.term_at(index) == self.term {', ' {']
+  - name: forgets_term
+    about: >
+      The term is not saved each time that it changes, or is not read back after a crash.
+    fails: 4a-all-crash
+    breaks: never_falls
+    edits:
+      rust:
+        - ['(node.term, node.voted_for, node.log) = cx.load().unwrap_or_default();', '']
+  - name: forgets_log
+    about: >
+      The log is not saved each time that it changes, or is not read back after a crash.
+    fails: 4a-all-crash
+    breaks: agreement
+    says: '`committed['
+    edits:
+      rust:
+        - ['cx.save(&(self.term, self.voted_for, &self.log))', 'cx.save(&(self.term, self.voted_for, &self.log[..0]))']
+  - name: vote_not_saved
+    about: >
+      A vote is not on the disk before the reply leaves, so the node votes again after a crash.
+    fails: 4b-crash-in-election
+    breaks: agreement
+    says: '`vote['
+    edits:
+      rust:
+        - ["self.voted_for = Some(from);\n                    self.save(cx);", 'self.voted_for = Some(from);']
+  - name: acknowledges_first
+    about: >
+      A follower acknowledges entries, or a leader counts its own copy, before they are on the disk.
+    fails: 4c-slow-disks
+    breaks: agreement
+    says: '`committed['
+    edits:
+      rust:
+        - - 'self.log.extend_from_slice(&entries[known..]);'
+          - 'self.log.extend_from_slice(&entries[known..]); cx.send(from, &Message::Appended { term, success: true, index });'

@@ -1,0 +1,14 @@
+about: >
+  Messages take almost as long as a timeout, so candidates compete. How many votes has a node, and which election is
+  a late vote about?
+protocol: maelstrom
+nodes: [n0, n1, n2]
+network: { latency: 1ms..10ms }
+disk: { fsync: 2ms }
+config: { state: { never_falls: [term], agreement: [vote, committed], converged: [commit_index] } }
+faults:
+  - { link: all, latency: 50ms..700ms, at: 0ms, until: 5s }
+run: { for: 5s, seeds: 0..40 }
+limits: { events: 20_000 }
+expect:
+  always: [one_leader_per_term, never_falls, agreement]

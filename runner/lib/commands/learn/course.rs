@@ -1,0 +1,290 @@
+//! Exercises as data: a folder each, with a text, scenarios, a reference in each language, and known mistakes.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+
+use anyhow::{Context as _, bail, ensure};
+use serde::Deserialize;
+
+use super::language::Language;
+use crate::scenario::{Source, files_below};
+use crate::text::paths::shown;
+use crate::text::suggest::did_you_mean;
+
+/// Texts by their paths, which have `/` on every system.
+pub(crate) type Files = BTreeMap<String, String>;
+
+/// The exercises that come with the program, and the libraries of the languages; each is a folder.
+static SHIPPED: OnceLock<[fn() -> Files; 2]> = OnceLock::new();
+
+/// Hands over the built-in exercises, and the library of each language. Only the first call has an effect.
+pub fn ship_course(exercises: fn() -> Files, libraries: fn() -> Files) {
+    SHIPPED.get_or_init(|| [exercises, libraries]);
+}
+
+fn shipped() -> anyhow::Result<[fn() -> Files; 2]> {
+    SHIPPED.get().copied().context(
+        "this build has no exercises, because it runs no programs: build it with the feature `programs`, which \
+         `--no-default-features` leaves out",
+    )
+}
+
+/// The files beside a solution in this language.
+pub(super) fn library(language: Language) -> anyhow::Result<Files> {
+    let [_, libraries] = shipped()?;
+    Ok(below(&libraries(), language.name()))
+}
+
+fn below(files: &Files, folder: &str) -> Files {
+    let inner = |(path, text): (&String, &String)| {
+        Some((path.strip_prefix(folder)?.strip_prefix('/')?.to_owned(), text.clone()))
+    };
+    files.iter().filter_map(inner).collect()
+}
+
+/// The file that makes a folder an exercise.
+const FACTS: &str = "exercise.yaml";
+
+/// The page with the task.
+pub(super) const TEXT: &str = "README.md";
+
+/// Exercises, in the order in which to take them.
+pub(super) struct Course(Vec<Exercise>);
+
+impl Course {
+    /// The exercises in a folder, or the built-in ones.
+    pub(super) fn open(folder: Option<&Path>) -> anyhow::Result<Self> {
+        let [built_in, _] = shipped()?;
+        let files = folder.map_or_else(|| Ok(built_in()), read)?;
+        let folder = folder.unwrap_or_else(|| Path::new(""));
+        let names = files.keys().filter_map(|path| path.strip_suffix(FACTS)?.strip_suffix('/'));
+        let exercise = |name: &str| Exercise::new(name, folder.join(name), below(&files, name));
+        let mut exercises = names.map(exercise).collect::<anyhow::Result<Vec<_>>>()?;
+        ensure!(
+            !exercises.is_empty(),
+            "{} has no exercise: each is a folder in it, with a file {FACTS}",
+            shown(folder)
+        );
+        exercises.sort_by_key(|exercise| exercise.facts.order);
+        Ok(Self(exercises))
+    }
+
+    pub(super) fn exercises(&self) -> &[Exercise] {
+        &self.0
+    }
+
+    pub(super) fn find(&self, name: &str) -> anyhow::Result<&Exercise> {
+        // A shell completes the name of a folder with a slash.
+        let name = name.trim_end_matches(['/', '\\']);
+        self.0.iter().find(|exercise| exercise.name == name).with_context(|| {
+            let known = self.0.iter().map(|exercise| exercise.name.as_str());
+            let help = did_you_mean(name, known, "The exercises are");
+            format!("there is no exercise `{name}`: {help}")
+        })
+    }
+}
+
+/// The files of the exercises in a folder.
+fn read(course: &Path) -> anyhow::Result<Files> {
+    let mut files = Files::new();
+    let cannot = || format!("cannot read the course {}", shown(course));
+    for entry in fs::read_dir(course).with_context(cannot)? {
+        let folder = entry.with_context(cannot)?.path();
+        if !folder.join(FACTS).is_file() {
+            continue;
+        }
+        let others = Language::ALL.map(reference).into_iter().chain([TEXT.into()]);
+        let others = others.map(|name| folder.join(name)).filter(|file| file.is_file());
+        for file in files_below(&folder).with_context(cannot)?.into_iter().chain(others) {
+            let parts: Vec<_> =
+                file.strip_prefix(course)?.iter().map(|part| part.to_string_lossy()).collect();
+            files.insert(parts.join("/"), Source::read(&file)?.text.replace("\r\n", "\n"));
+        }
+    }
+    Ok(files)
+}
+
+fn reference(language: Language) -> String {
+    format!("reference.{}", language.extension())
+}
+
+pub(super) struct Exercise {
+    pub(super) name: String,
+    folder: PathBuf,
+    files: Files,
+    pub(super) facts: Facts,
+}
+
+/// The contents of `exercise.yaml`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Facts {
+    #[serde(default)]
+    order: u32,
+    /// The mistake that learners get and have to find. Without it they get a skeleton.
+    begins_with: Option<String>,
+    /// The meaning of properties in this exercise.
+    #[serde(default)]
+    pub(super) promises: BTreeMap<String, String>,
+    #[serde(default)]
+    pub(super) mistakes: Vec<Mistake>,
+}
+
+/// A wrong solution: a change of the reference, and the first failure that it causes.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Mistake {
+    pub(super) name: String,
+    pub(super) about: String,
+    pub(super) fails: String,
+    pub(super) breaks: String,
+    /// A part of the violation's message.
+    #[serde(default)]
+    pub(super) says: String,
+    /// Each edit is a text of the reference, and its replacement.
+    pub(super) edits: BTreeMap<Language, Vec<[String; 2]>>,
+}
+
+/// The marks around the lines of a reference that its skeleton lacks.
+const BEGIN: &str = "BEGIN SOLUTION";
+const END: &str = "END SOLUTION";
+
+impl Exercise {
+    fn new(name: &str, folder: PathBuf, files: Files) -> anyhow::Result<Self> {
+        let place = shown(&folder.join(FACTS));
+        let facts = Source::new(folder.join(FACTS), files[FACTS].clone()).read_as("exercise")?;
+        let exercise = Self { name: name.into(), folder, files, facts };
+        let lacks = |what: &str| format!("{} lacks {what}", shown(&exercise.folder));
+        ensure!(exercise.files.contains_key(TEXT), lacks("README.md, the page with the task"));
+        ensure!(exercise.scenarios().next().is_some(), lacks("a scenario: scenarios/1-NAME.yaml"));
+        ensure!(exercise.languages().next().is_some(), lacks("reference.rs, .go or .py"));
+        let Facts { begins_with, mistakes, .. } = &exercise.facts;
+        let scenarios = || exercise.scenarios().map(|(name, _)| name);
+        for Mistake { name, fails, .. } in mistakes {
+            if !scenarios().any(|known| known == fails) {
+                let help =
+                    did_you_mean(fails, scenarios().collect::<Vec<_>>(), "The scenarios are");
+                bail!("{place}: the mistake {name} fails `{fails}`, which is no scenario: {help}");
+            }
+        }
+        if let Some(name) = begins_with.as_ref().filter(|_| exercise.planted().is_none()) {
+            let known = mistakes.iter().map(|mistake| mistake.name.as_str());
+            let help = did_you_mean(name, known, "The mistakes are");
+            bail!("{place}: `begins_with` names no mistake: {help}");
+        }
+        Ok(exercise)
+    }
+
+    pub(super) fn text(&self) -> &str {
+        &self.files[TEXT]
+    }
+
+    /// The heading of its text.
+    pub(super) fn title(&self) -> &str {
+        self.text().lines().next().unwrap_or_default().trim_start_matches('#').trim()
+    }
+
+    pub(super) fn kind(&self) -> &'static str {
+        if self.planted().is_some() { "find it" } else { "write it" }
+    }
+
+    /// The mistake that learners have to find.
+    pub(super) fn planted(&self) -> Option<&Mistake> {
+        let name = self.facts.begins_with.as_ref()?;
+        self.facts.mistakes.iter().find(|mistake| mistake.name == *name)
+    }
+
+    /// The name and the text of each scenario, in the order of the names: from easy to hard.
+    pub(super) fn scenarios(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.files.iter().filter_map(|(path, text)| {
+            Some((path.strip_prefix("scenarios/")?.strip_suffix(".yaml")?, text.as_str()))
+        })
+    }
+
+    /// The scenarios as the course has them, whatever a learner did to the copies.
+    pub(super) fn sources(&self) -> impl Iterator<Item = (&str, Source)> {
+        self.scenarios()
+            .map(|(name, text)| (name, Source::new(self.folder.join(file_of(name)), text)))
+    }
+
+    pub(super) fn languages(&self) -> impl Iterator<Item = Language> {
+        Language::ALL.into_iter().filter(|language| self.files.contains_key(&reference(*language)))
+    }
+
+    pub(super) fn reference(&self, language: Language) -> anyhow::Result<&str> {
+        let known = self.languages().map(Language::name).collect::<Vec<_>>().join(" or ");
+        let text = self.files.get(&reference(language)).map(String::as_str);
+        text.with_context(|| {
+            format!("{} cannot be done in {}: choose {known}", self.name, language.name())
+        })
+    }
+
+    /// The solution that a learner begins with.
+    pub(super) fn skeleton(&self, language: Language) -> anyhow::Result<String> {
+        match self.planted() {
+            Some(mistake) => self.with(mistake, language),
+            None => without_solution(self.reference(language)?).with_context(|| {
+                let file = shown(&self.folder.join(reference(language)));
+                format!("{file}: write `{BEGIN}` and `{END}` in turn, around each part that learners write")
+            }),
+        }
+    }
+
+    /// The reference with a mistake.
+    pub(super) fn with(&self, mistake: &Mistake, language: Language) -> anyhow::Result<String> {
+        let place = format!("{}: the mistake {}", shown(&self.folder.join(FACTS)), mistake.name);
+        let mut text = self.reference(language)?.to_owned();
+        let edits = mistake.edits.get(&language);
+        for [old, new] in
+            edits.with_context(|| format!("{place} has no edits for {}", language.name()))?
+        {
+            let times = text.matches(old).count();
+            ensure!(
+                times == 1,
+                "{place} replaces `{old}`, which {} has {times} times: name a text that it has once",
+                reference(language)
+            );
+            text = text.replacen(old, new, 1);
+        }
+        Ok(text)
+    }
+}
+
+/// The file of a scenario, below the folder of its exercise.
+pub(super) fn file_of(scenario: &str) -> String {
+    format!("scenarios/{scenario}.yaml")
+}
+
+/// A reference with `TODO` in the place of each marked part; `None` if it has none, or if the marks do not alternate.
+fn without_solution(reference: &str) -> Option<String> {
+    let (mut skeleton, mut is_hidden) = (String::new(), false);
+    for line in reference.split_inclusive('\n') {
+        match (line.contains(BEGIN), line.contains(END), is_hidden) {
+            (true, false, false) => {
+                skeleton += &line.replacen(BEGIN, "TODO", 1);
+                is_hidden = true;
+            }
+            (false, true, true) => is_hidden = false,
+            (false, false, false) => skeleton += line,
+            (false, false, true) => {}
+            _ => return None,
+        }
+    }
+    (!is_hidden && skeleton != reference).then_some(skeleton)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_skeleton_has_no_line_of_the_solution() {
+        let reference = "fn f() {\n  // BEGIN SOLUTION: add\n  a + b\n  // END SOLUTION\n}\n";
+        assert_eq!(without_solution(reference).unwrap(), "fn f() {\n  // TODO: add\n}\n");
+        for wrong in ["a + b\n", "# BEGIN SOLUTION\na\n", "a\n# END SOLUTION\n"] {
+            assert_eq!(without_solution(wrong), None, "{wrong}");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! The hints that the exercise itself gives. The two between them are those of `sim replay` and `sim explain`.
+
+use super::course::{Exercise, Mistake};
+use super::judge::Failure;
+use crate::run::catalogue::Catalogue;
+use crate::run::prepared::Prepared;
+use crate::view::page::origin;
+
+/// Each gives more away than the one before.
+pub(super) const HINTS: [&str; 4] = [
+    "the broken promise",
+    "the smallest case, step by step",
+    "its decisive step",
+    "known mistakes that fail like this",
+];
+
+/// The situation of a scenario, and the promise that was broken in it.
+pub(super) fn promise(
+    catalogue: &Catalogue,
+    exercise: &Exercise,
+    scenario: &dyn Prepared,
+    failure: &Failure,
+) -> String {
+    let own = exercise.facts.promises.get(&failure.breaks).map(String::as_str);
+    let promise = own.or_else(|| origin::promise(catalogue, scenario, &failure.breaks));
+    let promise = promise.map(|promise| format!("{}: {}\n\n", failure.breaks, promise.trim()));
+    format!("{}{}: {}", promise.unwrap_or_default(), failure.scenario, scenario.about().trim())
+}
+
+/// The known mistakes that fail most like a solution: in the same scenario and the same way, or else in one of the two.
+pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
+    let likeness = |mistake: &Mistake| {
+        2 * u8::from(mistake.fails == failure.scenario) + u8::from(mistake.breaks_as(failure))
+    };
+    let known = &exercise.facts.mistakes;
+    let most = known.iter().map(likeness).max().unwrap_or(0);
+    let Failure { scenario, breaks, .. } = failure;
+    let opening = match most {
+        0 => return format!("No known mistake fails {scenario} or breaks {breaks}."),
+        1 => format!("These break {breaks} too, though in other scenarios than {scenario}:"),
+        2 => format!("These fail {scenario} too, though in other ways:"),
+        _ => format!("These fail {scenario} first, and in the same way:"),
+    };
+    let alike = known.iter().filter(|mistake| likeness(mistake) == most);
+    alike.fold(opening, |text, mistake| format!("{text}\n\n  {}", mistake.about.trim()))
+}
+
+impl Mistake {
+    /// Whether a failure has the property and the words of this mistake's.
+    pub(super) fn breaks_as(&self, failure: &Failure) -> bool {
+        self.breaks == failure.breaks && failure.message.contains(&self.says)
+    }
+}

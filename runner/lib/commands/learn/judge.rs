@@ -1,0 +1,125 @@
+//! The verdict of one scenario on a program.
+
+use std::ops::ControlFlow;
+use std::path::Path;
+use std::sync::atomic::AtomicBool;
+
+use serde::{Deserialize, Serialize};
+
+use super::course::Exercise;
+use crate::commands::run::salted;
+use crate::run::catalogue::Catalogue;
+use crate::run::prepared::{Notes, Prepared};
+use crate::scenario::Source;
+use crate::search::sweep::{Plan, sweep};
+use crate::view::report::{Ending, Word};
+
+#[derive(Clone, Copy)]
+pub(super) struct Judge<'a> {
+    pub(super) catalogue: &'a Catalogue,
+    pub(super) jobs: usize,
+    pub(super) salt: Option<&'a str>,
+    /// The most seeds of a scenario to run.
+    pub(super) most: u64,
+}
+
+pub(super) enum Verdict {
+    /// This many runs passed, and the scenario has no more.
+    Passed(u64),
+    Failed(Failure),
+    /// The caller ended the sweep before a run failed.
+    Ended,
+}
+
+/// The first failure of a sweep.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Failure {
+    pub(super) scenario: String,
+    /// The property; or, without a seed, the verdict of a sweep that missed an expectation.
+    pub(super) breaks: String,
+    pub(super) seed: Option<u64>,
+    pub(super) message: String,
+}
+
+/// The overrides by which the nodes of a scenario run a program. An interpreter has the first runs behind it before a
+/// compiler would begin with them.
+pub(super) fn overrides(program: &Path) -> [String; 2] {
+    let program = serde_json::Value::from(program.to_string_lossy());
+    [format!("config.program={program}"), "config.runtime=interpreter".into()]
+}
+
+impl Judge<'_> {
+    pub(super) fn prepare(
+        &self,
+        source: Source,
+        program: &Path,
+    ) -> anyhow::Result<Box<dyn Prepared>> {
+        Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
+    }
+
+    /// Sweeps a scenario up to its first failure, or until `goes_on`, which gets the number of runs so far, denies.
+    pub(super) fn sweep(
+        &self,
+        (name, source): (&str, Source),
+        program: &Path,
+        mut goes_on: impl FnMut(u64) -> bool,
+    ) -> anyhow::Result<Verdict> {
+        let scenario = self.prepare(source, program)?;
+        let own = scenario.seeds();
+        let first = self.salt.map_or(own.start, salted);
+        let plan = Plan {
+            seeds: first..first.saturating_add(self.most.min(own.end - own.start)),
+            jobs: self.jobs,
+            fail_fast: true,
+            remembered: 1,
+            notes: Notes::default(),
+            stop: &AtomicBool::new(false),
+        };
+        let summary = sweep(&*scenario, &plan, |summary, _| {
+            if goes_on(summary.ran) { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        });
+        let failed = |breaks: &str, seed, message| {
+            Verdict::Failed(Failure { scenario: name.into(), breaks: breaks.into(), seed, message })
+        };
+        if let Some(found) = summary.failures.values().find_map(|all| all.lowest.first()) {
+            let violation = &found.violation;
+            return Ok(failed(violation.property, Some(found.seed), violation.message.clone()));
+        }
+        if !summary.is_complete() {
+            return Ok(Verdict::Ended);
+        }
+        Ok(match Ending::of(&summary, None, false) {
+            Ending { word: Word::Passed, .. } => Verdict::Passed(summary.ran),
+            Ending { word, why } => failed(word.name(), None, why.join("; ")),
+        })
+    }
+
+    /// Sweeps the course's own scenarios in their order, and some on all their seeds in any case. Returns the number of
+    /// those that pass before the first failure, and that failure.
+    pub(super) fn first_failure(
+        &self,
+        exercise: &Exercise,
+        program: &Path,
+        all_seeds: impl Fn(&str) -> bool,
+    ) -> anyhow::Result<(usize, Option<Failure>)> {
+        let mut passed = 0;
+        for (name, source) in exercise.sources() {
+            let judge = if all_seeds(name) { Self { most: u64::MAX, ..*self } } else { *self };
+            if let Verdict::Failed(failure) = judge.sweep((name, source), program, |_| true)? {
+                return Ok((passed, Some(failure)));
+            }
+            passed += 1;
+        }
+        Ok((passed, None))
+    }
+}
+
+impl Failure {
+    /// In a few words: `seed 3 breaks one_holder`.
+    pub(super) fn briefly(&self) -> String {
+        self.seed.map_or_else(
+            || self.breaks.clone(),
+            |seed| format!("seed {seed} breaks {}", self.breaks),
+        )
+    }
+}

@@ -1,0 +1,69 @@
+//! The languages of solutions, and the commands that build them for WASI.
+
+use std::process::Command;
+
+use clap::ValueEnum;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Language {
+    Rust,
+    Go,
+    Python,
+}
+
+impl Language {
+    pub(super) const ALL: [Self; 3] = [Self::Rust, Self::Go, Self::Python];
+
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Rust => "rust",
+            Self::Go => "go",
+            Self::Python => "python",
+        }
+    }
+
+    pub(super) const fn extension(self) -> &'static str {
+        match self {
+            Self::Rust => "rs",
+            Self::Go => "go",
+            Self::Python => "py",
+        }
+    }
+
+    /// The file that a learner writes.
+    pub(super) fn solution(self) -> String {
+        format!("solution.{}", self.extension())
+    }
+
+    /// The command that builds a solution in its folder, and the program that it leaves there.
+    pub(super) fn build(self) -> (Command, &'static str) {
+        let (line, program) = match self {
+            Self::Rust => (
+                "cargo build --quiet --release --target wasm32-wasip1 --target-dir target",
+                "target/wasm32-wasip1/release/solution.wasm",
+            ),
+            // Without the path and the commit, equal solutions are equal programs.
+            Self::Go => (
+                "go build -trimpath -buildvcs=false -o target/solution.wasm .",
+                "target/solution.wasm",
+            ),
+            Self::Python if cfg!(windows) => ("python -B build.py", "target/solution.wasm"),
+            Self::Python => ("python3 -B build.py", "target/solution.wasm"),
+        };
+        let (tool, arguments) = line.split_once(' ').expect("each tool has arguments");
+        let mut command = Command::new(tool);
+        command.args(arguments.split(' ')).envs([("GOOS", "wasip1"), ("GOARCH", "wasm")]);
+        (command, program)
+    }
+
+    /// The tools that its build needs.
+    pub(super) const fn needs(self) -> &'static str {
+        match self {
+            Self::Rust => "Rust 1.90 or later, and `rustup target add wasm32-wasip1`",
+            Self::Go => "Go 1.22 or later",
+            Self::Python => "Python 3, best 3.11, and a CPython for WASI that SIM_PYTHON names",
+        }
+    }
+}

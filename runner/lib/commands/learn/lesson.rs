@@ -1,0 +1,338 @@
+//! A learner's folder: it is written, and each save of its solution is judged.
+
+use std::fs;
+use std::io::{self, IsTerminal as _, Write as _};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::mpsc;
+use std::thread;
+use std::time::Duration as RealTime;
+
+use anstyle::{AnsiColor, Style};
+use anyhow::{Context as _, ensure};
+use sim_core::hash::content;
+
+use super::course::{self, Exercise};
+use super::hints::{self, HINTS};
+use super::judge::{self, Failure, Judge, Verdict};
+use super::language::Language;
+use super::progress::Progress;
+use super::workshop::{self, Workshop};
+use crate::run::stopwatch::Stopwatch;
+use crate::scenario::Source;
+use crate::search::progress::Spinner;
+use crate::text::durations::spent;
+use crate::text::paths::shown;
+use crate::text::words::{WIDTH, hex, many, wrapped};
+use crate::view::terminal::{Color, Out};
+
+pub(super) const GOOD: Style = AnsiColor::Green.on_default().bold();
+pub(super) const BAD: Style = AnsiColor::Red.on_default().bold();
+
+/// How often the solution is read, to see whether it was saved.
+const LOOK: RealTime = RealTime::from_millis(100);
+
+/// The limits of a search, for which a learner waits.
+const TIME: &str = "--budget=30s";
+const RUNS: &str = "--runs=500";
+
+pub(super) struct Lesson<'a> {
+    exercise: &'a Exercise,
+    workshop: Workshop,
+    judge: Judge<'a>,
+    /// The line that resumes this lesson.
+    command: String,
+    out: Out,
+    /// The solution as it was when its judgement began.
+    judged: Vec<u8>,
+}
+
+/// The result of judging one save.
+enum Round {
+    Done,
+    DoesNotBuild,
+    Failed(Failure, PathBuf),
+    /// The solution was saved again meanwhile.
+    Outdated,
+}
+
+impl<'a> Lesson<'a> {
+    /// Writes the files that the folder lacks.
+    pub(super) fn open(
+        exercise: &'a Exercise,
+        folder: PathBuf,
+        language: Option<Language>,
+        judge: Judge<'a>,
+        command: String,
+        color: Color,
+    ) -> anyhow::Result<Self> {
+        let (name, found) = (&exercise.name, Progress::read(&folder)?);
+        let is_vacant =
+            !folder.exists() || fs::read_dir(&folder).is_ok_and(|mut it| it.next().is_none());
+        let language =
+            language.map_or_else(|| workshop::language_in(&folder), |it| Ok(Some(it)))?;
+        let has_solution = language.is_some_and(|it| folder.join(it.solution()).is_file());
+        ensure!(
+            found.as_ref().map_or(is_vacant || has_solution, |found| found.exercise == *name),
+            "{} is not the folder of the exercise {name}, and nothing was written to it: begin in another folder",
+            shown(&folder)
+        );
+        let language = language.or_else(|| exercise.languages().next()).unwrap_or(Language::Rust);
+        let skeleton = exercise.skeleton(language)?;
+        found.unwrap_or_else(|| Progress::new(exercise)).write(&folder)?;
+        let workshop = Workshop::open(folder, language)?;
+        workshop.supply(course::TEXT, exercise.text())?;
+        workshop.supply(".gitignore", "/target/\n/results/\n")?;
+        workshop.supply(&language.solution(), &skeleton)?;
+        for (scenario, text) in exercise.scenarios() {
+            workshop.supply(&course::file_of(scenario), text)?;
+        }
+        Ok(Self { exercise, workshop, judge, command, out: Out::new(color), judged: Vec::new() })
+    }
+
+    /// Judges the solution, and again after each save, until it passes; returns the exit code.
+    pub(super) fn work(&mut self, is_once: bool) -> anyhow::Result<u8> {
+        let (text, solution) = (shown(&self.at(course::TEXT)), shown(&self.workshop.solution()));
+        self.say(&format!("{}. The task is in {text}.\n", self.exercise.title()))?;
+        if !self.at("target").exists() {
+            self.say("The first build takes longer than those after a save.\n")?;
+        }
+        let enters = (!is_once && io::stdin().is_terminal()).then(enters);
+        loop {
+            let round = self.round()?;
+            match &round {
+                Round::Done => return Ok(0),
+                Round::Outdated => continue,
+                Round::DoesNotBuild => {}
+                Round::Failed(failure, program) => {
+                    self.show_smallest(failure, program)?;
+                    let passed = self.progress()?.count(self.exercise);
+                    let all = self.exercise.scenarios().count();
+                    let how = match enters {
+                        Some(_) => "Enter gives a hint.".into(),
+                        None => format!("For a hint:\n  {} --hint", self.command),
+                    };
+                    writeln!(self.out, "\n{passed} of {all} scenarios passed. {how}")?;
+                    self.out.flush()?;
+                }
+            }
+            if is_once {
+                return Ok(1);
+            }
+            self.say(&format!("Each save of {solution} is judged, until Ctrl-C.\n"))?;
+            while !self.is_saved() {
+                pause();
+                let is_asked = enters.as_ref().is_some_and(|enters| enters.try_recv().is_ok());
+                if let (true, Round::Failed(failure, program)) = (is_asked, &round) {
+                    self.hint(failure, program)?;
+                }
+            }
+        }
+    }
+
+    /// Judges the solution, and gives the next hint on its failure; returns the exit code.
+    pub(super) fn hint_alone(&mut self) -> anyhow::Result<u8> {
+        loop {
+            match self.round()? {
+                Round::Done => return Ok(0),
+                Round::DoesNotBuild => return Ok(1),
+                Round::Outdated => {}
+                Round::Failed(failure, program) => {
+                    self.say("")?;
+                    return self.hint(&failure, &program).map(|()| 1);
+                }
+            }
+        }
+    }
+
+    /// Builds the solution, and runs the scenarios that it has not passed, up to the first failure.
+    fn round(&mut self) -> anyhow::Result<Round> {
+        let solution = self.workshop.solution();
+        self.judged =
+            fs::read(&solution).with_context(|| format!("cannot read {}", shown(&solution)))?;
+        let program = match self.workshop.build()? {
+            Ok(program) => program,
+            Err(errors) => {
+                writeln!(
+                    self.out,
+                    "{errors}\n\n{BAD}FAILED{BAD:#}  {} does not build",
+                    shown(&solution)
+                )?;
+                self.out.flush()?;
+                return Ok(Round::DoesNotBuild);
+            }
+        };
+        let mut progress = self.progress()?;
+        let width = self.exercise.scenarios().map(|(name, _)| name.len()).max().unwrap_or(0);
+        for name in progress.begin(self.exercise, hex(content(&fs::read(&program)?))) {
+            let (clock, spinner) = (Stopwatch::start(), Spinner::new(false, ""));
+            spinner.is_at(|| name.into());
+            let verdict = self.judge.sweep((name, self.source(name)?), &program, |runs| {
+                spinner.tried(runs, clock.elapsed());
+                !self.is_saved()
+            });
+            spinner.over();
+            match verdict? {
+                Verdict::Ended => return Ok(Round::Outdated),
+                Verdict::Passed(runs) => {
+                    progress.pass(name);
+                    progress.write(&self.workshop.folder)?;
+                    let (runs, time) = (many(runs, "run"), spent(clock.elapsed()));
+                    writeln!(self.out, "{GOOD}passed{GOOD:#}  {name:width$}  {runs} in {time}")?;
+                    self.out.flush()?;
+                }
+                Verdict::Failed(failure) => {
+                    progress.fail(&failure);
+                    progress.write(&self.workshop.folder)?;
+                    writeln!(self.out, "{BAD}FAILED{BAD:#}  {name:width$}  {}", failure.briefly())?;
+                    let indented = |line: &str| format!("        {line}");
+                    self.say(
+                        &failure.message.lines().map(indented).collect::<Vec<_>>().join("\n"),
+                    )?;
+                    return Ok(Round::Failed(failure, program));
+                }
+            }
+        }
+        progress.write(&self.workshop.folder)?;
+        writeln!(self.out, "{GOOD}DONE{GOOD:#}: {} passes all scenarios", shown(&solution))?;
+        self.out.flush()?;
+        Ok(Round::Done)
+    }
+
+    /// Names the smallest case of a failure and its picture.
+    fn show_smallest(&mut self, failure: &Failure, program: &Path) -> anyhow::Result<()> {
+        let Some(smallest) = self.shrunk(failure, program)? else { return Ok(()) };
+        let picture = smallest.with_extension("html");
+        writeln!(self.out, "\nsmallest case  {}", shown(&smallest))?;
+        if self.finish(sim("replay")?.arg(&smallest).arg("--html").arg(&picture))? {
+            writeln!(self.out, "its picture    {}", shown(&picture))?;
+        }
+        Ok(self.out.flush()?)
+    }
+
+    /// Shrinks a failure, unless that is done. Returns the file; `None` for a failure of no single run, or after a save.
+    fn shrunk(&self, failure: &Failure, program: &Path) -> anyhow::Result<Option<PathBuf>> {
+        let Some(seed) = failure.seed else { return Ok(None) };
+        let (smallest, origin) = (self.at("results/smallest.yaml"), self.at("results/smallest.of"));
+        let scenario = self.at(&course::file_of(&failure.scenario));
+        let of = hex(content(&(fs::read(program)?, fs::read(&scenario)?, seed)));
+        if smallest.is_file() && fs::read_to_string(&origin).is_ok_and(|was| was == of) {
+            return Ok(Some(smallest));
+        }
+        let mut shrink = sim("shrink")?;
+        shrink.arg(scenario).args([&format!("--seed={seed}"), TIME, RUNS, "--out"]).arg(&smallest);
+        shrink.args(judge::overrides(program).map(|one| format!("--set={one}")));
+        if !self.finish(shrink.arg(format!("--jobs={}", self.judge.jobs)))? {
+            return Ok(None);
+        }
+        fs::write(origin, of)?;
+        Ok(Some(smallest))
+    }
+
+    fn hint(&mut self, failure: &Failure, program: &Path) -> anyhow::Result<()> {
+        let mut progress = self.progress()?;
+        let number = progress.next_hint(HINTS.len());
+        progress.write(&self.workshop.folder)?;
+        self.say(&format!("Hint {} of {}: {}\n", number + 1, HINTS.len(), HINTS[number]))?;
+        match number {
+            0 => {
+                let scenario = self.judge.prepare(self.source(&failure.scenario)?, program)?;
+                self.say(&hints::promise(
+                    self.judge.catalogue,
+                    self.exercise,
+                    &*scenario,
+                    failure,
+                ))?;
+            }
+            1 | 2 => match self.shrunk(failure, program)? {
+                Some(smallest) if number == 1 => drop(sim("replay")?.arg(smallest).status()?),
+                Some(smallest) => drop(sim("explain")?.arg(smallest).arg(TIME).status()?),
+                None => self.say("There is no single run to show.")?,
+            },
+            _ => self.say(&hints::mistakes(self.exercise, &self.earliest(failure, program)?))?,
+        }
+        self.say("")
+    }
+
+    /// The failure of the easiest scenario, by which mistakes are known: a change may have broken one that had passed.
+    fn earliest(&self, failure: &Failure, program: &Path) -> anyhow::Result<Failure> {
+        let mut open = self.progress()?.begin(self.exercise, hex(content(&fs::read(program)?)));
+        open.retain(|name| *name < failure.scenario.as_str());
+        open.sort_unstable();
+        for name in open {
+            let verdict = self.judge.sweep((name, self.source(name)?), program, |_| true)?;
+            if let Verdict::Failed(earlier) = verdict {
+                return Ok(earlier);
+            }
+        }
+        Ok(failure.clone())
+    }
+
+    /// Runs a command without its output, until it ends or the solution is saved; returns whether it had a result.
+    fn finish(&self, command: &mut Command) -> anyhow::Result<bool> {
+        let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+        let (clock, spinner) = (Stopwatch::start(), Spinner::new(false, "shrinking"));
+        loop {
+            spinner.waited(clock.elapsed());
+            if let Some(status) = child.try_wait()? {
+                spinner.over();
+                // The replay of a violation ends with 1.
+                return Ok(matches!(status.code(), Some(0 | 1)));
+            }
+            if self.is_saved() {
+                child.kill()?;
+            }
+            pause();
+        }
+    }
+
+    /// Whether the solution has changed. An editor may remove or empty the file for a moment while it saves.
+    fn is_saved(&self) -> bool {
+        fs::read(self.workshop.solution()).is_ok_and(|now| !now.is_empty() && now != self.judged)
+    }
+
+    fn progress(&self) -> anyhow::Result<Progress> {
+        Ok(Progress::read(&self.workshop.folder)?.unwrap_or_else(|| Progress::new(self.exercise)))
+    }
+
+    /// The learner's copy of a scenario, which the printed lines replay.
+    fn source(&self, name: &str) -> anyhow::Result<Source> {
+        Ok(Source::read(self.at(&course::file_of(name)))?)
+    }
+
+    fn at(&self, path: &str) -> PathBuf {
+        self.workshop.folder.join(path)
+    }
+
+    fn say(&mut self, text: &str) -> anyhow::Result<()> {
+        for line in wrapped(&format!("{text}\n"), WIDTH) {
+            writeln!(self.out, "{line}")?;
+        }
+        Ok(self.out.flush()?)
+    }
+}
+
+/// Another command of this program. In a process of its own, a search can be ended at once.
+fn sim(command: &str) -> anyhow::Result<Command> {
+    let mut sim = Command::new(std::env::current_exe().context("cannot find this program's file")?);
+    sim.arg(command).stdin(Stdio::null());
+    Ok(sim)
+}
+
+/// A message for each time that the learner presses Enter.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a read of the terminal cannot be ended, so no scope can wait for it"
+)]
+fn enters() -> mpsc::Receiver<()> {
+    let (send, receive) = mpsc::channel();
+    thread::spawn(move || {
+        io::stdin().lines().map_while(Result::ok).try_for_each(|_| send.send(()))
+    });
+    receive
+}
+
+#[expect(clippy::disallowed_methods, reason = "a learner saves in real time")]
+fn pause() {
+    thread::sleep(LOOK);
+}

@@ -1,0 +1,144 @@
+//! `sim learn --verify`: judges the solutions that exercises come with.
+
+use std::io::Write as _;
+
+use super::Learn;
+use super::course::{Course, Exercise, Mistake};
+use super::judge::{Failure, Judge};
+use super::language::Language;
+use super::lesson::{BAD, GOOD};
+use super::workshop::Scratch;
+use crate::run::stopwatch::Stopwatch;
+use crate::text::durations::spent;
+use crate::text::words::many;
+use crate::view::terminal::{Color, Out};
+
+pub(super) fn verify(
+    course: &Course,
+    named: Option<&Exercise>,
+    judge: &Judge<'_>,
+    args: &Learn,
+    color: Color,
+) -> anyhow::Result<u8> {
+    let (scratch, out) = (Scratch::new()?, Out::new(color));
+    let mut check = Check { judge, scratch, out, solutions: 0, wrong: 0 };
+    for exercise in named.map_or(course.exercises(), std::slice::from_ref) {
+        for language in
+            exercise.languages().filter(|it| args.language.is_none_or(|only| only == *it))
+        {
+            writeln!(check.out, "{} in {}", exercise.name, language.name())?;
+            check.solution(exercise, language, exercise.reference(language)?, Known::Reference)?;
+            let skeleton = exercise.skeleton(language)?;
+            if exercise.planted().is_none() {
+                check.solution(exercise, language, &skeleton, Known::Skeleton)?;
+            }
+            for mistake in
+                exercise.facts.mistakes.iter().filter(|it| it.edits.contains_key(&language))
+            {
+                let text = exercise.with(mistake, language)?;
+                check.solution(exercise, language, &text, Known::Mistake(mistake))?;
+            }
+        }
+    }
+    let Check { mut out, solutions, wrong, .. } = check;
+    anyhow::ensure!(solutions > 0, "no exercise has a reference in this language");
+    let solutions = many(solutions, "solution");
+    match wrong {
+        0 => writeln!(out, "{GOOD}PASSED{GOOD:#}: {solutions}, each as its exercise says")?,
+        _ => writeln!(
+            out,
+            "{BAD}FAILED{BAD:#}: {wrong} of {solutions} differ from what their exercises say"
+        )?,
+    }
+    out.flush()?;
+    Ok(u8::from(wrong > 0))
+}
+
+/// A solution that an exercise comes with.
+#[derive(Clone, Copy)]
+enum Known<'a> {
+    Reference,
+    Skeleton,
+    Mistake(&'a Mistake),
+}
+
+impl Known<'_> {
+    fn name(&self) -> &str {
+        match self {
+            Self::Reference => "reference",
+            Self::Skeleton => "skeleton",
+            Self::Mistake(mistake) => &mistake.name,
+        }
+    }
+
+    fn may_fail(self, scenario: &str) -> bool {
+        match self {
+            Self::Reference => false,
+            Self::Skeleton => true,
+            Self::Mistake(mistake) => mistake.fails == scenario,
+        }
+    }
+
+    /// The result that it should have had, if its first failure is another. With a salt, any scenario may be the first
+    /// to find a mistake.
+    fn missed(self, first: Option<&Failure>, is_salted: bool) -> Option<String> {
+        match (self, first) {
+            (Self::Reference, None) | (Self::Skeleton, Some(_)) => None,
+            (Self::Reference, Some(_)) => Some("pass".into()),
+            (Self::Skeleton, None) => Some("fail".into()),
+            (Self::Mistake(_), Some(_)) if is_salted => None,
+            (Self::Mistake(it), Some(first))
+                if it.fails == first.scenario && it.breaks_as(first) =>
+            {
+                None
+            }
+            (Self::Mistake(Mistake { fails, breaks, says, .. }), _) => {
+                Some(format!("fail {fails} by {breaks} {says}").trim_end().into())
+            }
+        }
+    }
+}
+
+struct Check<'a> {
+    judge: &'a Judge<'a>,
+    scratch: Scratch,
+    out: Out,
+    solutions: u64,
+    wrong: u64,
+}
+
+impl Check<'_> {
+    /// Builds and judges a solution, and prints a line.
+    fn solution(
+        &mut self,
+        exercise: &Exercise,
+        language: Language,
+        text: &str,
+        known: Known<'_>,
+    ) -> anyhow::Result<()> {
+        let clock = Stopwatch::start();
+        let (result, missed, details) =
+            match self.scratch.build(exercise, language, text.as_bytes())? {
+                Err(errors) => ("does not build".into(), Some("build".into()), errors),
+                Ok(program) => {
+                    let all_seeds = |scenario: &str| known.may_fail(scenario);
+                    let (_, first) = self.judge.first_failure(exercise, &program, all_seeds)?;
+                    let missed = known.missed(first.as_ref(), self.judge.salt.is_some());
+                    match first {
+                        Some(it) => {
+                            (format!("{}: {}", it.scenario, it.briefly()), missed, it.message)
+                        }
+                        None => ("passes".into(), missed, String::new()),
+                    }
+                }
+            };
+        writeln!(self.out, "  {:<22}{:>8}  {result}", known.name(), spent(clock.elapsed()))?;
+        self.solutions += 1;
+        if let Some(should) = missed {
+            self.wrong += 1;
+            writeln!(self.out, "    {BAD}WRONG{BAD:#}: it should {should}")?;
+            details.lines().try_for_each(|line| writeln!(self.out, "    {line}"))?;
+        }
+        Ok(self.out.flush()?)
+    }
+}

@@ -1,0 +1,109 @@
+//! A folder in which a solution is built: the solution, and beside it the library of its language.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, bail};
+use tempfile::TempDir;
+
+use super::course::{self, Exercise};
+use super::language::Language;
+use crate::text::files;
+use crate::text::paths::{absolute, shown};
+use crate::text::words::listed;
+
+pub(super) struct Workshop {
+    pub(super) folder: PathBuf,
+    pub(super) language: Language,
+}
+
+/// The file of a program, or the compiler's errors.
+pub(super) type Built = Result<PathBuf, String>;
+
+impl Workshop {
+    /// Writes the files of the library that the folder lacks.
+    pub(super) fn open(folder: PathBuf, language: Language) -> anyhow::Result<Self> {
+        let workshop = Self { folder, language };
+        for (path, text) in course::library(language)? {
+            workshop.supply(&path, &text)?;
+        }
+        Ok(workshop)
+    }
+
+    /// Writes a file unless it is there: a learner's changes stay.
+    pub(super) fn supply(&self, path: &str, text: &str) -> anyhow::Result<()> {
+        let file = self.folder.join(path);
+        if file.exists() { Ok(()) } else { files::place_text(&file, text) }
+    }
+
+    pub(super) fn solution(&self) -> PathBuf {
+        self.folder.join(self.language.solution())
+    }
+
+    /// # Errors
+    /// If the tools of the language cannot be started.
+    pub(super) fn build(&self) -> anyhow::Result<Built> {
+        let (mut command, program) = self.language.build();
+        let folder = absolute(&self.folder.join("."));
+        let output = command.current_dir(&folder).output().with_context(|| {
+            let tool = command.get_program().display();
+            format!("cannot start `{tool}`; the solution needs {}", self.language.needs())
+        })?;
+        let errors = String::from_utf8_lossy(&output.stderr).trim_end().to_owned();
+        Ok(if output.status.success() { Ok(folder.join(program)) } else { Err(errors) })
+    }
+}
+
+/// The language of the solution in a folder, if it has one.
+pub(super) fn language_in(folder: &Path) -> anyhow::Result<Option<Language>> {
+    let is_there = |language: &Language| folder.join(language.solution()).is_file();
+    let found: Vec<Language> = Language::ALL.into_iter().filter(is_there).collect();
+    if found.len() > 1 {
+        let files: Vec<String> = found.iter().map(|language| language.solution()).collect();
+        bail!("{} has {}: choose one with --in", shown(&folder.join(".")), listed(&files));
+    }
+    Ok(found.first().copied())
+}
+
+/// Temporary workshops, in which many solutions share one build of their library.
+pub(super) struct Scratch {
+    folder: TempDir,
+    workshops: BTreeMap<Language, Workshop>,
+}
+
+impl Scratch {
+    pub(super) fn new() -> anyhow::Result<Self> {
+        let folder = tempfile::tempdir().context("cannot create a temporary folder")?;
+        Ok(Self { folder, workshops: BTreeMap::new() })
+    }
+
+    /// Builds a solution of an exercise, in place of the last one in its language.
+    ///
+    /// # Errors
+    /// If this machine cannot even build the reference: then the solution is not to blame.
+    pub(super) fn build(
+        &mut self,
+        exercise: &Exercise,
+        language: Language,
+        solution: &[u8],
+    ) -> anyhow::Result<Built> {
+        let build = |workshop: &Workshop, solution: &[u8]| {
+            fs::write(workshop.solution(), solution)?;
+            workshop.build()
+        };
+        let workshop = match self.workshops.entry(language) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(place) => {
+                let workshop = Workshop::open(self.folder.path().join(language.name()), language)?;
+                if let Err(errors) = build(&workshop, exercise.reference(language)?.as_bytes())? {
+                    let (name, needs) = (&exercise.name, language.needs());
+                    bail!("the reference of {name} does not build; it needs {needs}:\n{errors}");
+                }
+                place.insert(workshop)
+            }
+        };
+        build(workshop, solution)
+    }
+}

@@ -1,0 +1,33 @@
+//! The files of `sim learn`.
+
+use std::collections::BTreeMap;
+
+use include_dir::{Dir, include_dir};
+
+/// The texts of all exercises by their paths.
+pub(crate) fn exercises() -> BTreeMap<String, String> {
+    static EXERCISES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/learn/exercises");
+    let (mut texts, mut folders) = (BTreeMap::new(), vec![&EXERCISES]);
+    while let Some(folder) = folders.pop() {
+        folders.extend(folder.dirs());
+        for file in folder.files() {
+            let text = String::from_utf8_lossy(file.contents());
+            texts.insert(file.path().to_string_lossy().into_owned(), text.into_owned());
+        }
+    }
+    texts
+}
+
+/// The files beside a solution, below the name of its language.
+pub(crate) fn libraries() -> BTreeMap<String, String> {
+    let files = [
+        ("rust/Cargo.toml", include_str!("../learn/rust/manifest.toml")),
+        ("rust/node.rs", include_str!("../learn/rust/node.rs")),
+        ("go/go.mod", include_str!("../learn/go/go.mod")),
+        ("go/node.go", include_str!("../learn/go/node.go")),
+        ("python/build.py", include_str!("../learn/python/build.py")),
+        ("python/node.py", include_str!("../learn/python/node.py")),
+        ("python/pack.py", sim_programs::PACK_PY),
+    ];
+    files.into_iter().map(|(path, text)| (path.into(), text.into())).collect()
+}

@@ -1,0 +1,201 @@
+//! `sim learn`. The tests that build solutions need `rustup target add wasm32-wasip1`: `.ci/run learn` runs them.
+
+use std::fs;
+use std::io::{BufRead as _, BufReader};
+use std::path::Path;
+use std::process::Stdio;
+
+use serde_json::{Value, json};
+
+use super::place::{Place, SIM, Said};
+
+fn shipped(path: &str) -> String {
+    let exercises = Path::new(env!("CARGO_MANIFEST_DIR")).join("learn/exercises");
+    fs::read_to_string(exercises.join(path)).expect("a file of an exercise")
+}
+
+/// Runs `sim` on a machine without compilers.
+fn without_tools(place: &Place, arguments: &[&str]) -> Said {
+    Said::by(place.command(Path::new(SIM), arguments).env("PATH", place.at("scenarios")))
+}
+
+/// A course of one exercise, `mine`, which is a copy of `same-id` with a change in its `exercise.yaml`.
+fn own_course(place: &Place, old: &str, new: &str) {
+    for file in ["README.md", "reference.rs", "scenarios/1-no-crash.yaml", "scenarios/2-crash.yaml"]
+    {
+        place.write(&format!("course/mine/{file}"), &shipped(&format!("same-id/{file}")));
+    }
+    let facts = shipped("same-id/exercise.yaml");
+    assert!(facts.contains(old), "{old}");
+    place.write("course/mine/exercise.yaml", &facts.replacen(old, new, 1));
+}
+
+#[test]
+fn each_exercise_has_a_skeleton_in_each_language_without_the_answer() {
+    let place = Place::new();
+    let listed = place.sim(&["learn"]).ends_with(0);
+    let rows = listed.out.lines().take_while(|line| !line.is_empty());
+    let names: Vec<&str> = rows.filter_map(|row| row.split(' ').next()).collect();
+    assert!(
+        names.starts_with(&["lock", "counter"]) && names.ends_with(&["paxos", "raft"]),
+        "{names:?}"
+    );
+    assert!(listed.last_line().ends_with(" learn lock"), "{listed:#?}");
+    for name in names {
+        for (language, ending, tool) in
+            [("rust", "rs", "cargo"), ("go", "go", "go"), ("python", "py", "python")]
+        {
+            let said = without_tools(&place, &["learn", name, "--in", language]).ends_with(2);
+            assert!(said.err.contains(&format!("cannot start `{tool}")), "{said:#?}");
+            let skeleton = place.read(&format!("{name}/solution.{ending}"));
+            assert_ne!(skeleton, shipped(&format!("{name}/reference.{ending}")));
+            assert!(!skeleton.contains("SOLUTION"), "{skeleton}");
+        }
+        assert!(!place.at(&format!("{name}/exercise.yaml")).exists(), "it names the mistakes");
+    }
+    assert!(place.sim(&["learn"]).words().contains("A lock with leases 0 of 7"));
+}
+
+#[test]
+fn no_file_of_a_learner_is_replaced() {
+    let place = Place::new();
+    place.write("paxos/notes.txt", "mine");
+    let said = without_tools(&place, &["learn", "paxos"]).ends_with(2);
+    assert!(said.err.contains("nothing was written"), "{said:#?}");
+    assert_eq!(fs::read_dir(place.at("paxos")).unwrap().count(), 1);
+
+    place.write("lock/solution.go", "package main");
+    place.write("lock/node.go", "// changed");
+    let said = without_tools(&place, &["learn", "lock/"]).ends_with(2);
+    assert!(said.err.contains("cannot start `go`; the solution needs Go"), "{said:#?}");
+    assert_eq!(
+        [place.read("lock/solution.go"), place.read("lock/node.go")],
+        ["package main", "// changed"]
+    );
+    assert!(place.at("lock/README.md").is_file());
+}
+
+#[test]
+fn a_wrong_name_or_course_is_explained() {
+    let place = Place::new();
+    let error = |arguments: &[&str]| {
+        let said = without_tools(&place, &[&["learn"], arguments].concat()).ends_with(2);
+        said.err.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    assert!(error(&["praxos"]).contains("did you mean `paxos`?"));
+    assert!(error(&["--hint"]).contains("the exercise is missing"));
+    assert!(error(&["--course", "scenarios"]).contains("scenarios has no exercise"));
+    for (old, new, expected) in [
+        ("fails: 2-crash", "fails: 2-crush", "did you mean `2-crash`?"),
+        ("breaks:", "brakes:", "exercise.yaml:"),
+        ("begins_with: saves", "begins_with: safes", "`begins_with` names no mistake"),
+        ("cx.save(&self.limit)", "cx.safe", "which reference.rs has 0 times"),
+    ] {
+        own_course(&place, old, new);
+        let error = error(&["mine", "--course", "course"]);
+        assert!(error.contains(expected), "{error}");
+    }
+    own_course(&place, "order", "order");
+    assert!(error(&["mine", "--course", "course", "--in", "go"]).contains("choose rust"));
+}
+
+#[test]
+fn a_folder_that_cannot_be_judged_has_a_mark_too() {
+    let place = Place::new();
+    place.write("=1+1/notes.txt", "");
+    place.write("huge/solution.rs", &" ".repeat((1 << 20) + 1));
+    let said =
+        without_tools(&place, &["learn", "lock", "--format", "csv", "--mark", "=1+1", "huge"]);
+    let mut table = csv::Reader::from_reader(said.out.as_bytes());
+    let rows: Vec<Vec<String>> = table.deserialize().map(Result::unwrap).collect();
+    assert_eq!(rows[0][..5], ["./=1+1", "lock", "", "0", "7"], "{said:#?}");
+    assert!(rows[1][6].ends_with("solution.rs has more than a megabyte"), "{said:#?}");
+
+    // A missing compiler is no fault of a learner.
+    place.write("good/solution.rs", &shipped("lock/reference.rs"));
+    let said = without_tools(&place, &["learn", "lock", "--mark", "good"]).ends_with(2);
+    assert_eq!(said.out, "");
+}
+
+#[test]
+#[ignore = "needs Rust for WASI"]
+fn a_learner_is_led_from_a_failure_to_the_end() {
+    let place = Place::new();
+    let failed = place.sim(&["learn", "same-id", "--once"]).ends_with(1);
+    assert!(failed.words().contains("passed 1-no-crash 20 runs"), "{failed:#?}");
+    assert!(failed.words().contains("breaks unique_ids"), "{failed:#?}");
+    assert!(place.read("same-id/results/smallest.html").contains("<html"));
+    assert!(!failed.out.contains("block"), "it gives the answer away: {failed:#?}");
+    assert!(place.sim(&["learn"]).words().contains("given twice 1 of 3"));
+
+    for expected in
+        ["Where does the new process begin", "crash", "decisive", "the beginning of its new block"]
+    {
+        let mut command = place.command(Path::new(SIM), &["learn", "--hint"]);
+        let hint = Said::by(command.current_dir(place.at("same-id"))).ends_with(1);
+        let (judged, given) = hint.out.split_once("Hint").unwrap();
+        assert!(!judged.contains("passed"), "progress survives: {hint:#?}");
+        let given = given.split_once('\n').unwrap().1.split_whitespace().collect::<Vec<_>>();
+        assert!(given.join(" ").contains(expected), "{hint:#?}");
+    }
+
+    let mut command = place.command(Path::new(SIM), &["learn", "same-id"]);
+    let mut watcher = command.stdout(Stdio::piped()).spawn().unwrap();
+    let mut saves = ["not Rust".into(), shipped("same-id/reference.rs")].into_iter();
+    let mut verdicts = Vec::new();
+    for line in BufReader::new(watcher.stdout.take().unwrap()).lines().map(Result::unwrap) {
+        if line.starts_with("Each save") {
+            match saves.next() {
+                Some(text) => place.write("same-id/solution.rs", &text),
+                None => watcher.kill().unwrap(),
+            }
+        } else if ["passed", "FAILED", "DONE"].iter().any(|word| line.starts_with(word)) {
+            verdicts.push(line.split_whitespace().take(2).collect::<Vec<_>>().join(" "));
+        }
+    }
+    let expected = [
+        "FAILED 2-crash",
+        "FAILED same-id/solution.rs",
+        "passed 2-crash",
+        "passed 3-crash-in-a-step",
+        "passed 1-no-crash",
+        "DONE: same-id/solution.rs",
+    ];
+    assert_eq!(verdicts, expected, "the open scenarios first, and then all by one program");
+    assert!(watcher.wait().unwrap().success());
+    assert!(place.sim(&["learn"]).words().contains("given twice done"));
+}
+
+#[test]
+#[ignore = "needs Rust for WASI"]
+fn a_mark_depends_on_the_solution_and_the_salt_alone() {
+    let place = Place::new();
+    without_tools(&place, &["learn", "same-id"]).ends_with(2);
+    place.write("right/solution.rs", &shipped("same-id/reference.rs"));
+    place.write("right/node.rs", "compile_error!(\"only the solution counts\");");
+    place.write("broken/solution.rs", "not Rust");
+    fs::remove_dir_all(place.at("same-id/scenarios")).unwrap();
+    let folders = ["right", "same-id", "broken", "same-id"];
+    let said =
+        place.sim(&[&["learn", "same-id", "--salt", "exam", "--mark"], &folders[..]].concat());
+    let marks: Vec<Value> =
+        said.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let passed: Vec<&Value> = marks.iter().map(|mark| &mark["passed"]).collect();
+    assert_eq!(passed, [3, 1, 0, 1], "{said:#?}");
+    assert_eq!(marks[1], marks[3]);
+    assert_eq!(marks[1]["failed"]["scenario"], json!("2-crash"));
+    assert!(marks[1]["failed"]["seed"].as_u64() > Some(1_000));
+    assert_eq!(marks[2]["error"], json!("solution.rs does not build"));
+}
+
+#[test]
+#[ignore = "needs Rust for WASI"]
+fn a_mistake_that_no_scenario_rejects_fails_the_verification() {
+    let place = Place::new();
+    own_course(&place, "cx.save(&self.next)", "cx.save(&(self.limit + 1))");
+    let said = place.sim(&["learn", "--verify", "--course", "course"]).ends_with(1);
+    assert!(
+        said.words().contains("passes WRONG: it should fail 2-crash by unique_ids"),
+        "{said:#?}"
+    );
+}
