@@ -5,6 +5,7 @@
 
 #![allow(
     dead_code,
+    unused_assignments,
     unused_imports,
     unused_mut,
     unused_variables,
@@ -134,11 +135,20 @@ impl Context {
     /// Writes a value to the disk, in place of the last one, and waits until it is durable. A crash meanwhile leaves
     /// the old value or the new one.
     pub fn save(&mut self, value: &impl Serialize) {
-        let open = || File::options().create(true).append(true).open(JOURNAL).unwrap();
+        let open = || {
+            File::options()
+                .create(true)
+                .append(true)
+                .open(JOURNAL)
+                .unwrap()
+        };
         let journal = self.journal.get_or_insert_with(open);
         // The line break comes first, and so ends a line that a crash has torn.
         let line = format!("\n[{}]", serde_json::to_string(value).unwrap());
-        journal.write_all(line.as_bytes()).and_then(|()| journal.sync_all()).unwrap();
+        journal
+            .write_all(line.as_bytes())
+            .and_then(|()| journal.sync_all())
+            .unwrap();
     }
 
     /// The value that was saved last, by this process or an earlier one.
@@ -157,7 +167,10 @@ impl Context {
 
     fn write(&self, to: &str, body: &impl Serialize) {
         let body = serde_json::to_string(body).unwrap();
-        let line = format!("{{\"src\":\"n{}\",\"dest\":\"{to}\",\"body\":{body}}}\n", self.me);
+        let line = format!(
+            "{{\"src\":\"n{}\",\"dest\":\"{to}\",\"body\":{body}}}\n",
+            self.me
+        );
         io::stdout().write_all(line.as_bytes()).unwrap();
     }
 }
@@ -213,7 +226,9 @@ fn parse<T: DeserializeOwned>(body: &RawValue) -> T {
 
 fn main() {
     // `sim` shows the last line of the log.
-    std::panic::set_hook(Box::new(|panic| eprintln!("{}", panic.to_string().replace('\n', " "))));
+    std::panic::set_hook(Box::new(|panic| {
+        eprintln!("{}", panic.to_string().replace('\n', " "))
+    }));
     let mut input = Input::default();
     let first = input.line(None).unwrap();
     let init: Head = parse(serde_json::from_slice::<Envelope>(&first).unwrap().body);
@@ -234,7 +249,11 @@ fn main() {
         }
         let next = cx.timers.iter().map(|(name, due)| (*due, *name)).min();
         let patience = next.map(|(due, _)| Duration::from_millis(due.saturating_sub(cx.now())));
-        let line = if patience == Some(Duration::ZERO) { None } else { input.line(patience) };
+        let line = if patience == Some(Duration::ZERO) {
+            None
+        } else {
+            input.line(patience)
+        };
         let Some(line) = line else {
             let (_, name) = next.unwrap();
             cx.timers.remove(name);

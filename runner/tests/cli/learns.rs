@@ -86,7 +86,7 @@ fn a_wrong_name_or_course_is_explained() {
     assert!(error(&["--hint"]).contains("the exercise is missing"));
     assert!(error(&["--course", "scenarios"]).contains("scenarios has no exercise"));
     for (old, new, expected) in [
-        ("fails: 2-crash", "fails: 2-crush", "did you mean `2-crash`?"),
+        ("fails: [2-crash", "fails: [2-crush", "did you mean `2-crash`?"),
         ("breaks:", "brakes:", "exercise.yaml:"),
         ("begins_with: saves", "begins_with: safes", "`begins_with` names no mistake"),
         ("cx.save(&self.limit)", "cx.safe", "which reference.rs has 0 times"),

@@ -5,8 +5,8 @@ mistakes:
     about: >
       The receiver acknowledges the highest number that it has seen, though a lower one is missing. The sender takes
       that for all lower numbers, and never repeats the lost message.
-    fails: 2-lost-messages
-    breaks: all_delivered
+    fails: [2-lost-messages]
+    breaks: [all_delivered]
     edits:
       rust:
         - ['number == self.received[from] + 1', 'number > self.received[from]']

@@ -4,8 +4,8 @@ mistakes:
     about: >
       The proposer sends, or replies with, the value of its own client, though an acceptor of its majority has
       reported an accepted one.
-    fails: 2-second-proposer
-    breaks: script
+    fails: [2-second-proposer]
+    breaks: [script]
     says: '8'
     edits:
       rust:
@@ -13,8 +13,8 @@ mistakes:
   - name: ballot_stays_low
     about: >
       A proposer that was outbid does not try again with a higher ballot.
-    fails: 2-second-proposer
-    breaks: script
+    fails: [2-second-proposer]
+    breaks: [script]
     says: 'unknown'
     edits:
       rust:
@@ -24,8 +24,8 @@ mistakes:
     about: >
       The proposer tries again only after a refusal, or only once. A lost message gives no sign: a ballot needs a
       timeout, each time.
-    fails: 3-lost-messages
-    breaks: script
+    fails: [3-lost-messages]
+    breaks: [script]
     edits:
       rust:
         - ['cx.set_timer("retry", cx.random(200..500));', '']
@@ -33,9 +33,10 @@ mistakes:
           - 'Message::Outbid { by } => { self.durable.round = self.durable.round.max(by.0); cx.set_timer("retry", cx.random(200..500)); }'
   - name: breaks_promise
     about: >
-      An acceptor accepts or promises a ballot below one that it has promised, or two proposers use the same ballot.
-    fails: 4-competition
-    breaks: one_value_chosen
+      An acceptor accepts or promises a ballot below one that it has promised, two proposers use the same ballot, or
+      a proposer changes the value of a ballot after it has sent it.
+    fails: [4-competition]
+    breaks: [one_value_chosen]
     edits:
       rust:
         - ['if acceptor.promised > ballot {', 'if false {']
@@ -43,16 +44,16 @@ mistakes:
     about: >
       A request gets no reply: a second client of the node for the same slot replaces the first, or proposers outbid
       each other for ever because they try again at once or after equal pauses.
-    fails: 4-competition
-    breaks: answered_within
+    fails: [4-competition]
+    breaks: [answered_within]
     edits:
       rust:
         - ['for client in &proposal.clients {', 'for client in &proposal.clients[..1] {']
   - name: counts_replies
     about: >
       The proposer counts replies and not acceptors, so the copy of a message counts twice.
-    fails: 5-copies
-    breaks: one_value_chosen
+    fails: [5-copies]
+    breaks: [one_value_chosen]
     edits:
       rust:
         - ['proposal.promises.insert(from)', 'proposal.promises.insert(proposal.promises.len())']
@@ -60,9 +61,9 @@ mistakes:
   - name: any_reported_value
     about: >
       Of the reported values, the proposer takes another one than that with the highest accepted ballot: the first,
-      the last or the largest.
-    fails: 6a-half-accepted
-    breaks: one_value_chosen
+      the last or the largest. Or an acceptor reports its value with another ballot than that in which it accepted.
+    fails: [6a-half-accepted]
+    breaks: [one_value_chosen]
     edits:
       rust:
         - ['proposal.highest = proposal.highest.max(accepted);', 'proposal.highest = proposal.highest.or(accepted);']
@@ -70,8 +71,8 @@ mistakes:
     about: >
       Of the reported values, the proposer takes the last or the smallest, and not that with the highest accepted
       ballot.
-    fails: 6b-stale-report
-    breaks: one_value_chosen
+    fails: [6b-stale-report]
+    breaks: [one_value_chosen]
     edits:
       rust:
         - - 'proposal.highest = proposal.highest.max(accepted);'
@@ -80,8 +81,8 @@ mistakes:
     about: >
       An acceptor that accepts a ballot does not raise its promise to it, so a late Accept of a lower ballot
       overwrites the value.
-    fails: 6c-missed-prepare
-    breaks: one_value_chosen
+    fails: [6c-missed-prepare]
+    breaks: [one_value_chosen]
     edits:
       rust:
         - - '*acceptor = Acceptor { promised: ballot, accepted: Some((ballot, value)) };'
@@ -90,8 +91,8 @@ mistakes:
     about: >
       A promise or an acceptance of an earlier ballot counts for the present one: replies are not compared with the
       ballot, or are not forgotten when a new one begins.
-    fails: 7-late-replies
-    breaks: script
+    fails: [7-late-replies]
+    breaks: [script]
     edits:
       rust:
         - ['.filter(|proposal| proposal.ballot == ballot)', '']
@@ -100,8 +101,8 @@ mistakes:
   - name: forgets_all
     about: >
       The accepted value is not on the disk, or is not read back after a crash.
-    fails: 8-crash
-    breaks: script
+    fails: [8-crash]
+    breaks: [script]
     edits:
       rust:
         - ['cx.load().unwrap_or_default()', 'Durable::default()']
@@ -109,8 +110,8 @@ mistakes:
     about: >
       An acceptor replies before its promise or its accepted value is on the disk, or does not save its promise at
       all.
-    fails: 9-crashes-in-ballots
-    breaks: one_value_chosen
+    fails: [9-crashes-in-ballots]
+    breaks: [one_value_chosen]
     edits:
       rust:
         - ["cx.save(&self.durable);\n                cx.send(from, &promise);", 'cx.send(from, &promise);']

@@ -6,16 +6,16 @@ mistakes:
     about: >
       A write takes its version from the coordinator itself (its copy, its counter or its clock), so it can be lower
       than that of an earlier write. It must first ask a majority, and go above the highest version.
-    fails: 2-writes-in-turn
-    breaks: script
+    fails: [2-writes-in-turn]
+    breaks: [script]
     edits:
       rust:
         - ['(open.newest.0 + 1, value)', '(self.copies.get(&open.key).map_or(0, |own| own.0) + 1, value)']
   - name: waits_for_all
     about: >
       The coordinator waits for more than a majority, so one node that is cut off stops it.
-    fails: 2-writes-in-turn
-    breaks: script
+    fails: [2-writes-in-turn]
+    breaks: [script]
     says: 'unknown'
     edits:
       rust:
@@ -24,8 +24,8 @@ mistakes:
     about: >
       A read returns its own copy, or that of one reply, and not the newest of a majority; or a write is
       acknowledged before a majority has stored it.
-    fails: 3-changing-majorities
-    breaks: script
+    fails: [3-changing-majorities]
+    breaks: [script]
     edits:
       rust:
         - - 'open.newest = open.newest.max(copy);'
@@ -34,18 +34,18 @@ mistakes:
     about: >
       Two concurrent writes get the same version, and replicas disagree on which is newer. A version needs a part
       that no other write has, not even one through the same node.
-    fails: 4-concurrent-writes
-    breaks: linearizable
+    fails: [4-concurrent-writes]
+    breaks: [linearizable]
     edits:
       rust:
         - ['if copy > *own {', 'if copy.0 > own.0 {']
         - ['open.newest = open.newest.max(copy);', 'if copy.0 > open.newest.0 { open.newest = copy; }']
   - name: no_write_back
     about: >
-      A read replies before a majority has stored the value that it returns, so a later read can meet only older
-      copies.
-    fails: 6-unfinished-write
-    breaks: linearizable
+      A read replies before a majority has stored the value that it returns: it leaves out the second phase, always
+      or in some cases, so a later read can meet only older copies.
+    fails: [6a-half-written, 6b-lost-messages]
+    breaks: [linearizable]
     edits:
       rust:
         - - '(open.is_storing, open.replied) = (true, BTreeSet::new());'
@@ -53,16 +53,16 @@ mistakes:
   - name: stores_older
     about: >
       A replica stores whatever arrives, so a late message replaces a newer copy by an older one.
-    fails: 5-late-write
-    breaks: script
+    fails: [5-late-write]
+    breaks: [script]
     edits:
       rust:
         - ['if copy > *own {', 'if copy != *own {']
   - name: counts_replies
     about: >
       The coordinator counts replies and not replicas, so the copy of a message counts twice.
-    fails: 7-copies
-    breaks: linearizable
+    fails: [7-copies]
+    breaks: [linearizable]
     edits:
       rust:
         - ['open.replied.insert(from);', 'open.replied.insert(open.replied.len());']
@@ -70,8 +70,8 @@ mistakes:
   - name: stale_phase
     about: >
       A late reply counts for another phase or another request than its own.
-    fails: 8-slow-disks
-    breaks: linearizable
+    fails: [6a-half-written, 6b-lost-messages, 8-slow-disks, 9-late-replies]
+    breaks: [linearizable]
     edits:
       rust:
         - - "if open.is_storing {\n                    return;"
@@ -79,8 +79,8 @@ mistakes:
   - name: replies_first
     about: >
       A replica acknowledges a value before it is on its disk, or does not read it back after a crash.
-    fails: 8-slow-disks
-    breaks: linearizable
+    fails: [8-slow-disks]
+    breaks: [linearizable]
     edits:
       rust:
         - - 'cx.save(&self.copies);'

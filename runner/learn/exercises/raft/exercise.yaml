@@ -9,8 +9,8 @@ mistakes:
     about: >
       No leader stays: it does not repeat its heartbeat, a follower does not reset its timer on one, or all nodes
       have the same timeout.
-    fails: 1a-first-leader
-    breaks: stable_leader
+    fails: [1a-first-leader]
+    breaks: [stable_leader]
     edits:
       rust:
         - ["(Role::Follower, Some(from));\n                self.wait_for_leader(cx);", '(Role::Follower, Some(from));']
@@ -18,16 +18,16 @@ mistakes:
     about: >
       No second leader is elected: a node keeps its vote when the term rises, a candidate does not try again, or it
       needs more votes than a majority.
-    fails: 1b-leader-dies
-    breaks: stable_leader
+    fails: [1b-leader-dies]
+    breaks: [stable_leader]
     edits:
       rust:
         - ['(self.term, self.voted_for) = (term, None);', 'self.term = term;']
   - name: never_steps_down
     about: >
       A leader that sees a higher term takes that term, but does not become a follower.
-    fails: 1c-leader-returns
-    breaks: one_leader_per_term
+    fails: [1c-leader-returns]
+    breaks: [one_leader_per_term]
     edits:
       rust:
         - - '(self.role, self.leader) = (Role::Follower, None);'
@@ -35,8 +35,8 @@ mistakes:
   - name: votes_twice
     about: >
       A node votes twice in one term: it does not check its earlier vote, or forgets it without a new term.
-    fails: 1d-close-elections
-    breaks: agreement
+    fails: [1b-leader-dies, 1d-close-elections]
+    breaks: [agreement]
     says: '`vote['
     edits:
       rust:
@@ -45,8 +45,8 @@ mistakes:
     about: >
       A vote of an earlier term counts: the candidate does not compare the term of a reply, or keeps the votes of
       its last election.
-    fails: 1d-close-elections
-    breaks: one_leader_per_term
+    fails: [1d-close-elections, 3e-late-vote]
+    breaks: [one_leader_per_term, agreement]
     edits:
       rust:
         - ['granted && term == self.term && self.role', 'granted && self.role']
@@ -54,16 +54,16 @@ mistakes:
     about: >
       The candidate counts votes and not voters, so the copy of a message counts twice; or it needs fewer than a
       majority.
-    fails: 1e-copies
-    breaks: one_leader_per_term
+    fails: [1e-copies]
+    breaks: [one_leader_per_term]
     edits:
       rust:
         - ['self.votes.insert(voter);', 'self.votes.insert(self.votes.len());']
   - name: commit_not_sent
     about: >
       Followers never learn the commit index: the leader does not send it, or a follower ignores it in a heartbeat.
-    fails: 2a-first-entries
-    breaks: converged
+    fails: [2a-first-entries]
+    breaks: [converged]
     edits:
       rust:
         - - 'self.commit_index = self.commit_index.max(commit.min(index));'
@@ -71,8 +71,8 @@ mistakes:
   - name: never_backs_up
     about: >
       The leader does not go back in its log when a follower rejects entries, so that follower never catches up.
-    fails: 3a-leader-cut-off
-    breaks: converged
+    fails: [2b-follower-behind, 3a-leader-cut-off]
+    breaks: [converged]
     edits:
       rust:
         - ['self.next_index[from] = self.match_index[from].max(index) + 1;', '']
@@ -80,16 +80,16 @@ mistakes:
     about: >
       A follower cuts its log behind each AppendEntries, so a late one removes entries that it has acknowledged. It
       may cut only at a conflict.
-    fails: 2a-first-entries
-    breaks: converged
+    fails: [2a-first-entries, 2b-follower-behind, 2c-late-messages]
+    breaks: [converged]
     edits:
       rust:
         - ['if known < entries.len() {', 'if true {']
   - name: match_is_log_length
     about: >
       The leader takes a reply to be about its whole log, though it has appended entries since it sent the request.
-    fails: 2c-late-messages
-    breaks: converged
+    fails: [2b-follower-behind, 2c-late-messages]
+    breaks: [converged]
     edits:
       rust:
         - ['self.match_index[from] = self.match_index[from].max(index);', 'self.match_index[from] = self.log.len();']
@@ -97,8 +97,8 @@ mistakes:
     about: >
       A follower keeps entries that conflict with the leader's: it does not compare the terms of the previous entry
       or of the new ones.
-    fails: 3a-leader-cut-off
-    breaks: agreement
+    fails: [3a-leader-cut-off]
+    breaks: [agreement]
     says: '`committed['
     edits:
       rust:
@@ -106,20 +106,30 @@ mistakes:
   - name: commits_alone
     about: >
       The leader commits an entry that no majority has.
-    fails: 3a-leader-cut-off
-    breaks: agreement
+    fails: [3a-leader-cut-off]
+    breaks: [agreement]
     says: '`committed['
     edits:
       rust:
         - ['matched[cx.nodes - cx.majority()]', 'matched[cx.nodes - 1]']
         - - "self.save(cx);\n        self.replicate(cx);"
           - "self.save(cx);\n        self.advance_commit(cx);\n        self.replicate(cx);"
+  - name: reads_locally
+    about: >
+      A leader answers reads from its store, without the log. A deposed leader does not know that it is one, and
+      returns stale values.
+    fails: [3a-leader-cut-off]
+    breaks: [linearizable]
+    edits:
+      rust:
+        - - 'self.log.push(Entry {'
+          - 'if let Request::Read { key } = request { return cx.reply(&client, json!({ "value": self.store.get(&key).unwrap_or(&0) })); } self.log.push(Entry {'
   - name: votes_for_any_log
     about: >
       A node votes for a candidate whose log is less up to date than its own, so the new leader lacks committed
       entries.
-    fails: 3b-stale-candidate
-    breaks: agreement
+    fails: [3b-stale-candidate]
+    breaks: [agreement]
     says: '`committed['
     edits:
       rust:
@@ -127,26 +137,17 @@ mistakes:
   - name: longer_log_wins
     about: >
       Voters compare the lengths of logs, though the terms of the last entries come first.
-    fails: 3c-longer-log
-    breaks: script
+    fails: [3c-longer-log]
+    breaks: [script, agreement]
     edits:
       rust:
         - ['(last_term, last_index) >= own', 'last_index >= own.1']
-  - name: late_vote
-    about: >
-      A vote of an earlier term counts for the present election.
-    fails: 3e-late-vote
-    breaks: agreement
-    says: '`committed['
-    edits:
-      rust:
-        - ['granted && term == self.term && self.role', 'granted && self.role']
   - name: commits_own_entries
     about: >
       A follower commits up to the leader's commit index, though the entries behind those of this message may be its
       own, which the leader lacks; or it does so before it has checked the previous entry.
-    fails: 3f-hunted-leaders
-    breaks: agreement
+    fails: [3f-hunted-leaders]
+    breaks: [agreement]
     says: '`committed['
     edits:
       rust:
@@ -156,24 +157,24 @@ mistakes:
     about: >
       The leader commits an entry of an earlier term because a majority has it. It may count copies only for entries
       of its own term (Figure 8).
-    fails: 3d-figure-8
-    breaks: script
+    fails: [3d-figure-8]
+    breaks: [script, agreement]
     edits:
       rust:
         - [' && self.term_at(index) == self.term {', ' {']
   - name: forgets_term
     about: >
       The term is not saved each time that it changes, or is not read back after a crash.
-    fails: 4a-all-crash
-    breaks: never_falls
+    fails: [4a-all-crash]
+    breaks: [never_falls]
     edits:
       rust:
         - ['(node.term, node.voted_for, node.log) = cx.load().unwrap_or_default();', '']
   - name: forgets_log
     about: >
       The log is not saved each time that it changes, or is not read back after a crash.
-    fails: 4a-all-crash
-    breaks: agreement
+    fails: [4a-all-crash]
+    breaks: [agreement]
     says: '`committed['
     edits:
       rust:
@@ -181,17 +182,29 @@ mistakes:
   - name: vote_not_saved
     about: >
       A vote is not on the disk before the reply leaves, so the node votes again after a crash.
-    fails: 4b-crash-in-election
-    breaks: agreement
+    fails: [4b-crash-in-election]
+    breaks: [agreement]
     says: '`vote['
     edits:
       rust:
         - ["self.voted_for = Some(from);\n                    self.save(cx);", 'self.voted_for = Some(from);']
+  - name: saves_only_growth
+    about: >
+      A follower does not save its log when it replaces conflicting entries, but only when the log grows.
+    fails: [4d-replaced-entries]
+    breaks: [agreement]
+    says: '`committed['
+    edits:
+      rust:
+        - - 'self.log.truncate(prev_index + known);'
+          - 'let length = self.log.len(); self.log.truncate(prev_index + known);'
+        - - "&entries[known..]);\n                    self.save(cx);"
+          - '&entries[known..]); if self.log.len() > length { self.save(cx); }'
   - name: acknowledges_first
     about: >
       A follower acknowledges entries, or a leader counts its own copy, before they are on the disk.
-    fails: 4c-slow-disks
-    breaks: agreement
+    fails: [4c-slow-disks]
+    breaks: [agreement]
     says: '`committed['
     edits:
       rust:

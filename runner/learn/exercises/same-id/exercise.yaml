@@ -5,8 +5,8 @@ mistakes:
     about: >
       The node saves the beginning of its new block, and not its end. The next process begins there, and gives out
       the counts of that block again.
-    fails: 2-crash
-    breaks: unique_ids
+    fails: [2-crash]
+    breaks: [unique_ids]
     edits:
       rust:
         - ['cx.save(&self.limit)', 'cx.save(&self.next)']

@@ -132,14 +132,14 @@ pub(super) struct Facts {
     pub(super) mistakes: Vec<Mistake>,
 }
 
-/// A wrong solution: a change of the reference, and the first failure that it causes.
+/// A wrong solution: a change of the reference, and the first failures that solutions with this mistake have.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Mistake {
     pub(super) name: String,
     pub(super) about: String,
-    pub(super) fails: String,
-    pub(super) breaks: String,
+    pub(super) fails: Vec<String>,
+    pub(super) breaks: Vec<String>,
     /// A part of the violation's message.
     #[serde(default)]
     pub(super) says: String,
@@ -163,7 +163,7 @@ impl Exercise {
         let Facts { begins_with, mistakes, .. } = &exercise.facts;
         let scenarios = || exercise.scenarios().map(|(name, _)| name);
         for Mistake { name, fails, .. } in mistakes {
-            if !scenarios().any(|known| known == fails) {
+            if let Some(fails) = fails.iter().find(|it| !scenarios().any(|known| known == *it)) {
                 let help =
                     did_you_mean(fails, scenarios().collect::<Vec<_>>(), "The scenarios are");
                 bail!("{place}: the mistake {name} fails `{fails}`, which is no scenario: {help}");

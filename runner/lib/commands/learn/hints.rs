@@ -30,7 +30,8 @@ pub(super) fn promise(
 /// The known mistakes that fail most like a solution: in the same scenario and the same way, or else in one of the two.
 pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
     let likeness = |mistake: &Mistake| {
-        2 * u8::from(mistake.fails == failure.scenario) + u8::from(mistake.breaks_as(failure))
+        2 * u8::from(mistake.fails.contains(&failure.scenario))
+            + u8::from(mistake.breaks_as(failure))
     };
     let known = &exercise.facts.mistakes;
     let most = known.iter().map(likeness).max().unwrap_or(0);
@@ -48,6 +49,6 @@ pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
 impl Mistake {
     /// Whether a failure has the property and the words of this mistake's.
     pub(super) fn breaks_as(&self, failure: &Failure) -> bool {
-        self.breaks == failure.breaks && failure.message.contains(&self.says)
+        self.breaks.contains(&failure.breaks) && failure.message.contains(&self.says)
     }
 }

@@ -75,7 +75,7 @@ impl Known<'_> {
         match self {
             Self::Reference => false,
             Self::Skeleton => true,
-            Self::Mistake(mistake) => mistake.fails == scenario,
+            Self::Mistake(mistake) => mistake.fails.iter().any(|name| name == scenario),
         }
     }
 
@@ -88,11 +88,12 @@ impl Known<'_> {
             (Self::Skeleton, None) => Some("fail".into()),
             (Self::Mistake(_), Some(_)) if is_salted => None,
             (Self::Mistake(it), Some(first))
-                if it.fails == first.scenario && it.breaks_as(first) =>
+                if self.may_fail(&first.scenario) && it.breaks_as(first) =>
             {
                 None
             }
             (Self::Mistake(Mistake { fails, breaks, says, .. }), _) => {
+                let (fails, breaks) = (fails.join(" or "), breaks.join(" or "));
                 Some(format!("fail {fails} by {breaks} {says}").trim_end().into())
             }
         }

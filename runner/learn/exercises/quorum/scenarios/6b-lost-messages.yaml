@@ -1,6 +1,6 @@
 about: >
-  A write reaches only some replicas, because messages are lost, while other clients read. One read returns the new
-  value: what does the next one find?
+  A write reaches only some replicas, because messages are lost, while other clients read. When has a majority
+  stored a value?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

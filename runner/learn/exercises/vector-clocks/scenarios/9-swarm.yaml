@@ -1,0 +1,22 @@
+about: >
+  Each seed draws its own mix of partitions, crashes, and lost and late messages. Does each node spread all that it
+  knows, also after a restart?
+protocol: maelstrom
+nodes: [n0, n1, n2]
+network: { latency: 1ms..10ms }
+disk: { fsync: 10ms }
+clients: { count: 4, think: 30ms..300ms, keys: 1, timeout: 100ms, until: 1500ms, mix: { get: 1, put: 1 } }
+script:
+  - { at: 3200ms, through: n0, do: get 0 finally, expect: ok }
+  - { at: 3200ms, through: n1, do: get 0 finally, expect: ok }
+  - { at: 3200ms, through: n2, do: get 0 finally, expect: ok }
+swarm:
+  keep_each: 80%
+  network: { latency: 1ms..50ms, loss: 0%..20%, duplicate: 0%..20% }
+  faults:
+    partition: { every: 100ms..600ms, lasting: 200ms..1200ms, shape: [one_alone, one_way] }
+    crash: { every: 300ms..1s, lasting: 1ms..200ms, at_most: any, mid_step: 50% }
+run: { chaos: 2s, calm: 1300ms, seeds: 0..60 }
+limits: { events: 20_000 }
+expect:
+  always: [well_formed, no_lost_write, no_stale_sibling, same_siblings]
