@@ -254,15 +254,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let due = arrived.max(self.properties.last_fault).saturating_add(within);
         if answered {
             self.properties.answered |= self.now > self.properties.last_fault;
-            let took = rounded(self.now.since(arrived));
-            let how = format!("was answered only after {took}");
-            (self.now > due).then_some(Overdue { how, only_at_the_end: false })
+            (self.now > due).then(|| {
+                let took = rounded(self.now.since(arrived));
+                Overdue { how: format!("was answered only after {took}"), only_at_the_end: false }
+            })
         } else {
             // Requests that were sent before the deadline applied may be given up before their
             // reply is due.
             let only_at_the_end = arrived < self.calm_after(within);
-            let how = String::from("was not answered");
-            (!only_at_the_end || self.now > due).then_some(Overdue { how, only_at_the_end })
+            let overdue = || Overdue { how: "was not answered".into(), only_at_the_end };
+            (!only_at_the_end || self.now > due).then(overdue)
         }
     }
 }
