@@ -168,7 +168,7 @@ impl Invariant<CausalMemory> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         for write in writes(step).filter(|write| write.dot.by == step.node) {
             if !self.requests.insert(write.id) {
-                return Err(format!("{} is written a second time", write.id));
+                return Err(format!("{} writes {} a second time", step.node, write.id));
             }
         }
         Ok(())

@@ -137,7 +137,7 @@ impl Invariant<CausalStore> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for write in step.records().filter_map(|record| record.write.as_ref()) {
             if !self.written.insert(write.id) {
-                return Err(format!("{} is written a second time", write.id));
+                return Err(format!("{} writes {} a second time", step.node, write.id));
             }
         }
         Ok(())
@@ -187,7 +187,7 @@ impl Judge<Request, Told> for ShowsWhatWasSeen {
             if command.is_read() && !told.seen.covers(seen) {
                 let (id, knows) = (operation.id, &told.seen);
                 return Judgement::Violated(format!(
-                    "{id} {command:?} read {told:?} as of {knows:?}: its client had seen {seen:?}"
+                    "{id} {command:?} read {told:?} as of [{knows:?}]: its client had seen [{seen:?}]"
                 ));
             }
         }

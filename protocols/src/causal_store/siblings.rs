@@ -126,7 +126,11 @@ impl fmt::Debug for VersionVector {
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.values.is_empty() {
-            return f.write_str("nothing");
+            // Two deleted copies differ in the writes that they have seen.
+            return match self.seen == VersionVector::default() {
+                true => f.write_str("nothing"),
+                false => write!(f, "nothing after {:?}", self.seen),
+            };
         }
         let values = self.values.iter().map(|(dot, value)| format!("{value} ({dot:?})"));
         f.write_str(&values.collect::<Vec<_>>().join(", "))
@@ -158,7 +162,7 @@ mod tests {
         assert_eq!(one, other);
         one.write(NodeId(0), &one.seen.clone(), None);
         other.merge(&one);
-        assert_eq!((format!("{other:?}"), other.seen.len()), ("nothing".into(), 5));
+        assert_eq!(format!("{other:?}"), "nothing after 3/n0 2/n1");
     }
 
     /// Merging is *commutative, associative and idempotent* (Shapiro et al. 2011). Tests many

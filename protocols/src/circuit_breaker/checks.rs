@@ -298,7 +298,7 @@ impl Goal<Shielded> for Recovers {
                 format!("{SERVICE} is overloaded: its queue outlasts the timeout of its callers")
             }
             Some(node) => format!("{node} waits for an answer before it calls again"),
-            None => "some callers still have to rest".into(),
+            None => format!("the circuits of {:?} are open", self.callers.0.keys()),
         }
     }
 }
@@ -408,7 +408,7 @@ mod tests {
             (is_met, goal.waiting_for())
         };
         assert!(see(SERVICE.0, &service).0);
-        assert_eq!(see(CALLER, &node), (false, "some callers still have to rest".into()));
+        assert_eq!(see(CALLER, &node), (false, format!("the circuits of [n{CALLER}] are open")));
         assert!(see(CALLER, &testing::node(CALLER, None)).0);
         (1..=21).for_each(|number| drop(service.hears(CALLER, Message::Pay(attempt(number)))));
         assert_eq!(

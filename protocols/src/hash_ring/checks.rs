@@ -93,15 +93,13 @@ impl Invariant<HashRing> for MovesLittle {
             let tables = [before, now].map(|ring| (ring, ring.table()));
             for key in (0..KEYS).map(Key) {
                 let [was, is] = tables.each_ref().map(|(ring, at)| place.owner_on(ring, at, key));
-                let stayed = |node: Option<NodeId>| {
-                    node.is_some_and(|node| {
-                        [before, now].iter().all(|it| it.members.contains(node))
-                    })
-                };
+                let (Some(was), Some(is)) = (was, is) else { continue };
+                let stayed =
+                    |node: NodeId| [before, now].iter().all(|it| it.members.contains(node));
                 if was != is && stayed(was) && stayed(is) {
                     let number = now.number;
                     return Err(format!(
-                        "ring {number} moves {key:?} between two nodes that are on both rings"
+                        "ring {number} moves {key:?} from {was} to {is}, which are on both rings"
                     ));
                 }
             }

@@ -177,6 +177,6 @@ impl Goal<Mvcc> for Collected {
 
     fn waiting_for(&self) -> String {
         let nodes: Vec<String> = self.waiting.nodes().map(|(node, ())| node.to_string()).collect();
-        format!("{} keep old versions", nodes.join(", "))
+        format!("old versions are still kept by {}", nodes.join(", "))
     }
 }

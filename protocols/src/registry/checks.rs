@@ -76,7 +76,7 @@ impl Invariant<Discovery> for Remembers {
         let revision = registry.revision();
         if revision < self.told {
             return Err(format!(
-                "the registry is back at revision {revision}, and a client was told of {}",
+                "{REGISTRY} is back at revision {revision}, and a client was told of {}",
                 self.told
             ));
         }
@@ -122,6 +122,6 @@ impl Goal<Discovery> for Discovered {
     }
 
     fn waiting_for(&self) -> String {
-        format!("the registry lists {:?}, and {} services are up", self.list, self.up.len())
+        format!("{REGISTRY} lists {:?}, and the services that are up are {:?}", self.list, self.up)
     }
 }

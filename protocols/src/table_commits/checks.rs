@@ -23,8 +23,10 @@ impl Invariant<Node> for LinearHistory {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         let lost = committed(step).find(|snapshot| snapshot.parent + 1 != snapshot.number);
         lost.map_or(Ok(()), |Snapshot { number, parent, .. }| {
-            let before = number - 1;
-            Err(format!("snapshot {number} replaces {before}, and its writer had read {parent}"))
+            let (node, before) = (step.node, number - 1);
+            Err(format!(
+                "{node} replaces snapshot {before} by {number}, whose writer had read {parent}"
+            ))
         })
     }
 }
@@ -83,7 +85,7 @@ mod tests {
         let mut check = LinearHistory;
         assert_eq!(check.observe(&step(0, &catalogue, &commits(3, 2))), Ok(()));
         let error = check.observe(&step(0, &catalogue, &commits(3, 1))).expect_err("a lost update");
-        assert_eq!(error, "snapshot 3 replaces 2, and its writer had read 1");
+        assert_eq!(error, "n0 replaces snapshot 2 by 3, whose writer had read 1");
     }
 
     #[test]

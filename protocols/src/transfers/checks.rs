@@ -50,14 +50,24 @@ impl Invariant<Bank> for NeverOverdrawn {
 #[derive(Clone, Default, Hash, Debug)]
 pub struct Settled {
     applied: Applied,
-    /// For each shard its locked accounts, and the money that it has gained.
-    shards: BTreeMap<usize, (usize, i64)>,
+    shards: BTreeMap<usize, Shard>,
     since: Option<Time>,
+}
+
+/// The accounts of a shard.
+#[derive(Clone, Hash, Debug)]
+struct Shard {
+    /// Each locked account, and the transaction that locks it.
+    locks: Vec<(Key, RequestId)>,
+    balances: Vec<(Key, i64)>,
+    /// The sum of the balances, less that with which the accounts opened.
+    gained: i64,
 }
 
 impl Settled {
     fn sums(&self) -> (usize, i64) {
-        self.shards.values().fold((0, 0), |sum, shard| (sum.0 + shard.0, sum.1 + shard.1))
+        let shards = self.shards.values();
+        shards.fold((0, 0), |sum, shard| (sum.0 + shard.locks.len(), sum.1 + shard.gained))
     }
 }
 
@@ -65,7 +75,9 @@ impl Goal<Bank> for Settled {
     fn observe(&mut self, step: &Step<'_, Bank>) {
         for (shard, ledger) in self.applied.later(step) {
             let gained = ledger.balances().map(|(_, balance)| balance - OPENING_BALANCE).sum();
-            self.shards.insert(shard, (ledger.prepared().count(), gained));
+            let locks = ledger.prepared().map(|it| (it.first, it.id)).collect();
+            let balances = ledger.balances().collect();
+            self.shards.insert(shard, Shard { locks, balances, gained });
         }
         self.since = (self.sums() == (0, 0)).then(|| self.since.unwrap_or(step.time));
     }
@@ -79,11 +91,14 @@ impl Goal<Bank> for Settled {
     }
 
     fn waiting_for(&self) -> String {
-        match self.sums() {
-            (0, gained) => format!("the sum of all balances has changed by {gained}"),
-            (1, _) => "an account is locked".into(),
-            (locked, _) => format!("{locked} accounts are locked"),
+        let shards = self.shards.values();
+        if let (0, gained) = self.sums() {
+            let balances = shards.flat_map(|shard| &shard.balances);
+            let each: Vec<_> = balances.map(|(key, sum)| format!("{key:?} has {sum}")).collect();
+            return format!("the sum of all balances has changed by {gained}: {}", each.join(", "));
         }
+        let locks = shards.flat_map(|shard| &shard.locks);
+        locks.map(|(key, id)| format!("{id} locks {key:?}")).collect::<Vec<_>>().join(", ")
     }
 }
 

@@ -10,6 +10,7 @@ use std::process::Command;
 use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
+use sim_core::check::Violation;
 use sim_core::subject::Flaw;
 use sim_runner::Catalogue;
 use sim_runner::catalogue::{Entry, Notes, Prepared};
@@ -33,7 +34,30 @@ fn prepare(path: &str, overrides: &[String]) -> Result<Box<dyn Prepared>, String
     Catalogue::standard().prepare(&source).map_err(|errors| errors.to_string())
 }
 
-/// Checks that the scenario of a flaw fails as it says, on each seed, and only because of the flaw.
+/// Whether the message of a violation names a node of this scenario, a key, a client or an operation.
+fn names_its_subject(message: &str, scenario: &str) -> bool {
+    fn words(text: &str) -> impl Iterator<Item = &str> {
+        text.split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+            .filter(|it| !it.is_empty())
+    }
+    let (_, nodes) = scenario.split_once("\nnodes:").expect("a shrunk scenario lists its nodes");
+    let (in_line, below) = nodes.split_once('\n').unwrap_or((nodes, ""));
+    let entries = below.lines().take_while(|line| line.starts_with(' '));
+    let entries = entries.filter_map(|line| line.strip_prefix("  - "));
+    let named = entries.filter_map(|entry| words(entry).find(|word| *word != "name"));
+    let nodes: Vec<&str> = words(in_line).chain(named).collect();
+    let is_numbered = |word: &str| {
+        let mut numbers = ["c", "k", "key_"].into_iter().filter_map(|it| word.strip_prefix(it));
+        numbers.any(|number| number.parse::<u32>().is_ok())
+    };
+    let is_name =
+        |word| nodes.contains(&word) || ["x", "y", "z"].contains(&word) || is_numbered(word);
+    // The absence of a leader is a fact about the whole cluster.
+    message.ends_with("there is no leader") || words(message).any(is_name)
+}
+
+/// Checks that the scenario of a flaw fails as it says, on each seed, with a message that names its subject, and only
+/// because of the flaw.
 fn check(entry: &dyn Entry, flaw: &Flaw) -> Result<(), String> {
     let path = file(entry, flaw);
     let flawed = prepare(&path, &[])?;
@@ -50,7 +74,11 @@ fn check(entry: &dyn Entry, flaw: &Flaw) -> Result<(), String> {
     let mut worker = flawed.worker();
     for seed in seeds.clone().chain(SEEDS) {
         match worker.run(seed).verdict {
-            Verdict::Violated(violation) if violation.property == flaw.breaks => {}
+            Verdict::Violated(Violation { property, message, .. }) if property == flaw.breaks => {
+                if !names_its_subject(&message, &text) {
+                    return Err(format!("{path}: no node, key or operation in `{message}`"));
+                }
+            }
             verdict => return Err(format!("{path}, seed {seed}: {verdict:?}")),
         }
     }

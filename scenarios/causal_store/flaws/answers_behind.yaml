@@ -1,5 +1,5 @@
-# shows_what_was_seen does not hold under the flaw answers_behind: c2#2 get y was told nothing, as
-# it was after , and had seen 1/B before.
+# shows_what_was_seen does not hold under the flaw answers_behind: c2#2 get y read nothing as of []:
+# its client had seen [1/B].
 # Shrunk from seed 2 of scenarios/causal_store/offline.yaml with config.flaw=answers_behind:
 #   from 4 faults, 167 requests, 3 nodes, 12.0s, 1,291 events
 #   to   2 faults, 2 requests, 2 nodes, 300ms, 14 events

@@ -1,5 +1,5 @@
-# moves_little does not hold under the flaw spreads_by_remainder: ring 2 moves k7 between two nodes
-# that are on both rings.
+# moves_little does not hold under the flaw spreads_by_remainder: ring 2 moves k7 from A to B, which
+# are on both rings.
 # Shrunk from seed 0 of scenarios/hash_ring/grows_and_shrinks.yaml with
 # config.flaw=spreads_by_remainder:
 #   from 0 faults, 112 requests, 5 nodes, 2.01s, 567 events

@@ -1,4 +1,4 @@
-# remembers does not hold under the flaw tells_unwritten: the registry is back at revision 0, and a
+# remembers does not hold under the flaw tells_unwritten: Registry is back at revision 0, and a
 # client was told of 1.
 # Shrunk from seed 0 of scenarios/registry/registry_restarts.yaml with config.flaw=tells_unwritten:
 #   from 4 faults, 12 requests, 4 nodes, 1.60s, 196 events

@@ -1,5 +1,5 @@
-# accuracy does not hold under the flaw dead_for_ever: not within 5s of the last fault: 1 times a
-# member that is up is believed to be dead.
+# accuracy does not hold under the flaw dead_for_ever: not within 5s of the last fault: A believes
+# that B is dead.
 # Shrunk from seed 0 of scenarios/swim/paused.yaml with config.flaw=dead_for_ever:
 #   from 1 fault, 0 requests, 5 nodes, 9.00s, 977 events
 #   to   1 fault, 0 requests, 2 nodes, 6.50s, 235 events

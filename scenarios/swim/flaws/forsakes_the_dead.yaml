@@ -1,5 +1,5 @@
-# accuracy does not hold under the flaw forsakes_the_dead: not within 8s of the last fault: 2 times
-# a member that is up is believed to be dead.
+# accuracy does not hold under the flaw forsakes_the_dead: not within 8s of the last fault: B
+# believes that A is dead; A believes that B is dead.
 # Shrunk from seed 0 of scenarios/swim/partition.yaml with config.flaw=forsakes_the_dead:
 #   from 1 fault, 0 requests, 6 nodes, 14.0s, 1,041 events
 #   to   1 fault, 0 requests, 2 nodes, 9.30s, 110 events

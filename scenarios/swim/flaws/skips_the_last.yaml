@@ -1,5 +1,5 @@
-# completeness does not hold under the flaw skips_the_last: not within 12s of the last fault: 2
-# times a member that is down is believed to be alive.
+# completeness does not hold under the flaw skips_the_last: not within 12s of the last fault: A and
+# B believe that C is alive.
 # Shrunk from seed 0 of scenarios/swim/crashes.yaml with config.flaw=skips_the_last:
 #   from 2 faults, 0 requests, 20 nodes, 20.0s, 7,669 events
 #   to   1 fault, 0 requests, 3 nodes, 12.0s, 478 events

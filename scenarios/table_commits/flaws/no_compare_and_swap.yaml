@@ -1,5 +1,5 @@
-# linear_history does not hold under the flaw no_compare_and_swap: snapshot 2 replaces 1, and its
-# writer had read 0.
+# linear_history does not hold under the flaw no_compare_and_swap: catalogue replaces snapshot 1 by
+# 2, whose writer had read 0.
 # Shrunk (not to the end) from seed 0 of scenarios/table_commits/flaws/no_compare_and_swap.yaml:
 #   from 0 faults, 2 requests, 4 nodes, 7.00ms, 24 events
 #   to   0 faults, 2 requests, 4 nodes, 7.00ms, 24 events

@@ -1,5 +1,5 @@
 # settled does not hold under the flaw decides_again: not within 13s of the last fault: the sum of
-# all balances has changed by 49.
+# all balances has changed by 49: y has 51, z has 198.
 # Shrunk (not to the end) from seed 0 of scenarios/transfers/lossy.yaml with
 # config.flaw=decides_again:
 #   from 0 faults, 35 requests, 3 nodes, 14.0s, 3,053 events

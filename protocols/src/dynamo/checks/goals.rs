@@ -168,9 +168,13 @@ impl Goal<Dynamo> for MembersAreUp {
     }
 
     fn waiting_for(&self) -> String {
-        match self.down() {
-            Some(down) => format!("{down:?} are members and down"),
-            None => "the ring still changes".into(),
+        let next = self.placement.as_ref().and_then(|it| it.membership().next.as_ref());
+        match (self.down(), next) {
+            (Some(down), _) => format!("{down:?} are members and down"),
+            (None, Some(next)) => {
+                format!("the ring still changes, to the members {:?}", next.keys())
+            }
+            (None, None) => "no node has a ring".into(),
         }
     }
 }
