@@ -60,7 +60,8 @@ fn failure(
         let told = |event: Option<String>| event.unwrap_or_else(|| "nothing more".into());
         let (first, second) = (told(parting.first), told(parting.second));
         report += &format!("\nThe runs part at event {}:\n  {first}\n  {second}", parting.event);
-    } else if let Some(shown) = summary.failures.values().find_map(|failures| failures.shown()) {
+    } else if let Some(shown) = summary.failures.keys().find_map(|property| summary.shown(property))
+    {
         let mut story = Vec::new();
         let told = scenario.replay(shown.seed, None, &StoryOptions::default(), &mut story);
         told.expect("a story can be written to memory");

@@ -193,7 +193,8 @@ fn repeated(scenario: &dyn Prepared, summary: &Summary, fingerprint: u64) -> Opt
 /// Checks that the failures to keep, which run again to be recorded, are the same runs in this build.
 fn check_failures(scenario: &dyn Prepared, report: &Report<'_>, most: usize) -> anyhow::Result<()> {
     let mut worker = scenario.worker();
-    for failure in report.summary.failures.values().flat_map(|failures| failures.to_keep(most)) {
+    let summary = report.summary;
+    for failure in summary.failures.keys().flat_map(|property| summary.to_keep(property, most)) {
         let seed = failure.seed;
         if worker.run(seed).fingerprint != failure.fingerprint {
             bail!(

@@ -77,13 +77,14 @@ pub(crate) fn write(
     let _writes = signals::concludes();
     let folder = folder_of(out, report.name);
     let failures = folder.join(FAILURES);
-    if report.summary.failures.values().any(|failed| !failed.to_keep(max_failures).is_empty()) {
+    let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
+    if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
         // No new failure is ever beside the summary of another sweep.
         place_summary(&folder, &report.unfinished())?;
     }
     let mut kept = BTreeSet::new();
-    for (property, failed) in &report.summary.failures {
-        for failure in failed.to_keep(max_failures) {
+    for property in report.summary.failures.keys() {
+        for failure in to_keep(property) {
             let name = OsString::from(format!("{property}-{}.json", failure.seed));
             // Recording is slow, so the sweep leaves it to this second run.
             let run = scenario.record(report.text, failure.seed);

@@ -11,8 +11,10 @@ use super::failing::{self, Run};
 use super::threads;
 use crate::commands::args::Shrink;
 use crate::commands::results;
-use crate::record::outcome::Verdict;
+use crate::record::anomaly;
+use crate::record::outcome::{Outcome, Verdict};
 use crate::run::catalogue::Catalogue;
+use crate::run::prepared::Notes;
 use crate::run::stopwatch::Stopwatch;
 use crate::run::{kept, signals, watch};
 use crate::scenario::Source;
@@ -20,7 +22,7 @@ use crate::search::progress::Spinner;
 use crate::search::shrink::{self, Ending, Known, Opening, Origin, ShrinkOptions, Shrunk};
 use crate::text::durations::spent;
 use crate::text::table::{Cell, aligned};
-use crate::text::words::many;
+use crate::text::words::{WIDTH, many, wrapped};
 use crate::text::{files, paths};
 use crate::view::invocation::Invocation;
 use crate::view::terminal::{Color, Out};
@@ -57,13 +59,15 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
     let report = |shrunk: &Shrunk| {
         write(&run, args, shrunk, &path)?;
         // An interrupted search has no time for another run.
+        let mut steps = None;
         if shrunk.ending != Ending::Interrupted {
-            watch::in_time(|| check(catalogue, &run, shrunk, &path)).transpose()?;
+            let checked = watch::in_time(|| check(catalogue, &run, shrunk, &path));
+            steps = checked.transpose()?.flatten();
         }
         let shown = paths::shown(&path);
         let replay = Invocation::of_this_process().replay(&shown, shrunk.seed(), &[]);
         let mut out = Out::new(color);
-        for line in summary(&run, shrunk, jobs, (&shown, &replay)) {
+        for line in summary(&run, shrunk, steps, jobs, (&shown, &replay)) {
             writeln!(out, "{line}")?;
         }
         anyhow::Ok(out.flush()?)
@@ -112,12 +116,29 @@ fn write(run: &Run, args: &Shrink, shrunk: &Shrunk, path: &Path) -> anyhow::Resu
     files::place_text(path, &format!("{}{body}", opening.comment(shrunk)))
 }
 
-/// Reads and runs the written file, before it is announced.
-fn check(catalogue: &Catalogue, run: &Run, shrunk: &Shrunk, path: &Path) -> anyhow::Result<()> {
-    let scenario = catalogue.prepare(&Source::read(path)?)?;
-    let outcome = scenario.worker().run(shrunk.seed());
-    match outcome.verdict {
-        Verdict::Violated(violation) if violation.property == run.property => Ok(()),
+/// The input of the step that violates an invariant: in the original run, and in the smallest scenario.
+type Steps = (String, String);
+
+/// Reads and runs the written file, before it is announced. Returns the violating steps if they differ.
+fn check(
+    catalogue: &Catalogue,
+    run: &Run,
+    shrunk: &Shrunk,
+    path: &Path,
+) -> anyhow::Result<Option<Steps>> {
+    let signed = |source: &Source, seed| {
+        let notes = Notes { signatures: true, ..Notes::default() };
+        anyhow::Ok(catalogue.prepare(source)?.worker_noting(notes).run(seed))
+    };
+    let input = |outcome: &Outcome| Some(outcome.signature.as_ref()?.last_step()?.1.to_owned());
+    let outcome = signed(&Source::read(path)?, shrunk.seed())?;
+    match &outcome.verdict {
+        Verdict::Violated(violation) if violation.property == run.property => {
+            let Some(now) = input(&outcome) else { return Ok(None) };
+            let original =
+                signed(&Source::new(run.source.path.clone(), run.text.clone()), run.seed)?;
+            Ok(input(&original).filter(|before| *before != now).map(|before| (before, now)))
+        }
         verdict => bail!(
             "the written scenario {} does not violate {}: {verdict:?}. This is a bug in the tool",
             paths::shown(path),
@@ -129,7 +150,13 @@ fn check(catalogue: &Catalogue, run: &Run, shrunk: &Shrunk, path: &Path) -> anyh
 const GOOD: Style = AnsiColor::Green.on_default().bold();
 const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 
-fn summary(run: &Run, shrunk: &Shrunk, jobs: usize, (file, replay): (&str, &str)) -> Vec<String> {
+fn summary(
+    run: &Run,
+    shrunk: &Shrunk,
+    steps: Option<Steps>,
+    jobs: usize,
+    (file, replay): (&str, &str),
+) -> Vec<String> {
     let mut lines = vec![format!("{}, seed {}", paths::shown(&run.source.path), run.seed)];
     lines.extend(run.source.overrides.iter().map(|one| format!("  with {one}")));
     lines.push(String::new());
@@ -151,6 +178,17 @@ fn summary(run: &Run, shrunk: &Shrunk, jobs: usize, (file, replay): (&str, &str)
         Some(failing) => format!("{failing} of {} seeds fail", shrink::SAMPLE),
     };
     lines.push(format!("breaks      {} at {}; {seeds}", run.property, shrunk.outcome().ended));
+    if let Verdict::Violated(violation) = &shrunk.outcome().verdict {
+        let anomaly = anomaly::named_by(violation);
+        lines.extend(anomaly.map(|anomaly| format!("anomaly     {anomaly}, as before")));
+    }
+    if let Some((before, now)) = steps {
+        let text =
+            format!("`{now}` violates it, and no longer `{before}`: this may be another bug");
+        let labels = std::iter::once("step").chain(std::iter::repeat(""));
+        let text = wrapped(&text, WIDTH - 12).into_iter().zip(labels);
+        lines.extend(text.map(|(line, label)| format!("{label:12}{line}")));
+    }
     if shrunk.before.faults > 0 && shrunk.after().faults == 0 {
         lines.push(String::from(
             "faults      none is needed: if the run needed one, this is another bug, and\n            \

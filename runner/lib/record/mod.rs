@@ -3,6 +3,7 @@
 //! Each `…Recorder` follows a run and records one aspect of it as data: text and numbers, without the protocol's types,
 //! and independent of how they are shown.
 
+pub(crate) mod anomaly;
 pub(crate) mod blamed;
 pub mod chronicle;
 pub mod coverage;

@@ -44,7 +44,7 @@ impl Signature {
         match self {
             Self::Steps(steps) if !steps.is_empty() => {
                 let mut steps = steps.clone();
-                if let Some((role, handled)) = steps.last().and_then(|last| last.split_once(' ')) {
+                if let Some((role, handled)) = self.last_step() {
                     let last = format!("{handled} at the {role}");
                     steps.pop();
                     steps.push(last);
@@ -53,6 +53,12 @@ impl Signature {
             }
             other => other.to_string(),
         }
+    }
+
+    /// The role and the input of the step that broke the property, if one did.
+    pub(crate) fn last_step(&self) -> Option<(&str, &str)> {
+        let Self::Steps(steps) = self else { return None };
+        steps.last()?.rsplit_once(' ')
     }
 
     /// The roles at the end of a run, in the order of their names.

@@ -13,6 +13,7 @@ use sim_core::fault::Family;
 use sim_core::hash::Fingerprint;
 use sim_core::time::Duration;
 
+use crate::record::anomaly;
 use crate::record::coverage::{Coverage, Reached};
 use crate::record::estimate::Estimate;
 use crate::record::histogram::Histogram;
@@ -95,6 +96,8 @@ pub struct Summary {
     remembered: usize,
     /// The expected values of measured quantities.
     expected: Vec<Expected>,
+    /// By property, the seeds of each anomaly of a violated history.
+    anomalies: BTreeMap<&'static str, BTreeMap<String, Way>>,
 }
 
 /// The seeds that broke one property.
@@ -122,18 +125,22 @@ impl Failures {
     /// seed.
     #[must_use]
     pub fn ways(&self) -> Vec<(&Signature, &Way)> {
-        let mut ways: Vec<_> = self.ways.iter().collect();
-        ways.sort_by_key(|(_, way)| (Reverse(way.count), way.cheapest.cost()));
-        ways
+        commonest_first(&self.ways)
     }
 
     /// At most this many failures: the cheapest one of each signature, the most common signature first, then the lowest
     /// other seeds.
     #[must_use]
     pub fn to_keep(&self, most: usize) -> Vec<&Failure> {
-        let ways = self.ways();
-        let cheapest = ways.into_iter().map(|(_, way)| &way.cheapest).take(most);
-        let mut kept: Vec<&Failure> = cheapest.collect();
+        self.cheapest_then_lowest(self.ways().into_iter().map(|(_, way)| way), most)
+    }
+
+    fn cheapest_then_lowest<'a>(
+        &'a self,
+        ways: impl Iterator<Item = &'a Way>,
+        most: usize,
+    ) -> Vec<&'a Failure> {
+        let mut kept: Vec<&Failure> = ways.map(|way| &way.cheapest).take(most).collect();
         for failure in &self.lowest {
             if kept.len() < most && kept.iter().all(|other| other.seed != failure.seed) {
                 kept.push(failure);
@@ -142,24 +149,30 @@ impl Failures {
         kept
     }
 
-    /// Adds further failures with one signature.
-    fn add_way(&mut self, signature: Signature, more: Way) {
-        match self.ways.entry(signature) {
-            Entry::Occupied(mut known) => {
-                let way = known.get_mut();
-                way.count += more.count;
-                if more.cheapest.cost() < way.cheapest.cost() {
-                    way.cheapest = more.cheapest;
-                }
-            }
-            Entry::Vacant(none) => drop(none.insert(more)),
-        }
-    }
-
     /// The best example of a failure: the cheapest run of the most common signature.
     #[must_use]
     pub fn shown(&self) -> Option<&Failure> {
         self.to_keep(1).pop()
+    }
+}
+
+fn commonest_first<K>(ways: &BTreeMap<K, Way>) -> Vec<(&K, &Way)> {
+    let mut ways: Vec<_> = ways.iter().collect();
+    ways.sort_by_key(|(_, way)| (Reverse(way.count), way.cheapest.cost()));
+    ways
+}
+
+/// Adds further failures with one signature or anomaly.
+fn add_way<K: Ord>(ways: &mut BTreeMap<K, Way>, key: K, more: Way) {
+    match ways.entry(key) {
+        Entry::Occupied(mut known) => {
+            let way = known.get_mut();
+            way.count += more.count;
+            if more.cheapest.cost() < way.cheapest.cost() {
+                way.cheapest = more.cheapest;
+            }
+        }
+        Entry::Vacant(none) => drop(none.insert(more)),
     }
 }
 
@@ -218,6 +231,7 @@ impl Summary {
             undecided: BTreeMap::new(),
             remembered,
             expected: Vec::new(),
+            anomalies: BTreeMap::new(),
         }
     }
 
@@ -294,7 +308,35 @@ impl Summary {
             failures.lowest.push(failure());
         }
         let Some(signature) = &outcome.signature else { return };
-        failures.add_way(signature.clone(), Way { count: 1, cheapest: failure() });
+        let way = || Way { count: 1, cheapest: failure() };
+        add_way(&mut failures.ways, signature.clone(), way());
+        let is_goal = self.expectations.eventually.iter().any(|it| it.0 == violation.property);
+        if let Some(anomaly) = anomaly::of(violation).filter(|_| !is_goal) {
+            add_way(self.anomalies.entry(violation.property).or_default(), anomaly.into(), way());
+        }
+    }
+
+    /// The anomalies of the histories that violated a property, the most common first. Empty if steps violated it, or if
+    /// the anomalies of some runs are unknown: shards of earlier releases have none.
+    pub(crate) fn anomalies(&self, property: &str) -> Vec<(&String, &Way)> {
+        let runs = self.failures.get(property).map_or(0, |failures| failures.count);
+        let known = self.anomalies.get(property);
+        let known = known.filter(|ways| ways.values().map(|way| way.count).sum::<u64>() == runs);
+        known.map(commonest_first).unwrap_or_default()
+    }
+
+    /// At most this many failures of a property, as [`Failures::to_keep`] chooses them, but by anomaly where there is one.
+    pub(crate) fn to_keep(&self, property: &str, most: usize) -> Vec<&Failure> {
+        let Some(failures) = self.failures.get(property) else { return Vec::new() };
+        match self.anomalies(property) {
+            none if none.is_empty() => failures.to_keep(most),
+            ways => failures.cheapest_then_lowest(ways.into_iter().map(|(_, way)| way), most),
+        }
+    }
+
+    /// The best example of a violation of a property.
+    pub(crate) fn shown(&self, property: &str) -> Option<&Failure> {
+        self.to_keep(property, 1).pop()
     }
 
     /// The number of runs with a violation, expected or not.

@@ -200,6 +200,7 @@ impl<'a> Search<'a> {
             known: options.known,
             before: Size::of(&first, &options.outcome),
             smallest: None,
+            no_larger: Found::new(&first, &options.outcome, Seeds::Own),
             jobs: options.jobs,
             seeds: Seeds::Own,
             drawn: settings::ranges(&first).into_iter().map(|(path, _)| path).collect(),
@@ -224,10 +225,15 @@ impl<'a> Search<'a> {
         known.cloned().unwrap_or(found)
     }
 
+    /// The result of a search that ends early. On its way, a search may take another seed whose run has more requests.
+    fn unfinished(&self, found: Found) -> Found {
+        if found.size.is_within(&self.before) { found } else { self.no_larger.clone() }
+    }
+
     /// Notes the smallest scenario so far.
     fn note(&self) {
         let known = Shrunk {
-            found: self.smaller_of(Found::of(self)),
+            found: self.unfinished(self.smaller_of(Found::of(self))),
             before: self.before,
             runs: self.budget.spent(),
             elapsed: self.deadline.elapsed(),
@@ -246,6 +252,7 @@ impl<'a> Search<'a> {
             (false, true) => Ending::BudgetSpent,
             (false, false) => Ending::Smallest,
         };
+        let found = if ending == Ending::Smallest { found } else { self.unfinished(found) };
         let failing_seeds = match found.needs_no_chance {
             true => None,
             false => self.judge.failing_seeds(&found.draft, SAMPLE, &self.deadline),
@@ -259,11 +266,15 @@ impl<'a> Search<'a> {
 
 impl Found {
     fn of(search: &Search<'_>) -> Self {
+        Self::new(&search.best, &search.outcome, search.seeds)
+    }
+
+    fn new(draft: &Draft, outcome: &Outcome, seeds: Seeds) -> Self {
         Self {
-            draft: search.best.clone(),
-            outcome: search.outcome.clone(),
-            size: Size::of(&search.best, &search.outcome),
-            needs_no_chance: matches!(search.seeds, Seeds::Every(_)),
+            draft: draft.clone(),
+            outcome: outcome.clone(),
+            size: Size::of(draft, outcome),
+            needs_no_chance: matches!(seeds, Seeds::Every(_)),
         }
     }
 

@@ -290,3 +290,63 @@ fn a_failure_without_the_flaw_is_another_failure() {
     let text = place.read("small.yaml");
     assert!(text.contains("clients:"), "nothing was removed: {text}");
 }
+
+/// One node mixes the shards of two versions, and the others return versions that no write quorum has.
+const TWO_BUGS: &str = "\
+protocol: erasure_code
+nodes:
+  - { name: A, config: { flaw: mixes_versions } }
+  - { name: B, config: { flaw: returns_unfinished } }
+  - { name: C, config: { flaw: returns_unfinished } }
+network: { latency: 1ms..30ms, loss: 20% }
+clients: { count: 3, rate: 100/s, keys: 1, timeout: 200ms, mix: { put: 1, get: 3 } }
+run: { for: 400ms, seeds: 0..30 }
+expect: { always: [linearizable] }
+";
+
+#[test]
+fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
+    let place = Place::new();
+    place.write("two.yaml", TWO_BUGS);
+    let swept = place.sim(&["run", "two.yaml", "--max-failures=2"]).ends_with(1).out;
+    let failures = &place.json("results/two/summary.json")["failures"][0];
+    assert_eq!(failures["signatures"][0]["shape"], "with node at the end", "the released key");
+    assert_eq!(failures["signatures"][0]["count"], failures["count"]);
+    assert_eq!(failures["anomalies"].as_array().map(Vec::len), Some(2), "{failures}");
+    for (nth, anomaly) in ["garbage read", "stale read"].into_iter().enumerate() {
+        assert!(swept.contains(&format!(" by the anomaly `{anomaly}`")), "{swept}");
+        assert_eq!(failures["anomalies"][nth]["name"], anomaly);
+        let seed = failures["anomalies"][nth]["cheapest"]["seed"].as_str().expect("a text");
+        let kept = format!("results/two/failures/linearizable-{seed}.json");
+        let said =
+            place.sim(&["shrink", &kept, "--runs=1500", "--out=small.yaml"]).ends_with(0).out;
+        assert!(said.contains(&format!("\nanomaly     {anomaly}, as before\n")), "{said}");
+        let small = place.read("small.yaml");
+        assert!((1..=5).contains(&small.matches("do: ").count()), "{small}");
+        let again = place.sim(&["run", "small.yaml"]).ends_with(1).out;
+        assert!(again.contains(&format!("by the anomaly `{anomaly}`")), "{again}");
+    }
+}
+
+/// The clients wait until the partition ends: without it, they send more requests.
+#[test]
+fn an_unfinished_search_does_not_end_with_more_requests() {
+    let place = Place::new();
+    place.write(
+        "slow.yaml",
+        "\
+protocol: erasure_code
+nodes: [A, B, C]
+config: { flaw: mixes_versions }
+network: { latency: 1ms..30ms, loss: 20% }
+clients: { count: 3, rate: 100/s, queue: true, keys: 1, timeout: 5s, mix: { put: 1, get: 3 } }
+faults: [{ partition: 'A | B | C', at: 0s, until: 2s }]
+run: { for: 3s, seeds: 0..100 }
+expect: { always: [linearizable] }
+",
+    );
+    let said = place.sim(&["shrink", "slow.yaml", "--seed=4", "--runs=90"]).ends_with(0).out;
+    let requests = said.lines().find_map(|line| line.strip_prefix("requests")).expect("a row");
+    let requests: Vec<u32> = requests.split_whitespace().filter_map(|it| it.parse().ok()).collect();
+    assert!(requests[1] <= requests[0], "{said}");
+}

@@ -13,7 +13,7 @@ use sim_core::counters::Counters;
 use sim_core::fault::Family;
 use sim_core::time::Time;
 
-use super::{Failure, Summary, Way};
+use super::{Failure, Summary, Way, add_way};
 use crate::record::coverage::{Coverage, Reached};
 use crate::record::file_parts::Violation;
 use crate::record::histogram::Histogram;
@@ -87,6 +87,9 @@ struct Failed {
     count: u64,
     lowest: Vec<Violation>,
     ways: Vec<(Shape, u64, Violation)>,
+    /// Shards of earlier releases lack it.
+    #[serde(default)]
+    anomalies: Vec<(String, u64, Violation)>,
 }
 
 /// The same as [`Signature`].
@@ -107,7 +110,11 @@ impl Part {
             };
             let lowest = failures.lowest.iter().map(Violation::new).collect();
             let ways = failures.ways.iter().map(way).collect();
-            (Name(property), Failed { count: failures.count, lowest, ways })
+            let anomalies = summary.anomalies.get(property).into_iter().flatten();
+            let anomalies = anomalies
+                .map(|(name, way)| (name.clone(), way.count, Violation::new(&way.cheapest)))
+                .collect();
+            (Name(property), Failed { count: failures.count, lowest, ways, anomalies })
         });
         let undecided = summary.undecided.iter();
         Self {
@@ -201,7 +208,11 @@ impl Failed {
         }
         for (shape, count, cheapest) in self.ways {
             let cheapest = failure(property, cheapest)?;
-            failures.add_way(shape.signature(), Way { count, cheapest });
+            add_way(&mut failures.ways, shape.signature(), Way { count, cheapest });
+        }
+        for (name, count, cheapest) in self.anomalies {
+            let cheapest = failure(property, cheapest)?;
+            add_way(summary.anomalies.entry(property).or_default(), name, Way { count, cheapest });
         }
         Ok(())
     }
@@ -336,7 +347,8 @@ mod tests {
         let (verdict, signature) = match draw.below(4) {
             0 => {
                 let (time, event) = (Time::from_nanos(draw.word()), draw.below(5));
-                let message = format!("of seed {seed}");
+                let anomaly = ["lost element", "duplicate"][draw.below(2) as usize];
+                let message = format!("{anomaly}: of seed {seed}");
                 let broken = check::Violation { property, time, event, seat: None, message };
                 let signature = match draw.below(3) {
                     0 => Signature::Steps(vec![format!("{role} Vote")]),
@@ -402,6 +414,25 @@ mod tests {
         let mut summary = Summary::new(expectations(), seeds.clone(), 5);
         seeds.for_each(|seed| summary.add(&outcome(seed)));
         summary
+    }
+
+    #[test]
+    fn a_part_without_anomalies_is_grouped_by_its_signatures() {
+        let mut added = Summary::new(expectations(), 0..200, 5);
+        let mut add = |seeds: std::ops::Range<u64>, text: &str| {
+            let runs = seeds.map(|seed| Ok(InOrder::of(&outcome(seed))));
+            let part: Part = serde_json::from_str(text).expect("a part");
+            part.add_to(&mut added, runs).expect("it fits");
+        };
+        let text = |seeds| serde_json::to_string(&Part::of(&sweep(seeds))).expect("as JSON");
+        add(0..100, &text(0..100).replace("\"anomalies\"", "\"unknown\""));
+        add(100..200, &text(100..200));
+        let whole = sweep(0..200);
+        assert_eq!(whole.anomalies("linearizable").len(), 2);
+        assert!(added.anomalies("linearizable").is_empty());
+        let seeds = |kept: Vec<&Failure>| kept.iter().map(|it| it.seed).collect::<Vec<_>>();
+        let by_signature = whole.failures["linearizable"].to_keep(5);
+        assert_eq!(seeds(added.to_keep("linearizable", 5)), seeds(by_signature));
     }
 
     #[test]

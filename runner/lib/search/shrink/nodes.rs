@@ -216,7 +216,7 @@ schedule:
         let judge = Judge {
             catalogue: &catalogue,
             property: "no_circle",
-            reason: Reason::OF_OTHERS,
+            reason: Reason::NONE,
             control_seeds: 0,
             needs_faults: false,
             most_events: 1_000,

@@ -1,12 +1,14 @@
-//! How a run broke its script. Any request can fail, so a smaller scenario counts only if one fails in the same way.
+//! How a run broke its script or violated its history. Any request can fail, and a history can have the anomalies of
+//! several bugs, so a smaller scenario counts only if it fails in the same way.
 
 use sim_core::check::builtin;
 use sim_core::hash::content;
 
+use crate::record::anomaly;
 use crate::record::outcome::{Outcome, Verdict};
 
-/// How a run broke its script, as far as a smaller scenario must do the same. All violations of another property have
-/// the same reason.
+/// How a run broke its script, as far as a smaller scenario must do the same; or the anomaly of its history. All
+/// violations of an invariant or a goal have the same reason.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Reason {
     pub(super) detail: Detail,
@@ -26,8 +28,9 @@ pub(super) enum Detail {
 }
 
 impl Reason {
-    /// That of properties that are not about a script.
-    pub(super) const OF_OTHERS: Self = Self { detail: Detail::Kind, hash: 0 };
+    /// That of a run that passes.
+    #[cfg(test)]
+    pub(super) const NONE: Self = Self { detail: Detail::Kind, hash: 0 };
 
     pub(super) fn of(outcome: &Outcome, detail: Detail) -> Self {
         let hash = match &outcome.verdict {
@@ -47,7 +50,8 @@ impl Reason {
                     }
                 }
             }
-            _ => return Self { detail, ..Self::OF_OTHERS },
+            Verdict::Violated(violation) => content(&anomaly::of(violation).unwrap_or_default()),
+            Verdict::Passed | Verdict::Inconclusive { .. } => 0,
         };
         Self { detail, hash }
     }

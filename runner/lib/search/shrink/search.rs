@@ -27,6 +27,8 @@ pub(super) struct Search<'a> {
     pub(super) before: Size,
     /// The smallest result of the strategies so far.
     pub(super) smallest: Option<Found>,
+    /// The latest scenario that has no more requests and faults than the original.
+    pub(super) no_larger: Found,
     /// The number of threads.
     pub(super) jobs: usize,
     /// The seeds on which candidates must fail.
@@ -113,7 +115,11 @@ impl Search<'_> {
     fn take(&mut self, draft: Draft, outcome: Outcome) {
         self.best = draft.with_seed(outcome.seed);
         self.outcome = outcome;
-        self.progress.is_at(|| Size::of(&self.best, &self.outcome).in_a_line());
+        let size = Size::of(&self.best, &self.outcome);
+        if size.is_within(&self.before) {
+            self.no_larger = Found::of(self);
+        }
+        self.progress.is_at(|| size.in_a_line());
     }
 
     /// Tries candidates in parallel. No candidate is skipped before one that was tried.

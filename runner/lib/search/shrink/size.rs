@@ -46,6 +46,11 @@ impl Size {
         self.faults <= 2 && self.requests <= 3 && self.decisions <= 3 && self.nodes <= 5
     }
 
+    /// Whether it has no more faults and no more requests than another run.
+    pub(super) const fn is_within(&self, other: &Self) -> bool {
+        self.faults <= other.faults && self.requests <= other.requests
+    }
+
     /// The effort to act it out. The scenario with the smallest weight wins.
     pub(super) const fn weight(&self) -> u64 {
         let (told, drawn) = (self.faults + self.requests, self.decisions);

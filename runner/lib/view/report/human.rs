@@ -10,7 +10,6 @@ use sim_core::fault::Family;
 use crate::record::blamed::operations_in;
 use crate::record::measure::Sort;
 use crate::record::property_results::{PropertyResult, Standing, Tense, groups, property_results};
-use crate::record::signature::Signature;
 use crate::record::summary::{Failure, Failures, Summary, Way};
 use crate::run::stopwatch::{pace, speed_up};
 use crate::text::durations::{rough, spent};
@@ -397,13 +396,18 @@ fn about_the_sweep(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
 fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for (property, failures) in groups(report.summary) {
-        let Some(shown) = failures.shown() else { continue };
+        let Some(shown) = report.summary.shown(property) else { continue };
         let style = if report.summary.is_lesson(property) { GOOD } else { BAD };
         let room = WIDTH.saturating_sub(property.chars().count() + " broken on ".len());
         let seeds = seeds(failures, room);
         lines.push(String::new());
         lines.push(format!("{style}{property}{style:#} broken on {seeds}"));
-        let ways = failures.ways();
+        let anomalies = report.summary.anomalies(property).into_iter();
+        let mut ways: Vec<_> =
+            anomalies.map(|(name, way)| (format!("by the anomaly `{name}`"), way)).collect();
+        if ways.is_empty() {
+            ways.extend(failures.ways().into_iter().map(|(it, way)| (it.in_words(), way)));
+        }
         match &ways[..] {
             [] => lines.extend(example(shown)),
             ways => lines.extend(in_ways(ways)),
@@ -413,15 +417,15 @@ fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     lines
 }
 
-/// The signatures of the violations, and the message from the cheapest run of the most common one.
-fn in_ways(ways: &[(&Signature, &Way)]) -> Vec<String> {
+/// The signatures or anomalies of the violations, and the message from the cheapest run of the most common one.
+fn in_ways(ways: &[(String, &Way)]) -> Vec<String> {
     let mut lines = Vec::new();
     let told = ways.len().min(WAYS);
     for (place, (signature, way)) in ways[..told].iter().enumerate() {
         let cheapest = &way.cheapest;
         let count =
             if ways.len() > 1 { format!("in {} ", many(way.count, "run")) } else { String::new() };
-        let mut line = format!("  {count}{}", signature.in_words());
+        let mut line = format!("  {count}{signature}");
         if place > 0 {
             let events = many(cheapest.violation.event, "event");
             line.push_str(&format!(" (seed {}, {events})", cheapest.seed));

@@ -151,6 +151,8 @@ struct Group {
     count: u64,
     seeds: Vec<String>,
     signatures: Vec<Signature>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    anomalies: Vec<Anomaly>,
     first: Option<Violation>,
     replay: Option<String>,
 }
@@ -159,6 +161,15 @@ struct Group {
 #[derive(Serialize)]
 struct Signature {
     shape: String,
+    count: u64,
+    cheapest: Violation,
+    replay: String,
+}
+
+/// The runs whose histories have the same anomaly.
+#[derive(Serialize)]
+struct Anomaly {
+    name: String,
     count: u64,
     cheapest: Violation,
     replay: String,
@@ -243,8 +254,8 @@ impl<'a> Sweep<'a> {
     /// Adds the facts that depend on this machine.
     pub(crate) fn here(self, report: &Report<'_>, session: &Session<'_>) -> Self {
         let summary = report.summary;
-        let replay = summary.failures.iter().filter_map(|(property, failures)| {
-            let shown = failures.shown()?;
+        let replay = summary.failures.keys().filter_map(|property| {
+            let shown = summary.shown(property)?;
             Some((*property, session.replay(report, shown.seed)))
         });
         Self {
@@ -349,12 +360,19 @@ impl Group {
             cheapest: Violation::new(&way.cheapest),
             replay: report.replay_anywhere(way.cheapest.seed),
         };
+        let anomaly = |(name, way): (&String, &Way)| Anomaly {
+            name: name.clone(),
+            count: way.count,
+            cheapest: Violation::new(&way.cheapest),
+            replay: report.replay_anywhere(way.cheapest.seed),
+        };
         Self {
             property,
             expected: report.summary.is_lesson(property),
             count: failures.count,
             seeds: failures.lowest.iter().map(|failure| failure.seed.to_string()).collect(),
             signatures: failures.ways().into_iter().map(signature).collect(),
+            anomalies: report.summary.anomalies(property).into_iter().map(anomaly).collect(),
             first: first.map(Violation::new),
             replay: first.map(|failure| report.replay_anywhere(failure.seed)),
         }

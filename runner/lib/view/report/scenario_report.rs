@@ -44,7 +44,7 @@ pub(crate) fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) 
     let summary = report.summary;
     let mut broken = Vec::new();
     for (property, failures) in groups(summary) {
-        let Some(shown) = failures.shown().filter(|_| !summary.is_lesson(property)) else {
+        let Some(shown) = summary.shown(property).filter(|_| !summary.is_lesson(property)) else {
             continue;
         };
         let (runs, of) = (grouped(failures.count), many(summary.ran, "run"));
