@@ -88,8 +88,15 @@ pub trait Prepared: Send + Sync {
     }
     /// Runs a seed with a variation, and records all events with their causes.
     fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> Chronicle;
-    /// The same with the lines of code that caused the effects.
-    fn chronicle_with_lines(&self, seed: u64, variation: &Variation) -> (Chronicle, Lines) {
+    /// The same with the lines of code that caused the effects. The states of processes take far longer to record than
+    /// all the rest, and may be left out.
+    fn chronicle_with_lines(
+        &self,
+        seed: u64,
+        variation: &Variation,
+        has_states: bool,
+    ) -> (Chronicle, Lines) {
+        let _ = has_states;
         (self.chronicle_otherwise(seed, variation), Lines::default())
     }
     /// Runs a seed and returns the clients' operations with their results; with a recording, uses its decisions.

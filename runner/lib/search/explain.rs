@@ -17,12 +17,13 @@ use std::sync::atomic::AtomicBool;
 use serde::Serialize;
 use sim_core::{Duration, Time};
 
-use crate::record::chronicle::{Chronicle, EventId, Lines, What};
+use crate::record::chronicle::{Chronicle, EventId, What};
 use crate::record::outcome::{Outcome, Verdict};
 use crate::record::variation::{Decision, Variation};
 use crate::run::prepared::Prepared;
 use crate::search::progress::Spinner;
 
+use self::evidence::Evidence;
 pub(crate) use self::evidence::Step;
 pub(crate) use self::link::Link;
 use self::workers::Workers;
@@ -144,8 +145,7 @@ pub(crate) struct Lost {
 /// The failing run, and the data that its explanation needs.
 struct Case<'a> {
     workers: Workers<'a>,
-    run: Chronicle,
-    lines: Lines,
+    run: &'a Chronicle,
     /// All events that the violation may depend on.
     past: BTreeSet<EventId>,
     /// In the order in which they were made.
@@ -189,9 +189,10 @@ pub(crate) fn explain(
         is_complete: false,
     };
     known(&explanation, None);
-    let (run, lines) = scenario.chronicle_with_lines(seed, &Variation::default());
+    let (run, lines) = scenario.chronicle_with_lines(seed, &Variation::default(), true);
     let past = run.past_of_violation();
-    explanation.evidence = evidence::evidence(&run, &lines, &past, None);
+    let evidence = Evidence::of(&run, &lines, &past);
+    explanation.evidence = evidence.as_ref().map(|it| it.steps(None)).unwrap_or_default();
     explanation.chains = chains(&run);
     explanation.faults = faults(&run, seen);
     known(&explanation, Some(&run));
@@ -199,17 +200,18 @@ pub(crate) fn explain(
     explanation.broken_ns = broken.as_nanos();
     explanation.faults = faults(&run, broken);
     let decisions = scenario.decisions(seed, &Variation::default());
-    let case = Case { workers, run, lines, past, decisions, broken };
+    let case = Case { workers, run: &run, past, decisions, broken };
     if let Some((sibling, lines)) = sibling::nearest(&case) {
-        let passing = sibling.breaks_ns.is_none().then_some(&lines);
-        explanation.evidence = evidence::evidence(&case.run, &case.lines, &case.past, passing);
+        if let (Some(evidence), None) = (&evidence, sibling.breaks_ns) {
+            explanation.evidence = evidence.steps(Some(&lines));
+        }
         explanation.sibling = Some(sibling);
     }
-    known(&explanation, Some(&case.run));
+    known(&explanation, Some(&run));
     explanation.futures = futures::draw(&case);
     explanation.is_complete = !case.workers.is_over();
     options.progress.over();
-    known(&explanation, Some(&case.run));
+    known(&explanation, Some(&run));
 }
 
 fn chains(run: &Chronicle) -> Vec<Chain> {

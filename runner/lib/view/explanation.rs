@@ -1,5 +1,6 @@
 //! An explanation in words. 80 columns; colour only for headings and for the violation.
 
+mod abridged;
 pub(crate) mod brief;
 
 use anstyle::{AnsiColor, Style};

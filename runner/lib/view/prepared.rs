@@ -191,11 +191,16 @@ impl Prepared for Runs {
     }
 
     fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> Chronicle {
-        self.chronicle_with_lines(seed, variation).0
+        self.chronicle_with_lines(seed, variation, true).0
     }
 
-    fn chronicle_with_lines(&self, seed: u64, variation: &Variation) -> (Chronicle, Lines) {
-        let recorder = recorder(self, seed, &Excerpt::default());
+    fn chronicle_with_lines(
+        &self,
+        seed: u64,
+        variation: &Variation,
+        has_states: bool,
+    ) -> (Chronicle, Lines) {
+        let recorder = recorder(self, seed, &Excerpt { has_states, ..Excerpt::default() });
         chronicle(self, seed, |runner| runner.begin_otherwise(seed, variation), recorder)
     }
 

@@ -88,6 +88,24 @@ fn it_begins_with_the_evidence_on_one_screen() {
     assert!(said.contains("\"line\":\"protocols/src/raft/"), "{said}");
 }
 
+/// No message says that a node forgot something, and a history is judged at no node.
+#[test]
+fn a_violated_history_is_explained_with_the_writes_that_a_crash_lost() {
+    let said = Place::new().sim(&["explain", "hash_ring/flaws/answers_before_sync", ENOUGH_TIME]);
+    let brief = said.ends_with(0).out;
+    for part in ["disk: loses Entry(x = 1)", "restarts, finds nothing", "c1#2 absent"] {
+        assert!(brief.contains(part), "{part}: {brief}");
+    }
+}
+
+#[test]
+fn two_records_of_one_version_are_both_evidence() {
+    let said = Place::new().sim(&["explain", "dynamo/flaws/counts_from_one", ENOUGH_TIME]);
+    let brief = said.ends_with(0).out;
+    assert_eq!(brief.matches("disk: Written(").count(), 2, "{brief}");
+    assert!(brief.contains(" now "), "the state after the violating step: {brief}");
+}
+
 #[test]
 fn it_does_not_depend_on_the_number_of_threads() {
     let place = place();

@@ -55,7 +55,7 @@ pub(super) fn nearest(case: &Case<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
         RunResult::Passed | RunResult::Other => None,
     };
     let variation = Variation::choosing(chosen.clone());
-    let (other, lines) = workers.scenario.chronicle_with_lines(workers.seed, &variation);
+    let (other, lines) = workers.scenario.chronicle_with_lines(workers.seed, &variation, false);
     let number = candidate.decision.event;
     let event = run.events.iter().position(|event| event.number == number);
     let event = event.expect("relevant events are recorded");
@@ -97,7 +97,8 @@ fn prevents(case: &Case<'_>, variation: &Variation) -> bool {
     if blamed.peek().is_none() {
         return true;
     }
-    let other = case.workers.scenario.chronicle_otherwise(case.workers.seed, variation);
+    let (other, _) =
+        case.workers.scenario.chronicle_with_lines(case.workers.seed, variation, false);
     blamed.all(|one| other.operations.iter().any(|it| it.id == one.id && it.is_ok))
 }
 

@@ -1,5 +1,6 @@
 //! An explanation on one screen: the verdict, the steps that are evidence with their lines of code, and what decided.
 
+use super::abridged::abridged;
 use super::{About, BAD, DOUBTFUL, INDENT, link, outcome, time};
 use crate::search::explain::{Explanation, Sibling, Step};
 use crate::text::words::{WIDTH, clipped, wrapped};
@@ -8,14 +9,24 @@ use crate::text::words::{WIDTH, clipped, wrapped};
 const MOST_LINES: usize = 20;
 /// Fewer steps explain nothing.
 const FEWEST_STEPS: usize = 6;
+/// The most dependencies of a cycle among transactions.
+const MOST_REASONS: usize = 3;
 
 pub(crate) fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut lines = verdict(explanation, about);
     let rest = [decided(explanation, about), further(about)].concat();
     let room = MOST_LINES.saturating_sub(lines.len() + rest.len() + 2).max(FEWEST_STEPS);
     lines.push(String::new());
-    lines.extend(evidence(&explanation.evidence, room));
+    let mut rows = evidence(&explanation.evidence, room);
+    let has_mark = |rows: &[(&Step, Vec<String>)]| rows.iter().any(|(step, _)| step.is_only_here);
+    if has_mark(&rows) {
+        rows = evidence(&explanation.evidence, room - 1);
+    }
+    let legend =
+        has_mark(&rows).then(|| "* The nearest run that passes never takes this line.".into());
+    lines.extend(rows.into_iter().flat_map(|(_, row)| row));
     lines.push(String::new());
+    lines.extend(legend);
     lines.extend(rest);
     lines
 }
@@ -30,61 +41,75 @@ fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let (first, rest) = message.split_once('\n').unwrap_or((message, ""));
     lines.extend(wrapped(first, WIDTH - INDENT.len()));
     lines.extend(rest.lines().take_while(|line| line.starts_with(' ')).map(String::from));
+    let reasons = rest.lines().skip_while(|line| *line != "because").skip(1);
+    lines.extend(reasons.take(MOST_REASONS).map(|reason| reason.trim_start().to_owned()));
     for line in &mut lines[2..] {
         *line = clipped(&format!("{INDENT}{line}"), WIDTH);
     }
     lines
 }
 
-/// The best steps that fit into so many lines, in order of time:
-/// `102.410ms  A  disk: Dropped(k24)    handoff.rs:86`.
-fn evidence(steps: &[Step], room: usize) -> Vec<String> {
-    let width = |text: fn(&Step) -> &str, most| {
-        steps.iter().map(|step| text(step).chars().count()).max().unwrap_or(0).min(most)
-    };
-    let who = width(|step| &step.who, 12);
-    let code = width(|step| step.short.as_deref().unwrap_or_default(), 26);
-    let text = WIDTH - TIME - 1 - who - 2 - 2 - code;
+/// The best steps that fit into so many lines, in order of time, each with its lines:
+/// `102.410ms A disk: Dropped(k24)    handoff.rs:86`.
+fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
+    let best = || steps.iter().filter(|step| step.rank < room);
+    let at = best().map(|step| step.time().to_string().len()).max().unwrap_or_default();
+    let who = best().map(|step| step.who.chars().count()).max().unwrap_or_default().min(NAME);
+    let indent = at + 1 + who + 1;
+    let mut with_changes: Vec<usize> =
+        best().filter(|it| !it.changes.is_empty()).map(|it| it.rank).collect();
+    with_changes.sort_unstable();
+    with_changes.truncate(WITH_CHANGES);
     let row = |step: &Step| {
-        let mut what = wrapped(&step.what, text);
-        if step.rank >= IN_FULL {
-            what = vec![step.what.clone()];
-        } else if what.len() > 2 {
-            what[1] = clipped(&what[1..].join(" "), text);
-            what.truncate(2);
+        let mark = if step.is_only_here { "*" } else { "" };
+        let code = step
+            .short
+            .as_ref()
+            .map(|line| format!(" {mark}{}", clipped(line, CODE)))
+            .unwrap_or_default();
+        let width = WIDTH - indent - code.chars().count();
+        let (time, name) = (step.time().to_string(), clipped(&step.who, who));
+        let what = abridged(&step.what, &step.weights, width);
+        let mut row =
+            vec![format!("{time:>at$} {name:<who$} {what:<width$}{code}").trim_end().to_owned()];
+        if with_changes.contains(&step.rank) {
+            row.push(format!("{:indent$}now {}", "", changes(step, WIDTH - indent - "now ".len())));
         }
-        let at = step.time().to_string();
-        let line = clipped(step.short.as_deref().unwrap_or_default(), code);
-        let mark = if step.is_only_here { '*' } else { ' ' };
-        let (name, first) = (clipped(&step.who, who), clipped(&what[0], text));
-        let first = format!("{at:>TIME$} {name:<who$}  {first:<text$} {mark}{line:>code$}");
-        let rest = what.iter().skip(1).map(|rest| format!("{:1$}{rest}", "", TIME + who + 3));
-        std::iter::once(first.trim_end().to_owned()).chain(rest).collect::<Vec<_>>()
+        row
     };
-    let mut rows: Vec<(usize, usize, Vec<String>)> =
-        steps.iter().enumerate().map(|(place, step)| (step.rank, place, row(step))).collect();
-    rows.sort_by_key(|(rank, ..)| *rank);
+    let mut rows: Vec<(usize, &Step)> = best().enumerate().collect();
+    rows.sort_by_key(|(_, step)| step.rank);
     let mut left = room;
-    rows.retain(|(.., row)| {
-        let fits = row.len() <= left;
-        left = if fits { left - row.len() } else { 0 };
-        fits
-    });
-    rows.sort_by_key(|(_, place, _)| *place);
-    rows.into_iter().flat_map(|(.., row)| row).collect()
+    let mut rows: Vec<_> = rows
+        .into_iter()
+        .map_while(|(place, step)| {
+            let row: Vec<String> = row(step).into_iter().take(left).collect();
+            left -= row.len();
+            (!row.is_empty()).then_some((place, step, row))
+        })
+        .collect();
+    rows.sort_by_key(|(place, ..)| *place);
+    rows.into_iter().map(|(_, step, row)| (step, row)).collect()
 }
 
-/// So many of the best steps may have two lines.
-const IN_FULL: usize = 4;
-/// The width of a time: `12345.678ms`.
-const TIME: usize = 11;
+/// The first change of the state, and those of the others that fit into this width.
+fn changes(step: &Step, width: usize) -> String {
+    let Some((first, others)) = step.changes.split_first() else { return String::new() };
+    others.iter().fold(abridged(first, &step.weights_of_change, width), |shown, change| {
+        let longer = format!("{shown}; {change}");
+        if longer.chars().count() <= width { longer } else { shown }
+    })
+}
 
-/// The lines that only this run takes, the nearest run that passes, and the decisive step.
+/// So many of the best inputs have a second line, with the changes of the state.
+const WITH_CHANGES: usize = 2;
+/// The greatest widths of the name of a node, and of a line of code.
+const NAME: usize = 11;
+const CODE: usize = 26;
+
+/// The nearest run that passes, and the decisive step.
 fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut told = Vec::new();
-    if explanation.evidence.iter().any(|step| step.is_only_here) {
-        told.push(String::from("* The nearest run that passes never takes this line."));
-    }
     if let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling {
         let what = entry.first().map(|(key, what)| format!("{key} {what}")).unwrap_or_default();
         told.push(format!("It passes with {what}: {}, not {}.", outcome(entry), outcome(was)));
@@ -105,8 +130,9 @@ fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 }
 
 fn further(about: &About<'_>) -> Vec<String> {
-    let mut lines =
-        vec![String::from("--all shows the chains of causes and more. To see the run:")];
+    let mut lines = vec![String::from(
+        "--all shows more, and `shrink` removes unrelated steps. To see the run:",
+    )];
     lines.push(format!("{INDENT}{}", about.replay));
     lines.extend(about.drawn.map(|drawn| format!("{INDENT}{drawn}")));
     if about.is_interrupted {
