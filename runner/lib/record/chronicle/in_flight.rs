@@ -3,7 +3,7 @@
 //! A run does not number its messages, and need not: between two ends, messages are handled in the order in which they
 //! are due, and of several that are due at one instant, those with equal content are interchangeable.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::Time;
 use sim_core::world::Endpoint;
@@ -23,6 +23,8 @@ struct Link {
     flying: Vec<(Time, MessageId)>,
     /// Messages that a clogged link holds, in the order in which they reached it.
     held: Vec<MessageId>,
+    /// Messages that it has ever held.
+    was_held: BTreeSet<MessageId>,
 }
 
 impl InFlight {
@@ -57,10 +59,12 @@ impl InFlight {
 
     /// A clogged link holds a message.
     pub(super) fn holds(&mut self, from: Endpoint, to: Endpoint, id: MessageId) {
-        self.links.entry((to, from)).or_default().held.push(id);
+        let link = self.links.entry((to, from)).or_default();
+        link.held.push(id);
+        link.was_held.insert(id);
     }
 
-    /// All held messages are due now. A link that is still clogged holds them again.
+    /// All held messages may arrive from now on. A link that is still clogged keeps them, and no event says so.
     pub(super) fn releases(&mut self, now: Time) {
         for link in self.links.values_mut() {
             link.flying.extend(link.held.drain(..).map(|id| (now, id)));
@@ -68,9 +72,18 @@ impl InFlight {
     }
 
     /// A process crashed: removes and returns the messages that waited for it, which were due before this time.
+    ///
+    /// A message that was held may be in its clog still, where it outlasts the crash. So it stays known.
     pub(super) fn forgets(&mut self, to: Endpoint, before: Time) -> Vec<(Time, MessageId)> {
         let to_it = (to, Endpoint::Seat(sim_core::Seat(0)))..;
         let links = self.links.range_mut(to_it).take_while(|((end, _), _)| *end == to);
-        links.flat_map(|(_, link)| link.flying.extract_if(.., |(due, _)| *due < before)).collect()
+        let mut forgotten = Vec::new();
+        for (_, Link { flying, held, was_held }) in links {
+            for (due, id) in flying.extract_if(.., |(due, _)| *due < before) {
+                held.extend(was_held.get(&id));
+                forgotten.push((due, id));
+            }
+        }
+        forgotten
     }
 }

@@ -106,6 +106,20 @@ fn messages_arrive_at_their_receivers_after_their_latency() {
     }
 }
 
+/// The end of another fault releases no message from the clog.
+#[test]
+fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
+    let scenario = "\
+        { protocol: raft, nodes: [A, B], network: { latency: 1ms }, run: { for: 3s, seeds: 0..1 }, \
+        faults: [{ clog: A -> B, at: 0s, until: 2s }, { cut: B -> A, at: 1s, until: 1200ms }, \
+        { crash: B, at: 1500ms, until: 1600ms }], expect: { always: all } }";
+    let chronicle = prepared(&Source::new("clog.yaml", scenario)).chronicle(0, None);
+    assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.verdict);
+    let first = chronicle.messages.iter().find(|it| chronicle.name(it.from) == "A");
+    let End::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };
+    assert_eq!(chronicle.event(at).time.as_nanos(), 2_000_000_000);
+}
+
 #[test]
 fn timers_fire_because_they_were_set() {
     let mut fired = 0;
