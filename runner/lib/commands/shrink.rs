@@ -183,8 +183,9 @@ fn summary(
         lines.extend(anomaly.map(|anomaly| format!("anomaly     {anomaly}, as before")));
     }
     if let Some((before, now)) = steps {
-        let text =
-            format!("`{now}` violates it, and no longer `{before}`: this may be another bug");
+        // A scenario that passes without its flaw shows that flaw.
+        let doubt = if shrunk.has_flaw() { "" } else { ": this may be another bug" };
+        let text = format!("`{now}` violates it, and no longer `{before}`{doubt}");
         let labels = std::iter::once("step").chain(std::iter::repeat(""));
         let text = wrapped(&text, WIDTH - 12).into_iter().zip(labels);
         lines.extend(text.map(|(line, label)| format!("{label:12}{line}")));

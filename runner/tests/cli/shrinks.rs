@@ -45,6 +45,8 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
     assert!(lines.all(|line| line.chars().count() <= 80), "{}", said.out);
     assert_eq!(said.last_line(), "SHRUNK: nothing more can be removed");
     assert!(said.out.contains("every seed fails"), "{}", said.out);
+    assert!(said.out.contains("\nfaults      none is needed"), "{}", said.out);
+    assert!(!said.out.contains("\nstep "), "the same input violates it: {}", said.out);
     let text = place.read(FILE);
     let begins = "# acknowledged_is_committed does not hold under the flaw \
                   acknowledged_before_committed: ";
@@ -349,4 +351,14 @@ expect: { always: [linearizable] }
     let requests = said.lines().find_map(|line| line.strip_prefix("requests")).expect("a row");
     let requests: Vec<u32> = requests.split_whitespace().filter_map(|it| it.parse().ok()).collect();
     assert!(requests[1] <= requests[0], "{said}");
+}
+
+#[test]
+fn a_violation_by_another_input_is_reported() {
+    let flaw = ["--set", "config.flaw=accepts_against_promise", "--seed=17", "--runs=300"];
+    let said = Place::new().sim(&[&["shrink", "paxos/lossy"][..], &flaw].concat()).ends_with(0).out;
+    assert!(
+        said.contains("\nstep        `Accept` violates it, and no longer `Prepare`\n"),
+        "{said}"
+    );
 }

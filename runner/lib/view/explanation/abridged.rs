@@ -57,7 +57,7 @@ mod tests {
         assert_eq!(abridged(text, &weights, 100), text);
         assert_eq!(
             abridged(text, &weights, 48),
-            "-> C Stamp(wall … hybrid 10238ms+5, by D) (lost)"
+            "-> C Stamp(wall … hybrid 10238ms+5, by … (lost)"
         );
         assert_eq!(abridged(text, &weights, 10), "-> C Stam…");
         assert_eq!(abridged("", &[], 10), "");
