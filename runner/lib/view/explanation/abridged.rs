@@ -11,10 +11,9 @@ pub(super) fn abridged(text: &str, weights: &[f64], width: usize) -> String {
     let last = parts.len() - 1;
     // The direction, the peer and the name come first; the fate of a message stands last, in parentheses.
     let name = parts.iter().position(|part| part.contains('(') && !part.starts_with('('));
-    let name = name.filter(|name| *name <= NAME_WITHIN).unwrap_or(last.min(2));
+    let name = name.filter(|name| *name <= NAME_WITHIN).unwrap_or_else(|| last.min(2));
     let fate = parts.iter().rposition(|part| part.starts_with('('));
-    let fate =
-        fate.filter(|at| last - at < 2 && !parts[*at].contains(|it: char| it == '/' || it == '#'));
+    let fate = fate.filter(|at| last - at < 2 && !parts[*at].contains(['/', '#']));
     let weight = |place: usize| weights.get(place).copied().unwrap_or_default();
     let importance = |place: usize| {
         let near = |other: usize, weight: f64| {
@@ -55,10 +54,7 @@ mod tests {
         let weights: Vec<f64> =
             text.split(' ').map(|part| if part.starts_with("10238") { 5.0 } else { 0.0 }).collect();
         assert_eq!(abridged(text, &weights, 100), text);
-        assert_eq!(
-            abridged(text, &weights, 48),
-            "-> C Stamp(wall … hybrid 10238ms+5, by … (lost)"
-        );
+        assert_eq!(abridged(text, &weights, 48), "-> C Stamp(wall … hybrid 10238ms+5, by … (lost)");
         assert_eq!(abridged(text, &weights, 10), "-> C Stam…");
         assert_eq!(abridged("", &[], 10), "");
     }
