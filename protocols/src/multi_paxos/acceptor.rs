@@ -45,7 +45,7 @@ impl<M: Machine> MultiPaxos<M> {
         if let Some(promised) = self.promised.filter(|promised| *promised > ballot) {
             return cx.send(candidate, Message::Refused { promised });
         }
-        cx.flush();
+        self.make_promise_durable(cx);
         let accepted = self.accepted.get(from.row()..).unwrap_or_default().into();
         cx.send(candidate, Message::Promise { ballot, accepted, from });
     }

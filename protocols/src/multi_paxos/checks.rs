@@ -1,14 +1,15 @@
 //! The invariants of Multi-Paxos. An entry counts as chosen by the acceptances of the whole run,
 //! not by the beliefs of nodes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::check::{Invariant, Step};
-use sim_core::id::{NodeSet, RequestId};
+use sim_core::id::{NodeId, NodeSet, RequestId};
 use sim_core::protocol::Cluster;
 
-use super::wire::{Proposal, Record, Slot};
-use super::{Config, MultiPaxos};
+use super::wire::{Message, Proposal, Record, Slot};
+use super::{Config, MultiPaxos, Role};
+use sim_paxos::Ballot;
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::replica::Seen;
 
@@ -146,5 +147,71 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
         step.replies().find(|(id, _)| !self.chosen.contains(id)).map_or(Ok(()), |(id, _)| {
             Err(format!("{} replied to {id}, which is not chosen", step.node))
         })
+    }
+}
+
+/// `counts_its_own_ballot`: a leader counts only the answers that acceptors sent in its present ballot.
+///
+/// An answer of an earlier ballot leads to two logs only after further faults. This invariant needs none.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct CountsItsOwnBallot {
+    /// For each acceptor that has answered in a ballot, the last slot that it has accepted there.
+    answers: BTreeMap<(Ballot, NodeId), Slot>,
+}
+
+impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
+    fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
+        for message in step.messages() {
+            let (ballot, upto) = match *message {
+                Message::Promise { ballot, .. } => (ballot, Slot(0)),
+                Message::Accepted { ballot, upto, .. } => (ballot, upto),
+                _ => continue,
+            };
+            let last = self.answers.entry((ballot, step.node)).or_insert(upto);
+            *last = upto.max(*last);
+        }
+        let Some(MultiPaxos {
+            role: Role::Leader(leadership), promised: Some(ballot), chosen, ..
+        }) = step.state
+        else {
+            return Ok(());
+        };
+        let (leader, slot) = (step.node, chosen.next());
+        let (answered, accepted) = leadership.counted();
+        let last = |node| self.answers.get(&(*ballot, node)).copied();
+        if let Some(node) = answered.iter().find(|node| last(*node).is_none()) {
+            return Err(format!(
+                "{leader} counts an answer of {node}, which has sent none in ballot {ballot}"
+            ));
+        }
+        let mut accepted = accepted.into_iter().flat_map(NodeSet::iter);
+        accepted.find(|node| *node != leader && last(*node) < Some(slot)).map_or(Ok(()), |node| {
+            Err(format!("{leader} counts {node} for slot {slot}, which {node} has not accepted in ballot {ballot}"))
+        })
+    }
+}
+
+/// `promises_are_kept`: a node stays bound by each ballot that it has promised or begun, also after a restart.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct PromisesAreKept {
+    /// The highest such ballot of each node.
+    sent: BTreeMap<NodeId, Ballot>,
+}
+
+impl<M: Machine> Invariant<MultiPaxos<M>> for PromisesAreKept {
+    fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
+        let node = step.node;
+        for message in step.messages() {
+            if let Message::Promise { ballot, .. } | Message::Prepare { ballot, .. } = *message {
+                let highest = self.sent.entry(node).or_insert(ballot);
+                *highest = ballot.max(*highest);
+            }
+        }
+        match (step.state, self.sent.get(&node)) {
+            (Some(state), Some(&ballot)) if state.promised < Some(ballot) => {
+                Err(format!("{node} has promised ballot {ballot}, and is no longer bound by it"))
+            }
+            _ => Ok(()),
+        }
     }
 }

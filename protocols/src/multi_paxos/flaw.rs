@@ -59,4 +59,12 @@ pub enum Flaw {
     #[breaks(reply)]
     #[flaw(trigger = "leader_deposed", scenario = "multi_paxos/deaf_follower", no_swarm)]
     OutbidsItself,
+    /// A leader counts acceptances from an earlier ballot of its own.
+    #[breaks(counts_its_own_ballot, acknowledged_is_chosen, one_log)]
+    #[flaw(trigger = "leader_deposed", scenario = "multi_paxos/swarm")]
+    CountsOldAcceptances,
+    /// A node sends its promise before that is durable: a crash may undo it.
+    #[breaks(promises_are_kept)]
+    #[flaw(trigger = "Promise", scenario = "multi_paxos/swarm")]
+    PromiseNotDurable,
 }

@@ -28,6 +28,14 @@ impl<M: Machine> MultiPaxos<M> {
         self.promised.filter(|_| repeats && self.flaw != Some(Flaw::OutbidsItself))
     }
 
+    /// The candidate counts on a promise even after a crash of this node.
+    #[track_caller]
+    pub(super) fn make_promise_durable(&self, cx: &mut Context<Self>) {
+        if self.flaw != Some(Flaw::PromiseNotDurable) {
+            cx.flush();
+        }
+    }
+
     /// The proposal of a new leader for a slot: the entry that may be chosen there, or else a no-op, so that the later slots
     /// can be applied.
     pub(super) fn taken_up(
@@ -75,6 +83,11 @@ impl<M: Machine> MultiPaxos<M> {
             cx.reply(id, self.machine.clone().apply(&command));
         }
         self.propose(cx, vec![Entry::Command { id, command }]);
+    }
+
+    /// An acceptance counts in its own ballot: in an earlier one, the slot may have had another entry.
+    pub(super) fn is_current(&self, accepted_in: Ballot) -> bool {
+        self.promised == Some(accepted_in) || self.flaw == Some(Flaw::CountsOldAcceptances)
     }
 
     /// The leader counts on an acceptance even after a crash of this node.

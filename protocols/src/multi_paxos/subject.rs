@@ -7,7 +7,10 @@ use sim_core::subject::{self, Check, OperationsOf, Point, Property, Subject};
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{AcknowledgedIsChosen, Agreement, Config, MultiPaxos, OneLog};
+use super::{
+    AcknowledgedIsChosen, Agreement, Config, CountsItsOwnBallot, MultiPaxos, OneLog,
+    PromisesAreKept,
+};
 use sim_paxos::Ballot;
 use sim_protocol_parts::kv::{self, Kv};
 use sim_protocol_parts::replica::{SameLog, StableLeader};
@@ -62,6 +65,14 @@ const PROPERTIES: &[Property<MultiPaxosKv>] = &[
         about: "a client gets a reply only when its command is chosen",
         check: Check::Invariant(|cluster| Box::new(AcknowledgedIsChosen::among(cluster))),
     },
+    Property::always::<CountsItsOwnBallot>(
+        "counts_its_own_ballot",
+        "a leader counts only the answers that acceptors sent in its present ballot",
+    ),
+    Property::always::<PromisesAreKept>(
+        "promises_are_kept",
+        "a node stays bound by each ballot that it has promised or begun, also after a restart",
+    ),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",

@@ -188,8 +188,8 @@ pub enum Flaw {
     )]
     LeaseOutlivesTransfer,
     /// A leader counts acknowledgements from an earlier term of its own.
-    #[breaks(leader_completeness, state_machine_safety)]
-    #[flaw(trigger = "log_truncated", scenario = "raft/late_acknowledgement", no_swarm)]
+    #[breaks(counts_its_own_term, leader_completeness, state_machine_safety)]
+    #[flaw(trigger = "log_truncated", scenario = "raft/late_acknowledgement")]
     CountsOldAnswers,
     /// A leader sends the next heartbeat when all followers have replied, so a dead one silences it.
     #[breaks(stable_leader, same_log, reply)]

@@ -12,9 +12,9 @@ use super::released::MUTANTS;
 use super::traced::Nodes;
 use super::wire::{Message, Timer};
 use super::{
-    AcknowledgedIsCommitted, CommitMonotone, Config, LeaderAppendOnly, LeaderCompleteness,
-    LeaseIsExclusive, LogMatching, OneChangeAtATime, OneLeaderPerTerm, OneVotePerTerm, Raft,
-    SnapshotIsThePrefix, Standing, StateMachineSafety, Term,
+    AcknowledgedIsCommitted, CommitMonotone, Config, CountsItsOwnTerm, LeaderAppendOnly,
+    LeaderCompleteness, LeaseIsExclusive, LogMatching, OneChangeAtATime, OneLeaderPerTerm,
+    OneVotePerTerm, Raft, SnapshotIsThePrefix, Standing, StateMachineSafety, Term,
 };
 use sim_protocol_parts::kv::Kv;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
@@ -156,6 +156,10 @@ const PROPERTIES: &[Property<RaftKv>] = &[
     Property::always::<OneChangeAtATime>(
         "one_change_at_a_time",
         "a leader changes the members only when the previous change is committed",
+    ),
+    Property::always::<CountsItsOwnTerm>(
+        "counts_its_own_term",
+        "a leader counts a follower only for entries that the follower acknowledged in this term",
     ),
     Property::always::<LeaseIsExclusive>(
         "lease_is_exclusive",

@@ -1,7 +1,7 @@
 //! The invariants of Raft (Raft, Figure 3, and others).
 //!
 //! If a crash interrupts a step, only the messages that left the node count (rule 13): a vote that
-//! was granted in memory but never sent was never granted. No check uses a node's knowledge of
+//! was granted in memory but never sent was never granted. No check trusts a node's knowledge of
 //! other nodes. None compares logs entry by entry, because each digest covers all entries up to its
 //! own.
 
@@ -12,6 +12,7 @@ mod lease;
 mod log;
 mod membership;
 mod node;
+mod progress;
 mod snapshot;
 
 pub use self::commit::{
@@ -22,6 +23,7 @@ pub use self::lease::LeaseIsExclusive;
 pub use self::log::{LeaderAppendOnly, LogMatching};
 pub use self::membership::OneChangeAtATime;
 pub use self::node::{Claim, Node};
+pub use self::progress::CountsItsOwnTerm;
 pub use self::snapshot::SnapshotIsThePrefix;
 
 use sim_protocol_parts::replica::Seen;

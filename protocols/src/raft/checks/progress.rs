@@ -1,0 +1,47 @@
+//! Progress: a leader counts a follower only for entries that the follower has acknowledged to it.
+
+use std::collections::BTreeMap;
+
+use sim_core::check::{Invariant, Step};
+use sim_core::id::NodeId;
+
+use crate::log::{Index, Term};
+use crate::wire::Message;
+use crate::{Raft, Role};
+use sim_protocol_parts::machine::Machine;
+
+/// `counts_its_own_term`: the match index that a leader has for a follower is at most the highest
+/// that the follower has acknowledged in the leader's term (Raft, Figure 2).
+///
+/// A wrong match index loses a committed entry only after further faults. This invariant needs none.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct CountsItsOwnTerm {
+    acknowledged: BTreeMap<(Term, NodeId), Index>,
+}
+
+impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
+    fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
+        for message in step.messages() {
+            if let Message::Appended { term, matched } = *message {
+                let highest = self.acknowledged.entry((term, step.node)).or_default();
+                *highest = matched.max(*highest);
+            }
+        }
+        let Some(Raft { role: Role::Leader(leadership), term, .. }) = step.state else {
+            return Ok(());
+        };
+        let leader = step.node;
+        for (follower, progress) in (0..).map(NodeId).zip(&leadership.nodes) {
+            let acknowledged =
+                self.acknowledged.get(&(*term, follower)).copied().unwrap_or_default();
+            if follower != leader && progress.matched > acknowledged {
+                return Err(format!(
+                    "{leader} counts {follower} for entry {}, but in term {term} {follower} has \
+                     acknowledged entries only up to {acknowledged}",
+                    progress.matched
+                ));
+            }
+        }
+        Ok(())
+    }
+}
