@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the numbers of replicas and virtual nodes, lost requests and crashes of the keeper, which
-  rebuilds the ring from its disk.
+  Swarm testing: each seed draws the numbers of replicas and virtual nodes, lost and reordered requests, and crashes of
+  the keeper, which rebuilds the ring from its disk.
 protocol: consistent_hashing
 nodes: [Ring, A]
 config: { virtual_nodes: 10, keys: 50 }
@@ -9,7 +9,7 @@ disk: { fsync: 1ms }
 clients: { count: 2, think: 50ms..200ms, timeout: 1s, retry: 100ms }
 swarm:
   keep_each: 50%
-  network: { latency: 1ms..20ms, loss: 0%..20% }
+  network: { latency: 1ms..60ms, loss: 0%..20%, reorder: 0%..30% }
   disk: { lose_unsynced: 0%..100%, torn_write: 0%..50% }
   config: { virtual_nodes: [1, 10], replicas: [1, 2, 3] }
   faults:

@@ -1,12 +1,13 @@
 //! The invariants of consistent hashing, checked on the sample of keys whenever the ring changes.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use sim_core::check::{Invariant, Step};
 use sim_core::id::RequestId;
 
 use super::ring::Ring;
-use super::wire::{Reply, Request};
+use super::wire::{Record, Reply, Request};
 use super::{KEEPER, Keeper};
 use sim_protocol_parts::replies::Accountable;
 
@@ -53,6 +54,73 @@ impl Invariant<Keeper> for MovesLittle {
             }
         }
         Ok(())
+    }
+}
+
+/// `counts_the_affected`: the reply to a change has the number of keys whose set of servers is another one now.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct CountsTheAffected(Option<Rc<Ring>>);
+
+impl Invariant<Keeper> for CountsTheAffected {
+    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+        let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
+        let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
+        let Some((id, Reply::Affects(told))) = step.replies().next() else { return Ok(()) };
+        let keys = before.placement.iter().zip(&now.placement);
+        let affected =
+            keys.filter(|(was, is)| BTreeSet::from_iter(*was) != BTreeSet::from_iter(*is)).count();
+        if affected == *told {
+            return Ok(());
+        }
+        Err(format!(
+            "{id} gives {affected} keys other servers, and {KEEPER} replies that it affects {told}"
+        ))
+    }
+}
+
+/// `changes_once`: a change is executed once, however often and however late its request arrives.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct ChangesOnce(BTreeSet<RequestId>);
+
+impl Invariant<Keeper> for ChangesOnce {
+    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+        step.records()
+            .find(|Record(id, _)| !self.0.insert(*id))
+            .map_or(Ok(()), |Record(id, request)| {
+                Err(format!("{KEEPER} executes {id} {request:?} a second time"))
+            })
+    }
+}
+
+/// `changes_are_kept`: a restarted keeper has the servers that it had, but for a change that the crash interrupted.
+#[derive(Clone, Default, Hash, Debug)]
+pub struct ChangesAreKept {
+    ring: Option<Rc<Ring>>,
+    incarnation: u32,
+    /// The steps that a crash interrupted since that ring: each may have changed one server.
+    in_doubt: usize,
+}
+
+impl Invariant<Keeper> for ChangesAreKept {
+    fn observe(&mut self, step: &Step<'_, Keeper>) -> Result<(), String> {
+        if step.node != KEEPER {
+            return Ok(());
+        }
+        let Some(Keeper { ring: now, .. }) = step.state else {
+            self.in_doubt += 1;
+            return Ok(());
+        };
+        let in_doubt = std::mem::take(&mut self.in_doubt);
+        let restarted =
+            std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation;
+        let Some(before) = self.ring.replace(Rc::clone(now)).filter(|_| restarted) else {
+            return Ok(());
+        };
+        let [was, is] = [&before, now].map(|ring| BTreeSet::from_iter(ring.servers().keys()));
+        if was.symmetric_difference(&is).count() <= in_doubt {
+            return Ok(());
+        }
+        Err(format!("{KEEPER} had the servers {before:?}, and has {now:?} after its restart"))
     }
 }
 

@@ -17,4 +17,16 @@ pub enum Flaw {
     #[breaks(replicas_differ)]
     #[flaw(trigger = "added", scenario = "consistent_hashing/churn")]
     CountsVirtualNodes,
+    /// A key that only gains a server does not count as affected.
+    #[breaks(counts_the_affected)]
+    #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
+    OverlooksNewCopies,
+    /// A delayed copy of a client's earlier change is executed again.
+    #[breaks(changes_once)]
+    #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
+    RepeatsOldChanges,
+    /// The keeper replies to a change before that is durable.
+    #[breaks(changes_are_kept, changes_once, moves_little)]
+    #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
+    AnswersBeforeSync,
 }

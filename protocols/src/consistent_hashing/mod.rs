@@ -3,8 +3,8 @@
 //! # Guarantees
 //!
 //! Each key has as many different servers as there are to be replicas, or all servers. When a server is added or removed, no
-//! copy moves between two others. The ring depends on the names and weights of its servers alone, so a program in any
-//! language finds the same figures.
+//! copy moves between two others. A change is executed once, and survives a restart. The ring depends on the names and
+//! weights of its servers alone, so a program in any language finds the same figures.
 //!
 //! # How it works
 //!
@@ -43,7 +43,9 @@ use sim_core::Context;
 use sim_core::id::{NodeId, RequestId};
 use sim_core::protocol::{Cluster, Never, Protocol, Recovered};
 
-pub use self::checks::{MovesLittle, ReplicasDiffer};
+pub use self::checks::{
+    ChangesAreKept, ChangesOnce, CountsTheAffected, MovesLittle, ReplicasDiffer,
+};
 pub use self::flaw::Flaw;
 use self::ring::Ring;
 pub use self::subject::ConsistentHashing;
@@ -149,7 +151,7 @@ impl Protocol for Keeper {
         if self.me != KEEPER {
             return cx.redirect(id, Some(KEEPER));
         }
-        if self.sessions.is_past(id) {
+        if self.is_retry(id) {
             return self.sessions.output(id).into_iter().for_each(|it| cx.reply(id, it.clone()));
         }
         let reply = self.serve(id, &request);
@@ -159,7 +161,7 @@ impl Protocol for Keeper {
             _ => {}
         }
         if self.sessions.is_past(id) {
-            cx.persist(Record(id, request));
+            self.keep(cx, Record(id, request));
         }
         cx.reply(id, reply);
     }

@@ -96,10 +96,7 @@ impl Ring {
 
     /// The number of keys of the sample that have other servers on the next ring.
     pub(super) fn affected_by(&self, next: &Self) -> usize {
-        let differ = |(was, is): &(&Vec<Server>, &Vec<Server>)| {
-            was.len() != is.len() || was.iter().any(|server| !is.contains(server))
-        };
-        self.placement.iter().zip(&next.placement).filter(differ).count()
+        self.placement.iter().zip(&next.placement).filter(|(was, is)| self.differ(was, is)).count()
     }
 }
 

@@ -6,7 +6,9 @@ use sim_core::rng::Draw;
 use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Scope, Subject};
 
 use super::wire::{Request, Weight};
-use super::{Flaw, Keeper, MovesLittle, ReplicasDiffer};
+use super::{
+    ChangesAreKept, ChangesOnce, CountsTheAffected, Flaw, Keeper, MovesLittle, ReplicasDiffer,
+};
 use sim_protocol_parts::replies::ReplyFits;
 use sim_protocol_parts::tables::point;
 
@@ -59,6 +61,18 @@ const PROPERTIES: &[Property<ConsistentHashing>] = &[
     Property::always::<MovesLittle>(
         "moves_little",
         "when a server is added or removed, no copy moves between two others",
+    ),
+    Property::always::<CountsTheAffected>(
+        "counts_the_affected",
+        "the reply to a change has the number of keys with other servers than before",
+    ),
+    Property::always::<ChangesOnce>(
+        "changes_once",
+        "a change is executed once, however often and however late its request arrives",
+    ),
+    Property::always::<ChangesAreKept>(
+        "changes_are_kept",
+        "a change that was answered survives a restart of the keeper",
     ),
     Property::always::<ReplyFits<Request>>("reply_fits", "each reply is what the ring says"),
 ];
