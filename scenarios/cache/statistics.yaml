@@ -8,7 +8,10 @@ network: { latency: 1ms..5ms }
 disk: { fsync: 1ms }
 clients: { count: 3, rate: 300/s, timeout: 1s, keys: 100, mix: { put: 5%, get: 95% } }
 matrix:
-  config.capacity: [100, 50, 20]
+  capacity:
+    100: { config.capacity: 100, expect.measured: { hit_rate: 83%..89%, evictions: 0% } }
+    50: { config.capacity: 50, expect.measured: { hit_rate: 31%..38%, evictions: 89%..94% } }
+    20: { config.capacity: 20, expect.measured: { hit_rate: 8%..11%, evictions: 96%..99% } }
 measure: [hit_rate, keys, memory, evictions, latency]
 run: { for: 30s, seeds: 0..100 }
 expect:

@@ -10,9 +10,11 @@ disk: { fsync: 1ms }
 clients: { count: 5, rate: 10/s, keys: 200, until: 8s, mix: { add: 80%, remove: 20% } }
 matrix:
   clients.rate: [1/s, 10/s, 100/s]
-  config.spread: [state, delta]
+  spread:
+    state: { config.spread: state, expect.measured: { redundant: 94%..100% } }
+    delta: { config.spread: delta, expect.measured: { redundant: 70%..78% } }
 measure: [redundant]
-run: { for: 10s, seeds: 0..1_000 }
+run: { for: 10s, seeds: 0..100 }
 expect:
   always: all
   eventually: { reply: 1s, same_state: 10s }

@@ -8,7 +8,7 @@ use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
 
 use super::causes::Causes;
-use super::{Clocks, Stamp};
+use super::{Clocks, Input, Stamp};
 
 /// Judges whether each event of a step has a higher time than its causes.
 fn grows<T: Copy + PartialOrd + fmt::Debug>(
@@ -169,7 +169,7 @@ impl Invariant<Clocks> for HybridNearWall {
     }
 }
 
-/// `final_stamps`: the stamp of an event never changes: a client gets the one that other nodes got.
+/// `final_stamps`: the stamp of an event never changes: a client gets that of its own event, as other nodes got it.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct FinalStamps(Causes<()>);
 
@@ -177,6 +177,9 @@ impl Invariant<Clocks> for FinalStamps {
     fn observe(&mut self, step: &Step<'_, Clocks>) -> Result<(), String> {
         self.0.judge(step, |_, _| Ok(()))?;
         for (request, told) in step.replies() {
+            if told.input != Input::Request(request) {
+                return Err(format!("{request} is told of {:?}, which is not its event", told.id));
+            }
             let Some(event) = self.0.event_named(told.id) else { continue };
             if event.stamp != told.stamp {
                 let (id, now, then) = (told.id, &told.stamp, &event.stamp);

@@ -30,7 +30,6 @@ impl Subject for LogicalClocks {
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [Point] = UNJUDGED;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const LAWS: &'static [Law<Self>] = LAWS;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -59,10 +58,6 @@ const OPERATIONS: OperationsOf<LogicalClocks> = Operations {
     parse_told: |_| Err("the reply is a stamp, which depends on the run: write `ok`".into()),
     ..Operations::NONE
 };
-
-/// Replies that no property judges, each with the reason.
-const UNJUDGED: &[Point] =
-    &[point("work", "the reply is an event, and the events of the nodes are compared instead")];
 
 const POINTS: &[Point] = &[
     point("effect_before_cause", "a receipt had an earlier wall-clock reading than its sending"),
@@ -100,5 +95,8 @@ const PROPERTIES: &[Property<LogicalClocks>] = &[
         "hybrid_is_latest_reading",
         "a hybrid time is the latest wall-clock reading among the event and its causes",
     ),
-    Property::always::<FinalStamps>("final_stamps", "the stamp of an event never changes"),
+    Property::always::<FinalStamps>(
+        "final_stamps",
+        "a client gets the stamp of its own event, which never changes",
+    ),
 ];

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use sim_core::check::{Goal, Invariant, Judge, Judgement, Step};
 use sim_core::history::{History, Outcome};
-use sim_core::id::{ClientId, RequestId};
+use sim_core::id::{ClientId, NodeId, RequestId};
 use sim_core::time::Time;
 
-use super::wire::{Record, Reply, Token};
+use super::wire::{Record, Reply, Request, Token};
 use super::{LockService, Manager, Operation};
 use sim_protocol_parts::kv::Key;
 use sim_protocol_parts::replica::Seen;
@@ -92,12 +92,27 @@ impl Invariant<LockService> for TokensGrow {
 #[derive(Clone, Default, Hash, Debug)]
 pub struct NewestToken {
     latest: BTreeMap<Key, Token>,
+    /// The write that arrived last.
+    asked: Option<(Key, Token, RequestId)>,
 }
 
 impl Invariant<LockService> for NewestToken {
+    fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &Request) {
+        if let Request::Write { key, token } = *request {
+            self.asked = Some((key, token, id));
+        }
+    }
+
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
-        for record in step.records() {
-            let Record::Written { key, token, id } = record else { continue };
+        let stored = step.records().filter_map(|record| match record {
+            Record::Written { key, token, id } => Some((key, token, id)),
+            Record::Raft(_) => None,
+        });
+        // An acknowledged write counts whether or not the store has written it to disk.
+        let asked = self.asked.iter().map(|(key, token, id)| (key, token, id));
+        let acknowledged =
+            asked.filter(|(.., id)| step.replies().any(|it| it == (**id, &Reply::Written)));
+        for (key, token, id) in stored.chain(acknowledged) {
             let latest = self.latest.entry(*key).or_default();
             if token < latest {
                 return Err(format!(

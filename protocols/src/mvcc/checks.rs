@@ -154,12 +154,16 @@ impl Accountable for Mvcc {
 #[derive(Clone, Default, Hash, Debug)]
 pub struct Collected {
     waiting: Waiting<()>,
+    /// The incarnation, the last commit and the horizon of each node. While they stay, so do its versions.
+    seen: BTreeMap<NodeId, (u32, Timestamp, Timestamp)>,
 }
 
 impl Goal<Mvcc> for Collected {
     fn observe(&mut self, step: &Step<'_, Mvcc>) {
-        if let Some(state) = step.state {
-            self.waiting.see(step.time, step.node, state.versions().has_garbage().then_some(()));
+        let Some(versions) = step.state.map(Mvcc::versions) else { return };
+        let now = (step.incarnation, versions.latest(), versions.horizon());
+        if self.seen.insert(step.node, now) != Some(now) {
+            self.waiting.see(step.time, step.node, versions.has_garbage().then_some(()));
         }
     }
 

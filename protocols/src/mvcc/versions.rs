@@ -44,7 +44,10 @@ impl Versions {
     /// Whether it has versions or tombstones that only older snapshots need.
     #[must_use]
     pub fn has_garbage(&self) -> bool {
-        !self.garbage.is_empty()
+        // The keys themselves decide: `garbage` is the collector's own index, which may lack one.
+        let is_garbage =
+            |versions: &Vec<(Timestamp, Value)>| !matches!(versions[..], [(_, Some(_))]);
+        !self.garbage.is_empty() || self.keys.values().any(is_garbage)
     }
 
     /// The last commit that wrote a key. Zero if its versions are collected.
