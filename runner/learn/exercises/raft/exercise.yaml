@@ -146,7 +146,7 @@ mistakes:
     about: >
       A follower commits up to the leader's commit index, though the entries behind those of this message may be its
       own, which the leader lacks; or it does so before it has checked the previous entry.
-    fails: [3f-hunted-leaders]
+    fails: [3c-longer-log, 3f-hunted-leaders]
     breaks: [agreement]
     says: '`committed['
     edits:
