@@ -19,6 +19,7 @@ faults:
   - { disk_fails: C, at: 9s, until: 9010ms }
 run: { chaos: 15s, calm: 5s, seeds: 0..1_000 }
 expect:
-  always: all
+  # With `unsynced_tail`, the invariant that is left out would end each run before an entry is lost.
+  always: [all, not counts_its_own_term]
   eventually: { reply: 3s, stable_leader: 3s, same_log: 4s }
   sometimes: [entries_synced_together, disk_lost_entries, log_truncated, old_term_entry_committed]

@@ -111,7 +111,7 @@ pub enum Flaw {
     #[flaw(trigger = "foreign_tail", scenario = "raft/without_noop")]
     ReplyWithLogLength,
     /// A follower acknowledges entries before they are on its disk.
-    #[breaks(leader_completeness, same_log)]
+    #[breaks(leader_completeness, same_log, counts_its_own_term)]
     #[flaw(trigger = "entry_committed", scenario = "raft/slow_disk")]
     UnsyncedTail,
     /// A leader counts itself for an entry before its disk has synced it.
