@@ -63,6 +63,15 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       - run: .ci/run compiler
 
+  mutants:
+    # Five mutants of each protocol, others every night. The log lists the survivors.
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy
+      - run: SALT=$GITHUB_SHA-$GITHUB_RUN_NUMBER MUTANTS=195 .ci/run mutants
+
   programs:
     # Services on the simulated tokio, and production libraries: workspaces of their own, which `.ci/run` does not build.
     if: github.event_name == 'schedule'

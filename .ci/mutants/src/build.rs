@@ -1,0 +1,90 @@
+//! The copy of the workspace in which the protocols are rewritten, and its build.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::rewrite::{Files, Mutant, rewrite};
+
+/// The parts of the workspace that its build reads.
+const PARTS: [&str; 6] =
+    ["Cargo.toml", "Cargo.lock", "protocols", "runner", "scenarios", "sim-core"];
+
+/// The files below a path, in the order of their names, without those of builds.
+pub fn files_below(path: &Path) -> Result<Vec<PathBuf>, String> {
+    if !path.is_dir() {
+        return Ok(vec![path.to_owned()]);
+    }
+    let mut files = Vec::new();
+    for entry in fs::read_dir(path).map_err(at(path))? {
+        let entry = entry.map_err(at(path))?;
+        if entry.file_name() != "target" {
+            files.extend(files_below(&entry.path())?);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// Names the file in an error.
+pub fn at<E: std::fmt::Display>(path: &Path) -> impl Fn(E) -> String {
+    move |error| format!("{}: {error}", path.display())
+}
+
+/// Copies the workspace in the working directory, and returns the mutants of all protocols.
+pub fn copy(to: &Path) -> Result<Vec<Mutant>, String> {
+    let protocols = Path::new("protocols/src");
+    let (mut mutants, mut rewritten) = (Vec::new(), Vec::new());
+    for entry in fs::read_dir(protocols).map_err(at(protocols))? {
+        let folder = entry.map_err(at(protocols))?.path();
+        if !folder.join("mod.rs").exists() {
+            continue;
+        }
+        let mut files = Files::new();
+        for path in files_below(&folder)? {
+            let name = path.strip_prefix(&folder).expect("it is below").display().to_string();
+            files.insert(name, fs::read_to_string(&path).map_err(at(&path))?);
+        }
+        let protocol = folder.file_name().expect("it is an entry").to_string_lossy();
+        mutants.extend(rewrite(&protocol, &mut files)?);
+        for (name, text) in files {
+            write(&to.join(&folder).join(name), text.as_bytes())?;
+        }
+        rewritten.push(folder);
+    }
+    for part in PARTS {
+        for path in files_below(Path::new(part))? {
+            if !rewritten.iter().any(|folder| path.starts_with(folder)) {
+                write(&to.join(&path), &fs::read(&path).map_err(at(&path))?)?;
+            }
+        }
+    }
+    Ok(mutants)
+}
+
+/// A file that stays as it is keeps its time, so that Cargo does not build it again.
+fn write(path: &Path, bytes: &[u8]) -> Result<(), String> {
+    if fs::read(path).is_ok_and(|old| old == bytes) {
+        return Ok(());
+    }
+    fs::create_dir_all(path.parent().expect("it is in the copy")).map_err(at(path))?;
+    fs::write(path, bytes).map_err(at(path))
+}
+
+/// Builds `sim` in the copy, and returns its path.
+pub fn build(copy: &Path) -> Result<PathBuf, String> {
+    let status = Command::new("cargo")
+        .args(["build", "--release", "--bin", "sim", "--target-dir", "target"])
+        .args(["--no-default-features", "--features", "all-protocols"])
+        // The protocols at a lower level take half the time to build.
+        .args(["--config", "profile.release.opt-level=1"])
+        .args(["--config", "profile.release.package.sim-core.opt-level=3"])
+        .env("RUSTFLAGS", "--cap-lints allow")
+        .current_dir(copy)
+        .status()
+        .map_err(|error| format!("cargo: {error}"))?;
+    if !status.success() {
+        return Err(format!("the rewritten protocols in {} do not build", copy.display()));
+    }
+    Ok(copy.join("target/release/sim"))
+}

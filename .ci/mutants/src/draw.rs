@@ -1,0 +1,54 @@
+//! The drawing of mutants.
+
+use std::collections::BTreeMap;
+
+use crate::rewrite::Mutant;
+
+/// Draws from the protocols in turn, so that each has a score of its own. A mutant's place follows from the salt and its
+/// name alone: a longer drawing contains a shorter one, and a change of the source leaves the others in their order.
+pub fn draw(mutants: &[Mutant], salt: &str, count: usize) -> Vec<Mutant> {
+    let mut lots: Vec<(u64, &Mutant)> =
+        mutants.iter().map(|mutant| (hash(&format!("{salt} {}", mutant.name())), mutant)).collect();
+    lots.sort_by_key(|(lot, _)| *lot);
+    let mut turns: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut in_turn = Vec::new();
+    for (_, mutant) in lots {
+        let turn = turns.entry(&mutant.protocol).or_default();
+        in_turn.push((*turn, mutant));
+        *turn += 1;
+    }
+    in_turn.sort_by_key(|(turn, _)| *turn);
+    in_turn.into_iter().take(count).map(|(_, mutant)| mutant.clone()).collect()
+}
+
+/// FNV-1a, and the last steps of SplitMix64 to spread the last bytes too. The hash of `std` may change with Rust.
+fn hash(text: &str) -> u64 {
+    let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+    let hash = text.bytes().fold(0xcbf2_9ce4_8422_2325, step);
+    let hash = (hash ^ (hash >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    let hash = (hash ^ (hash >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    hash ^ (hash >> 31)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn protocols_get_equal_shares_and_the_salt_decides_which_mutants() {
+        let mutant = |number: usize| Mutant {
+            protocol: if number < 10 { "small" } else { "large" }.to_owned(),
+            number,
+            file: "mod.rs".to_owned(),
+            line: number,
+            change: number.to_string(),
+        };
+        let all: Vec<Mutant> = (0..200).map(mutant).collect();
+        let numbers =
+            |salt, count| draw(&all, salt, count).iter().map(|it| it.number).collect::<Vec<_>>();
+        assert_eq!(numbers("a", 12).iter().filter(|&&number| number < 10).count(), 6);
+        assert_eq!(numbers("a", 12)[..5], numbers("a", 5));
+        assert_ne!(numbers("a", 12), numbers("b", 12));
+        assert_eq!(numbers("a", 1_000).len(), 200);
+    }
+}

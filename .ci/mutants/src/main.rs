@@ -1,0 +1,141 @@
+//! The mutation score of the protocols. README.md beside this crate's manifest is the manual.
+
+mod build;
+mod changes;
+mod correct;
+mod draw;
+mod rewrite;
+mod score;
+mod sweep;
+mod trials;
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use build::at;
+use rewrite::Mutant;
+use sweep::Sim;
+use trials::{Trials, Verdict};
+
+const USAGE: &str = "\
+usage, from the root of the repository: sim-mutants --salt TEXT [OPTION VALUE]...
+  --salt TEXT      decides which mutants are drawn: the hash of a commit
+  --count N        the number of mutants (1000)
+  --only TEXT      of these, only those whose name begins so: `raft/election.rs,paxos/`
+  --survivors FILE in place of a drawing, the survivors in an earlier file of verdicts
+  --events N       the events of each scenario, and a twentieth of those of a swarm (25000)";
+const WORK: &str = "target/mutants";
+const LISTS: [&str; 2] = [".ci/mutants/equivalent.txt", ".ci/mutants/harmless.txt"];
+
+struct Options {
+    salt: Option<String>,
+    count: usize,
+    only: String,
+    survivors: Option<PathBuf>,
+    events: u64,
+}
+
+fn main() -> ExitCode {
+    match options(std::env::args().skip(1)).and_then(|options| run(&options)) {
+        Ok(code) => code,
+        Err(error) => {
+            eprintln!("error: {error}");
+            ExitCode::from(2)
+        }
+    }
+}
+
+fn options(mut words: impl Iterator<Item = String>) -> Result<Options, String> {
+    let mut options =
+        Options { salt: None, count: 1_000, only: String::new(), survivors: None, events: 25_000 };
+    while let Some(option) = words.next() {
+        let value = words.next().ok_or_else(|| format!("{option} has no value\n{USAGE}"))?;
+        let number = || {
+            let number = value.parse::<u32>().ok().filter(|number| *number > 0);
+            number.ok_or_else(|| format!("{option} {value}: write a whole number from 1 on"))
+        };
+        match option.as_str() {
+            "--salt" => options.salt = Some(value),
+            "--count" => options.count = number()? as usize,
+            "--only" => options.only = value,
+            "--survivors" => options.survivors = Some(value.into()),
+            "--events" => options.events = number()?.into(),
+            _ => return Err(format!("there is no option {option}\n{USAGE}")),
+        }
+    }
+    if options.salt.is_some() == options.survivors.is_some() {
+        return Err(format!("give either --salt or --survivors\n{USAGE}"));
+    }
+    Ok(options)
+}
+
+fn run(options: &Options) -> Result<ExitCode, String> {
+    let work = Path::new(WORK);
+    let mutants = build::copy(&work.join("copy"))?;
+    let [equivalent, harmless] = LISTS.map(Path::new).map(|list| {
+        score::listed(&fs::read_to_string(list).map_err(at(list))?, &mutants).map_err(at(list))
+    });
+    let (equivalent, harmless) = (equivalent?, harmless?);
+    let chosen = chosen(options, &mutants)?;
+    eprintln!("{} of {} mutants", chosen.len(), mutants.len());
+    let sim = Sim { program: build::build(&work.join("copy"))?, out: work.join("results") };
+
+    // Written line by line: an interrupted measurement leaves its verdicts so far.
+    let path = work.join("verdicts.tsv");
+    let mut file = fs::File::create(&path).map_err(at(&path))?;
+    let mut verdicts: Vec<(Mutant, Verdict)> = Vec::new();
+    for mutants in chosen.chunk_by(|a, b| a.protocol == b.protocol) {
+        let mut trials = Trials::of(&mutants[0].protocol, &sim, options.events)?;
+        eprintln!("{}: {} mutants, {} seeds", mutants[0].protocol, mutants.len(), trials.seeds());
+        for mutant in mutants {
+            let verdict = trials.judge(mutant)?;
+            let (kind, how) = verdict.words();
+            writeln!(
+                file,
+                "{kind}\t{}\t{}\t{}\t{how}",
+                mutant.name(),
+                mutant.line,
+                mutant.switch()
+            )
+            .map_err(at(&path))?;
+            verdicts.push((mutant.clone(), verdict));
+        }
+    }
+    print!("{}", score::report(&verdicts, &equivalent, &harmless));
+    let mut code = ExitCode::SUCCESS;
+    for (mutant, verdict) in &verdicts {
+        if verdict.is_found() && equivalent.contains(&mutant.name()) {
+            println!(
+                "FAILED: {} is listed as equivalent, and fails {}",
+                mutant.name(),
+                verdict.words().1
+            );
+            code = ExitCode::FAILURE;
+        }
+    }
+    Ok(code)
+}
+
+/// The mutants to run, in the order of the source.
+fn chosen(options: &Options, mutants: &[Mutant]) -> Result<Vec<Mutant>, String> {
+    let mut chosen = match &options.survivors {
+        None => draw::draw(mutants, options.salt.as_deref().unwrap_or(""), options.count),
+        Some(path) => {
+            let verdicts = fs::read_to_string(path).map_err(at(path))?;
+            let names: BTreeSet<&str> = verdicts
+                .lines()
+                .filter_map(|line| line.strip_prefix("survived\t")?.split('\t').next())
+                .collect();
+            mutants.iter().filter(|mutant| names.contains(&*mutant.name())).cloned().collect()
+        }
+    };
+    chosen.retain(|mutant| options.only.split(',').any(|start| mutant.name().starts_with(start)));
+    if chosen.is_empty() {
+        return Err("these options choose no mutant".to_owned());
+    }
+    chosen.sort_by_key(|mutant| (mutant.protocol.clone(), mutant.number));
+    Ok(chosen)
+}

@@ -1,0 +1,126 @@
+//! The lists of explained survivors, and the report.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::rewrite::Mutant;
+use crate::trials::Verdict;
+
+/// The column of the survivors that no list explains.
+const OPEN: usize = 3;
+
+/// The names in a list of survivors. Each stands on a line, and an indented reason follows one or several.
+pub fn listed(list: &str, mutants: &[Mutant]) -> Result<BTreeSet<String>, String> {
+    let known: BTreeSet<String> = mutants.iter().map(Mutant::name).collect();
+    let (mut names, mut without_reason) = (BTreeSet::new(), None);
+    for (line, number) in
+        list.lines().chain([""]).zip(1..).filter(|(line, _)| !line.starts_with('#'))
+    {
+        if line.starts_with(' ') {
+            without_reason = None;
+        } else if line.is_empty() {
+            if let Some(number) = without_reason {
+                return Err(format!("line {number} has no reason: write it below, indented"));
+            }
+        } else if known.contains(line) {
+            names.insert(line.to_owned());
+            without_reason = Some(number);
+        } else {
+            return Err(format!(
+                "line {number} names no mutant of today's code: correct or remove it"
+            ));
+        }
+    }
+    Ok(names)
+}
+
+impl Verdict {
+    pub const fn is_found(&self) -> bool {
+        matches!(self, Self::Violation(_) | Self::Expectation(_) | Self::Bound(_))
+    }
+
+    /// Its kind and its details, as the file of verdicts has them.
+    pub fn words(&self) -> (&'static str, &str) {
+        match self {
+            Self::Violation(by) => ("violation", by),
+            Self::Expectation(by) => ("expectation", by),
+            Self::Bound(by) => ("bound", by),
+            Self::Unreached => ("survived", "not reached"),
+            Self::SameRuns => ("survived", "the same runs"),
+            Self::OtherRuns => ("survived", "other runs"),
+        }
+    }
+}
+
+/// The survivors that no list explains, and the scores as a table in Markdown.
+pub fn report(
+    verdicts: &[(Mutant, Verdict)],
+    equivalent: &BTreeSet<String>,
+    harmless: &BTreeSet<String>,
+) -> String {
+    let mut text = String::new();
+    let mut rows: BTreeMap<&str, [usize; 4]> = BTreeMap::new();
+    let mut kinds: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut all = [0; 4];
+    for (mutant, verdict) in verdicts {
+        let Mutant { protocol, file, line, change, .. } = mutant;
+        let (kind, how) = verdict.words();
+        *kinds.entry(kind).or_default() += 1;
+        let name = mutant.name();
+        let classes = [verdict.is_found(), equivalent.contains(&name), harmless.contains(&name)];
+        let class = classes.iter().position(|is_of_it| *is_of_it).unwrap_or(OPEN);
+        rows.entry(protocol).or_default()[class] += 1;
+        all[class] += 1;
+        if class == OPEN {
+            text += &format!("- protocols/src/{protocol}/{file}:{line} {change}: {how}\n");
+        }
+    }
+    text += "\n| protocol | found | equivalent | harmless | open | raw | without equivalent | and without harmless |\n";
+    text += "|---|--:|--:|--:|--:|--:|--:|--:|\n";
+    for (protocol, [found, equivalent, harmless, open]) in rows.into_iter().chain([("all", all)]) {
+        let missed = [equivalent + harmless + open, harmless + open, open];
+        let scores = missed.map(|missed| share(found, found + missed)).join(" | ");
+        text +=
+            &format!("| {protocol} | {found} | {equivalent} | {harmless} | {open} | {scores} |\n");
+    }
+    let kinds: Vec<String> = kinds.iter().map(|(kind, count)| format!("{kind} {count}")).collect();
+    text + "\n" + &kinds.join(", ") + "\n"
+}
+
+/// Rounded down, so that no score seems to reach a goal that it misses.
+fn share(part: usize, whole: usize) -> String {
+    (100 * part).checked_div(whole).map_or_else(|| "none".to_owned(), |share| format!("{share} %"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn mutant(change: &str) -> Mutant {
+        let [protocol, file, change] = ["toy", "mod.rs", change].map(str::to_owned);
+        Mutant { protocol, number: 0, file, line: 7, change }
+    }
+
+    #[test]
+    fn an_entry_needs_a_reason_and_a_mutant() {
+        let read = |list| listed(list, &[mutant("a"), mutant("b")]).map(|names| names.len());
+        assert_eq!(read("# A list.\n\ntoy/mod.rs a\ntoy/mod.rs b\n    Both are idle.\n"), Ok(2));
+        assert!(read("toy/mod.rs a\n").unwrap_err().starts_with("line 1 has no reason"));
+        assert!(
+            read("\ntoy/mod.rs c\n    Idle.\n").unwrap_err().starts_with("line 2 names no mutant")
+        );
+    }
+
+    #[test]
+    fn each_list_has_a_score_without_it() {
+        let verdicts = [
+            (mutant("a"), Verdict::Violation(String::new())),
+            (mutant("b"), Verdict::SameRuns),
+            (mutant("c"), Verdict::OtherRuns),
+            (mutant("d"), Verdict::OtherRuns),
+        ];
+        let list = |change| BTreeSet::from([mutant(change).name()]);
+        let report = report(&verdicts, &list("b"), &list("d"));
+        assert!(report.starts_with("- protocols/src/toy/mod.rs:7 c: other runs\n\n"), "{report}");
+        assert!(report.contains("| toy | 1 | 1 | 1 | 1 | 25 % | 33 % | 50 % |"), "{report}");
+    }
+}

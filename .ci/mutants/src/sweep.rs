@@ -1,0 +1,127 @@
+//! One `sim run` of the rewritten build, within bounds on time and memory, and what its summaries say.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use serde_json::Value;
+
+use crate::build::{at, files_below};
+
+/// The address space of a sweep, in KiB.
+const MEMORY: u64 = 4 << 20;
+
+/// The program, and a folder for its results.
+pub struct Sim {
+    pub program: PathBuf,
+    pub out: PathBuf,
+}
+
+/// The arguments of a sweep.
+pub struct Sweep<'a> {
+    pub scenario: &'a Path,
+    pub seeds: Range<u64>,
+    /// Its bound on processor time.
+    pub seconds: u64,
+    /// `MUTANT` or `REACHED`, with its value.
+    pub variable: (&'a str, &'a str),
+    pub more: &'a [&'a str],
+}
+
+/// The result of a sweep, over all cells of a grid.
+#[derive(Default)]
+pub struct Outcome {
+    /// None if the process was ended at a bound.
+    pub code: Option<i32>,
+    /// The first property that was violated against the scenario's expectation.
+    pub violated: Option<String>,
+    /// The first reason of a verdict other than `passed`.
+    pub why: Option<String>,
+    pub events: u64,
+    pub fingerprints: String,
+    /// The number of runs that reached each expected coverage point or violation, by cell and name.
+    pub reached: BTreeMap<String, u64>,
+    /// The confidence interval of each figure that has a law or an expectation, by cell and name.
+    pub figures: BTreeMap<String, (f64, f64)>,
+}
+
+impl Sim {
+    pub fn run(&self, sweep: &Sweep<'_>) -> Result<Outcome, String> {
+        if self.out.exists() {
+            fs::remove_dir_all(&self.out).map_err(at(&self.out))?;
+        }
+        fs::create_dir_all(&self.out).map_err(at(&self.out))?;
+        // Not every system bounds the address space. The bound on time ends such a process too.
+        let bounds =
+            format!("ulimit -c 0; ulimit -t {}; ulimit -v {MEMORY}; exec \"$@\"", sweep.seconds);
+        let status = Command::new("sh")
+            .args(["-c", &bounds, "sh"])
+            .arg(&self.program)
+            .arg("run")
+            .arg(sweep.scenario)
+            .args(["--seeds", &format!("{}..{}", sweep.seeds.start, sweep.seeds.end)])
+            .args(["--jobs", "1", "--fail-fast", "--max-failures", "0", "--quiet", "--out"])
+            .arg(&self.out)
+            .args(sweep.more)
+            .env(sweep.variable.0, sweep.variable.1)
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .status()
+            .map_err(|error| format!("sh: {error}"))?;
+        let mut outcome = Outcome { code: status.code(), ..Outcome::default() };
+        for path in files_below(&self.out)?.iter().filter(|path| path.ends_with("summary.json")) {
+            let text = fs::read(path).map_err(at(path))?;
+            outcome.add(&serde_json::from_slice(&text).map_err(at(path))?);
+        }
+        Ok(outcome)
+    }
+}
+
+impl Outcome {
+    fn add(&mut self, summary: &Value) {
+        let list = |key: &str| summary[key].as_array().into_iter().flatten();
+        let text = |value: &Value| value.as_str().map(str::to_owned);
+        let in_cell = |name: &Value| format!("{} {name}", summary["scenario"]["overrides"]);
+        if let Some(failure) = list("failures").find(|failure| failure["expected"] == false) {
+            self.violated = self.violated.take().or_else(|| text(&failure["property"]));
+        }
+        if summary["verdict"] != "passed" {
+            self.why = self.why.take().or_else(|| text(&summary["why"][0]));
+        }
+        self.events += summary["exercised"]["events"].as_u64().unwrap_or(0);
+        self.fingerprints += summary["fingerprint"].as_str().unwrap_or("");
+        for property in list("properties") {
+            let runs = match property["tense"].as_str() {
+                Some("sometimes" | "often") => &property["runs"],
+                Some("violated") => &property["broken"],
+                _ => continue,
+            };
+            self.reached.insert(in_cell(&property["name"]), runs.as_u64().unwrap_or(0));
+        }
+        for figure in list("measured") {
+            let is_expected = list("properties").any(|property| {
+                property["tense"] == "measured" && property["name"] == figure["name"]
+            });
+            if let (Some(low), Some(high)) = (figure["low"].as_f64(), figure["high"].as_f64())
+                && (is_expected || figure["law"].is_object())
+            {
+                self.figures.insert(in_cell(&figure["name"]), (low, high));
+            }
+        }
+    }
+
+    /// Whether all seeds of the scenario may well fail where these few cannot: `sim` judges coverage points and figures only
+    /// after all of them.
+    pub fn departs_from(&self, correct: &Self) -> bool {
+        let is_lost =
+            |(name, runs): (&String, &u64)| *runs >= 3 && self.reached.get(name) == Some(&0);
+        let has_moved = |(name, (low, high)): (&String, &(f64, f64))| {
+            self.figures.get(name).is_none_or(|(from, to)| to < low || from > high)
+        };
+        (self.code != correct.code && self.code != Some(0))
+            || correct.reached.iter().any(is_lost)
+            || correct.figures.iter().any(has_moved)
+    }
+}
