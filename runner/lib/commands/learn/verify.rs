@@ -22,7 +22,7 @@ pub(super) fn verify(
 ) -> anyhow::Result<u8> {
     let (scratch, out) = (Scratch::new()?, Out::new(color));
     let mut check = Check { judge, scratch, out, solutions: 0, wrong: 0 };
-    for exercise in named.map_or(course.exercises(), std::slice::from_ref) {
+    for exercise in named.map_or_else(|| course.exercises(), std::slice::from_ref) {
         for language in
             exercise.languages().filter(|it| args.language.is_none_or(|only| only == *it))
         {
