@@ -6,7 +6,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
-use anstyle::{AnsiColor, Style};
 use anyhow::{anyhow, bail};
 use sim_core::Duration;
 use sim_core::explore::{Counterexample, Ending, Exploration, Found, Limits};
@@ -29,7 +28,7 @@ use crate::text::durations::spent;
 use crate::text::words::{WIDTH, grouped, listed, many, wrapped};
 use crate::text::{files, paths};
 use crate::view::invocation::Invocation;
-use crate::view::terminal::{Color, Out, columns};
+use crate::view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out, columns};
 
 pub(super) fn explore(catalogue: &Catalogue, args: &Explore, color: Color) -> anyhow::Result<u8> {
     let (source, scenario) = prepare(catalogue, &args.scenario)?;
@@ -191,10 +190,6 @@ impl Example<'_> {
         self.args.out.clone().unwrap_or_else(usual)
     }
 }
-
-const GOOD: Style = AnsiColor::Green.on_default().bold();
-const BAD: Style = AnsiColor::Red.on_default().bold();
-const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 
 const INCONCLUSIVE: u8 = 3;
 

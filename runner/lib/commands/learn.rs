@@ -30,7 +30,7 @@ use super::{args, threads};
 use crate::run::catalogue::Catalogue;
 use crate::text::table::{Cell, aligned};
 use crate::view::invocation::Invocation;
-use crate::view::terminal::{Color, Out};
+use crate::view::terminal::{Color, GOOD, Out};
 
 #[derive(Args, Debug)]
 #[command(group = ArgGroup::new("task").args(["hint", "once", "marked", "verify"]))]
@@ -133,7 +133,7 @@ fn list(
         let all = exercise.scenarios().count();
         let passed = Progress::read(&folder(&exercise.name))?.map(|it| it.count(exercise));
         let state = match passed {
-            Some(passed) if passed == all => Cell::styled("done", lesson::GOOD),
+            Some(passed) if passed == all => Cell::styled("done", GOOD),
             Some(passed) => Cell::from(format!("{passed} of {all}")),
             None => Cell::from(String::new()),
         };

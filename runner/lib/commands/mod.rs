@@ -36,7 +36,7 @@ use crate::run::catalogue::Catalogue;
 use crate::run::prepared::Prepared;
 use crate::scenario::{ScenarioErrors, Source};
 use crate::text::{files, paths};
-use crate::view::terminal::{Color, Out, complain};
+use crate::view::terminal::{BAD, Color, Out, complain};
 
 /// Runs a command; returns the exit code.
 pub(crate) fn execute(catalogue: &Catalogue, cli: &Cli) -> u8 {
@@ -143,9 +143,6 @@ fn check_files<F>(exports: &[Export<F>]) -> anyhow::Result<()> {
 fn refuse(color: Color, error: &anyhow::Error) {
     match error.downcast_ref::<ScenarioErrors>() {
         Some(errors) => complain(color, &errors.to_string()),
-        None => {
-            let style = anstyle::AnsiColor::Red.on_default().bold();
-            complain(color, &format!("{style}error:{style:#} {error:#}"));
-        }
+        None => complain(color, &format!("{BAD}error:{BAD:#} {error:#}")),
     }
 }

@@ -3,7 +3,6 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use anstyle::{AnsiColor, Style};
 use anyhow::bail;
 use sim_core::Duration;
 
@@ -25,7 +24,7 @@ use crate::text::table::{Cell, aligned};
 use crate::text::words::{WIDTH, many, wrapped};
 use crate::text::{files, paths};
 use crate::view::invocation::Invocation;
-use crate::view::terminal::{Color, Out};
+use crate::view::terminal::{Color, DOUBTFUL, GOOD, Out};
 
 pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyhow::Result<u8> {
     let clock = Stopwatch::start();
@@ -146,9 +145,6 @@ fn check(
         ),
     }
 }
-
-const GOOD: Style = AnsiColor::Green.on_default().bold();
-const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 
 fn summary(
     run: &Run,

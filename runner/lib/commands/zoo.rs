@@ -5,8 +5,6 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 
-use anstyle::{AnsiColor, Style};
-
 use super::threads;
 use crate::commands::args::Zoo;
 use crate::run::catalogue::Catalogue;
@@ -15,11 +13,7 @@ use crate::search::zoo::{self, FlawResult, Hunt, Swapped, ZooOptions};
 use crate::text::files;
 use crate::text::words::{WIDTH, many, wrapped};
 use crate::view;
-use crate::view::terminal::{Color, Out};
-
-const GOOD: Style = AnsiColor::Green.on_default().bold();
-const BAD: Style = AnsiColor::Red.on_default().bold();
-const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
+use crate::view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out};
 
 /// The runs of each protocol in which a reply is swapped.
 const SWAPS: u64 = 200;

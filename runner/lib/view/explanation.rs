@@ -3,15 +3,14 @@
 mod abridged;
 pub(crate) mod brief;
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 use sim_core::{Duration, Time};
 
 use crate::search::explain::{Chain, Explanation, Futures, Link, Parting, Sibling};
 use crate::text::durations::rough;
 use crate::text::words::{WIDTH, clipped, wrapped};
+use crate::view::terminal::{BAD, DOUBTFUL};
 
-const BAD: Style = AnsiColor::Red.on_default().bold();
-const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 const HEADING: Style = Style::new().bold();
 
 /// The context of an explanation.

@@ -9,9 +9,8 @@ use sim_histories::{Consistency, Edge, Explanation, Model, Recorded, Shown, Verd
 
 use crate::text::table::{Cell, aligned};
 use crate::text::words::{WIDTH, clipped, grouped, listed, many, readable, wrapped};
+use crate::view::terminal::{BAD, GOOD};
 
-const GOOD: Style = AnsiColor::Green.on_default().bold();
-const BAD: Style = AnsiColor::Red.on_default().bold();
 const DOUBT: Style = AnsiColor::Magenta.on_default().bold();
 
 /// A history with the verdict on it.

@@ -3,7 +3,13 @@
 use std::io::{self, BufWriter, IsTerminal, Write};
 
 use anstream::{AutoStream, ColorChoice};
+use anstyle::{AnsiColor, Style};
 use clap::ValueEnum;
+
+/// The styles of verdicts: as expected, violated, and inconclusive or interrupted.
+pub(crate) const GOOD: Style = AnsiColor::Green.on_default().bold();
+pub(crate) const BAD: Style = AnsiColor::Red.on_default().bold();
+pub(crate) const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 
 /// Whether there are colours.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]

@@ -1,13 +1,12 @@
 //! The results of the zoo, as a table for a terminal and as one for a file.
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 
 use crate::search::zoo::{FlawResult, Search, Strategy, Swapped, ZooOptions};
 use crate::text::durations::rough;
 use crate::text::table::{Cell, aligned};
 use crate::text::words::grouped;
-
-const BAD: Style = AnsiColor::Red.on_default().bold();
+use crate::view::terminal::BAD;
 
 /// The figures of one flaw, as texts.
 struct Figures {

@@ -8,7 +8,6 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration as RealTime;
 
-use anstyle::{AnsiColor, Style};
 use anyhow::{Context as _, ensure};
 use sim_core::hash::content;
 
@@ -24,10 +23,7 @@ use crate::search::progress::Spinner;
 use crate::text::durations::spent;
 use crate::text::paths::shown;
 use crate::text::words::{WIDTH, hex, many, wrapped};
-use crate::view::terminal::{Color, Out};
-
-pub(super) const GOOD: Style = AnsiColor::Green.on_default().bold();
-pub(super) const BAD: Style = AnsiColor::Red.on_default().bold();
+use crate::view::terminal::{BAD, Color, GOOD, Out};
 
 /// How often the solution is read, to see whether it was saved.
 const LOOK: RealTime = RealTime::from_millis(100);

@@ -6,12 +6,11 @@ use super::Learn;
 use super::course::{Course, Exercise, Mistake};
 use super::judge::{Failure, Judge};
 use super::language::Language;
-use super::lesson::{BAD, GOOD};
 use super::workshop::Scratch;
 use crate::run::stopwatch::Stopwatch;
 use crate::text::durations::spent;
 use crate::text::words::many;
-use crate::view::terminal::{Color, Out};
+use crate::view::terminal::{BAD, Color, GOOD, Out};
 
 pub(super) fn verify(
     course: &Course,

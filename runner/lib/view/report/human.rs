@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 use sim_core::check::{Violation, builtin};
 use sim_core::fault::Family;
 
@@ -18,10 +18,7 @@ use crate::text::table::{Cell, aligned};
 use crate::text::words::{WIDTH, grouped, hex, many, wrapped};
 use crate::view::report::figures::Figures;
 use crate::view::report::{Difference, Ending, Report, Session, Word};
-
-const GOOD: Style = AnsiColor::Green.on_default().bold();
-const BAD: Style = AnsiColor::Red.on_default().bold();
-const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
+use crate::view::terminal::{BAD, DOUBTFUL, GOOD};
 
 /// The width of the column with the labels.
 const INDENT: usize = 12;
