@@ -198,10 +198,14 @@ const fn result(done: &Done) -> Option<&Value> {
     }
 }
 
+/// An operation with its outcome: `c1#3 acquire: 7`.
+fn described(done: &Done) -> String {
+    format!("{} {:?}: {}", done.id, done.asked, done.outcome)
+}
+
 /// The operations that show a violation, each on a line below its message.
 fn shown<'a>(operations: impl IntoIterator<Item = &'a Done>) -> String {
-    let line = |done: &Done| format!("\n  {} {:?}: {}", done.id, done.asked, done.outcome);
-    operations.into_iter().map(line).collect()
+    operations.into_iter().map(|done| format!("\n  {}", described(done))).collect()
 }
 
 /// Every reply has the form of its workload.
@@ -295,8 +299,7 @@ impl Events {
                 "{{:process {process}, :type :{kind}, :f :{function}, :value {value}{last}}}"
             )
             .expect("a string takes all");
-            let shown = format!("{} {:?}: {}", operation.id, operation.asked, operation.outcome);
-            events.lines.push((operation.id, shown));
+            events.lines.push((operation.id, described(operation)));
         }
         events
     }

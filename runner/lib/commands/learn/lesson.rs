@@ -65,8 +65,7 @@ impl<'a> Lesson<'a> {
         let (name, found) = (&exercise.name, Progress::read(&folder)?);
         let is_vacant =
             !folder.exists() || fs::read_dir(&folder).is_ok_and(|mut it| it.next().is_none());
-        let language =
-            language.map_or_else(|| workshop::language_in(&folder), |it| Ok(Some(it)))?;
+        let language = workshop::language_in(&folder, language)?;
         let has_solution = language.is_some_and(|it| folder.join(it.solution()).is_file());
         ensure!(
             found.as_ref().map_or(is_vacant || has_solution, |found| found.exercise == *name),
@@ -211,7 +210,7 @@ impl<'a> Lesson<'a> {
         let Some(seed) = failure.seed else { return Ok(None) };
         let (smallest, origin) = (self.at("results/smallest.yaml"), self.at("results/smallest.of"));
         let scenario = self.at(&course::file_of(&failure.scenario));
-        let of = hex(content(&(fs::read(program)?, fs::read(&scenario)?, seed)));
+        let of = hex(content(&(self.progress()?.program, fs::read(&scenario)?, seed)));
         if smallest.is_file() && fs::read_to_string(&origin).is_ok_and(|was| was == of) {
             return Ok(Some(smallest));
         }
@@ -252,10 +251,8 @@ impl<'a> Lesson<'a> {
 
     /// The failure of the easiest scenario, by which mistakes are known: a change may have broken one that had passed.
     fn earliest(&self, failure: &Failure, program: &Path) -> anyhow::Result<Failure> {
-        let mut open = self.progress()?.begin(self.exercise, hex(content(&fs::read(program)?)));
-        open.retain(|name| *name < failure.scenario.as_str());
-        open.sort_unstable();
-        for name in open {
+        let progress = self.progress()?;
+        for name in progress.open(self.exercise).filter(|name| *name < failure.scenario.as_str()) {
             let verdict = self.judge.sweep((name, self.source(name)?), program, |_| true)?;
             if let Verdict::Failed(earlier) = verdict {
                 return Ok(earlier);

@@ -96,8 +96,7 @@ impl Mark {
         };
         let exercise = named.map_or_else(own, Ok)?;
         (self.exercise, self.of) = (Some(exercise.name.clone()), exercise.scenarios().count());
-        self.language =
-            language.map_or_else(|| workshop::language_in(folder), |it| Ok(Some(it)))?;
+        self.language = workshop::language_in(folder, language)?;
         let language =
             self.language.context("there is no solution.rs, solution.go or solution.py")?;
         exercise.reference(language)?;

@@ -21,7 +21,7 @@ pub(super) struct Progress {
     schema: u32,
     pub(super) exercise: String,
     /// The hash of the program that was judged last.
-    program: String,
+    pub(super) program: String,
     /// The scenarios that have not failed since they passed, each with the hash of the program that passed.
     passed: BTreeMap<String, String>,
     /// The last failure, and the number of hints that were given on it.
@@ -62,15 +62,19 @@ impl Progress {
         files::place_text(&folder.join(FILE), &(serde_json::to_string_pretty(self)? + "\n"))
     }
 
-    /// Begins to judge the program with this hash. Returns the scenarios that it has not passed: first those that the
-    /// learner works on, and then those that an earlier program passed, which a change may have broken.
+    /// Begins to judge the program with this hash. Returns its open scenarios: first those that the learner works on, and
+    /// then those that an earlier program passed, which a change may have broken.
     pub(super) fn begin<'a>(&mut self, exercise: &'a Exercise, program: String) -> Vec<&'a str> {
-        let all = exercise.scenarios().map(|(name, _)| name);
-        let mut open: Vec<&str> =
-            all.filter(|name| self.passed.get(*name) != Some(&program)).collect();
-        open.sort_by_key(|name| self.passed.contains_key(*name));
         self.program = program;
+        let mut open: Vec<&str> = self.open(exercise).collect();
+        open.sort_by_key(|name| self.passed.contains_key(*name));
         open
+    }
+
+    /// The scenarios that the present program has not passed, from easy to hard.
+    pub(super) fn open<'a>(&self, exercise: &'a Exercise) -> impl Iterator<Item = &'a str> {
+        let all = exercise.scenarios().map(|(name, _)| name);
+        all.filter(|name| self.passed.get(*name) != Some(&self.program))
     }
 
     pub(super) fn pass(&mut self, scenario: &str) {

@@ -56,8 +56,14 @@ impl Workshop {
     }
 }
 
-/// The language of the solution in a folder, if it has one.
-pub(super) fn language_in(folder: &Path) -> anyhow::Result<Option<Language>> {
+/// The chosen language, or else that of the solution in a folder, if it has one.
+pub(super) fn language_in(
+    folder: &Path,
+    chosen: Option<Language>,
+) -> anyhow::Result<Option<Language>> {
+    if chosen.is_some() {
+        return Ok(chosen);
+    }
     let is_there = |language: &Language| folder.join(language.solution()).is_file();
     let found: Vec<Language> = Language::ALL.into_iter().filter(is_there).collect();
     if found.len() > 1 {
