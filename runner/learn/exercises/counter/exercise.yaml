@@ -48,7 +48,7 @@ mistakes:
   - name: waits_for_peers
     about: >
       A node replies only when it has heard from other nodes, so it is not available in a partition.
-    fails: [6-partition]
+    fails: [6a-partition]
     breaks: [answered_within]
     edits:
       rust:
@@ -56,6 +56,15 @@ mistakes:
         - ['let Message::Gossip(totals) = message;', 'let Message::Gossip(totals) = message; self.heard = cx.now();']
         - - 'let mut value: i64 = 0;'
           - 'let mut value: i64 = 0; if cx.nodes > 1 && cx.now() > self.heard + 1200 { return; }'
+  - name: gives_up
+    about: >
+      A node stops to gossip after some rounds, or pauses ever longer, though no peer has confirmed that it has the
+      state. A partition can outlast any number of attempts.
+    fails: [6b-long-partition]
+    breaks: [right_sum]
+    edits:
+      rust:
+        - ["}\n        cx.set_timer(\"gossip\", 250);", '} if cx.now() < 5000 { cx.set_timer("gossip", 250); }']
   - name: forgets_totals
     about: >
       A node does not save an addition before it replies, saves only a part of its totals, or does not read them

@@ -91,13 +91,23 @@ mistakes:
     about: >
       A promise or an acceptance of an earlier ballot counts for the present one: replies are not compared with the
       ballot, or are not forgotten when a new one begins.
-    fails: [7-late-replies]
+    fails: [7a-late-replies]
     breaks: [script]
     edits:
       rust:
         - ['.filter(|proposal| proposal.ballot == ballot)', '']
         - - 'Message::Accept { slot, ballot, value: proposal.value }'
           - 'Message::Accept { slot, ballot: proposal.ballot, value: proposal.value }'
+  - name: stale_acceptance
+    about: >
+      An acceptance of an earlier ballot counts for the present one. A value is chosen only if a majority has accepted
+      it in one ballot.
+    fails: [7b-late-acceptance]
+    breaks: [one_value_chosen]
+    edits:
+      rust:
+        - - "self.current(slot, ballot) else { return };\n                proposal.acceptances"
+          - 'self.proposals.get_mut(&slot) else { return }; proposal.acceptances'
   - name: forgets_all
     about: >
       The accepted value is not on the disk, or is not read back after a crash.

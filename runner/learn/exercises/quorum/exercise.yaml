@@ -40,6 +40,15 @@ mistakes:
       rust:
         - ['if copy > *own {', 'if copy.0 > own.0 {']
         - ['open.newest = open.newest.max(copy);', 'if copy.0 > open.newest.0 { open.newest = copy; }']
+  - name: older_is_not_acknowledged
+    about: >
+      A replica does not acknowledge a value that is older than its copy, or one write of a key replaces another at
+      its coordinator. One of two concurrent writes then gets no reply.
+    fails: [4-concurrent-writes]
+    breaks: [answered_within]
+    edits:
+      rust:
+        - ['if copy > *own {', 'if copy < *own { return; } if copy > *own {']
   - name: no_write_back
     about: >
       A read replies before a majority has stored the value that it returns: it leaves out the second phase, always
@@ -70,7 +79,7 @@ mistakes:
   - name: stale_phase
     about: >
       A late reply counts for another phase or another request than its own.
-    fails: [6a-half-written, 6b-lost-messages, 8-slow-disks, 9-late-replies]
+    fails: [6a-half-written, 6b-lost-messages, 8-slow-disks, 9a-late-replies]
     breaks: [linearizable]
     edits:
       rust:
@@ -85,3 +94,18 @@ mistakes:
       rust:
         - - 'cx.save(&self.copies);'
           - 'cx.send(from, &Message::Stored { client: client.clone() }); cx.save(&self.copies);'
+  - name: numbers_begin_anew
+    about: >
+      A coordinator numbers its requests by a counter in memory. After a crash it uses the numbers again, and takes
+      late replies to the earlier process for its own.
+    fails: [9b-replies-after-a-crash]
+    breaks: [linearizable]
+    edits:
+      rust:
+        - ['Query { client: Client,', 'Query { client: usize,']
+        - ['Found { client: Client,', 'Found { client: usize,']
+        - ['Store { client: Client,', 'Store { client: usize,']
+        - ['Stored { client: Client', 'Stored { client: usize']
+        - ['open: BTreeMap<Client, Operation>,', 'open: BTreeMap<usize, Operation>, clients: Vec<Client>,']
+        - ['self.open.insert(', 'self.clients.push(client); let client = self.clients.len() - 1; self.open.insert(']
+        - ['cx.reply(&client, if', 'cx.reply(&self.clients[client], if']

@@ -87,9 +87,10 @@ mistakes:
         - ['if known < entries.len() {', 'if true {']
   - name: match_is_log_length
     about: >
-      The leader takes a reply to be about its whole log, though it has appended entries since it sent the request.
-    fails: [2b-follower-behind, 2c-late-messages]
-    breaks: [converged]
+      The leader takes a reply to be about its whole log, though it has appended entries since it sent the request;
+      or a follower acknowledges its whole log, and not only up to the last entry of the request.
+    fails: [2b-follower-behind, 2c-late-messages, 3f-hunted-leaders]
+    breaks: [converged, no_panic]
     edits:
       rust:
         - ['self.match_index[from] = self.match_index[from].max(index);', 'self.match_index[from] = self.log.len();']
@@ -190,7 +191,7 @@ mistakes:
         - ["self.voted_for = Some(from);\n                    self.save(cx);", 'self.voted_for = Some(from);']
   - name: saves_only_growth
     about: >
-      A follower does not save its log when it replaces conflicting entries, but only when the log grows.
+      A follower does not save its log when it replaces conflicting entries, but only when the length changes.
     fails: [4d-replaced-entries]
     breaks: [agreement]
     says: '`committed['
@@ -210,3 +211,12 @@ mistakes:
       rust:
         - - 'self.log.extend_from_slice(&entries[known..]);'
           - 'self.log.extend_from_slice(&entries[known..]); cx.send(from, &Message::Appended { term, success: true, index });'
+  - name: leader_saves_nothing
+    about: >
+      A leader counts itself in the majority for an entry that it has not saved.
+    fails: [4e-leader-crashes]
+    breaks: [agreement]
+    says: '`committed['
+    edits:
+      rust:
+        - ["request });\n        self.save(cx);", 'request });']

@@ -50,12 +50,21 @@ mistakes:
   - name: sends_once
     about: >
       A node sends a put only once, or only a few times, so the other side of a partition never gets it.
-    fails: [4-partition]
+    fails: [4a-partition]
     breaks: [no_lost_write]
     edits:
       rust:
         - ['cx.save(&self.items);', 'cx.save(&self.items); self.on_timer(cx, "");']
         - ["}\n        cx.set_timer(\"gossip\", 250);", '}']
+  - name: gives_up
+    about: >
+      A node stops to gossip after some rounds, or pauses ever longer, though no peer has confirmed that it has the
+      state. A partition can outlast any number of attempts.
+    fails: [4b-long-partition]
+    breaks: [no_lost_write]
+    edits:
+      rust:
+        - ["}\n        cx.set_timer(\"gossip\", 250);", '} if cx.now() < 5000 { cx.set_timer("gossip", 250); }']
   - name: clock_not_merged
     about: >
       A merge does not take the maximum of each count, so a sibling that is known or superseded looks new when it

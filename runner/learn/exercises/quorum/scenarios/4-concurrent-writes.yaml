@@ -23,3 +23,4 @@ run: { for: 1500ms, seeds: 0..30 }
 limits: { events: 20_000 }
 expect:
   always: [well_formed, linearizable]
+  answered_within: 250ms

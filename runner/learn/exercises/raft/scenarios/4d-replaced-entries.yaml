@@ -1,6 +1,6 @@
 about: >
-  An old leader replaces its entries by those of the new one, acknowledges them, and crashes. Then it forms a
-  majority with a node that lacks them. Is the log saved also when it gets shorter?
+  An old leader replaces its entry by that of the new one, acknowledges it, and crashes. Then it forms a
+  majority with a node that lacks it. Is the log saved also when its length stays?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }
@@ -9,7 +9,6 @@ config: { state: { never_falls: [term], agreement: [vote, committed], converged:
 clients: { timeout: 300ms }
 script:
   - { at: 1100ms, through: n0, do: write 0 1 }
-  - { at: 1450ms, through: n0, do: write 0 2 }
   - { at: 2s, through: n2, do: write 0 3 }
   - { at: 4600ms, through: n0, do: read 0, expect: ok }
 faults:

@@ -1,0 +1,18 @@
+about: >
+  One node is cut off for ten seconds, and long before their end the last put is made. Is there a time after
+  which a node may stop to tell the others?
+protocol: maelstrom
+nodes: [n0, n1, n2]
+network: { latency: 1ms..10ms }
+disk: { fsync: 2ms }
+clients: { count: 3, think: 30ms..300ms, until: 1s, keys: 1, mix: { get: 1, put: 1 } }
+script:
+  - { at: 11200ms, through: n0, do: get 0 finally, expect: ok }
+  - { at: 11200ms, through: n1, do: get 0 finally, expect: ok }
+  - { at: 11200ms, through: n2, do: get 0 finally, expect: ok }
+faults:
+  - { partition: "n0,n1 | n2", at: 100ms, until: 10100ms }
+run: { for: 11300ms, seeds: 0..3 }
+limits: { events: 20_000 }
+expect:
+  always: [well_formed, no_lost_write, no_stale_sibling, same_siblings]
