@@ -35,7 +35,7 @@ mistakes:
     about: >
       An acceptor accepts or promises a ballot below one that it has promised, two proposers use the same ballot, or
       a proposer changes the value of a ballot after it has sent it.
-    fails: [4-competition]
+    fails: [4-competition, 6d-broken-ballots]
     breaks: [one_value_chosen]
     edits:
       rust:
@@ -111,11 +111,19 @@ mistakes:
   - name: forgets_all
     about: >
       The accepted value is not on the disk, or is not read back after a crash.
-    fails: [8-crash]
+    fails: [8a-crash]
     breaks: [script]
     edits:
       rust:
         - ['cx.load().unwrap_or_default()', 'Durable::default()']
+  - name: ballot_used_twice
+    about: >
+      A proposer does not save its round before it uses it. After a crash it takes the same ballot for another value.
+    fails: [8b-ballot-used-twice]
+    breaks: [one_value_chosen]
+    edits:
+      rust:
+        - ['cx.load().unwrap_or_default()', 'Durable { round: 0, ..cx.load().unwrap_or_default() }']
   - name: promise_not_saved
     about: >
       An acceptor replies before its promise or its accepted value is on the disk, or does not save its promise at

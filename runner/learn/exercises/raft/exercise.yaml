@@ -143,6 +143,15 @@ mistakes:
     edits:
       rust:
         - ['(last_term, last_index) >= own', 'last_index >= own.1']
+  - name: any_previous_entry
+    about: >
+      A follower accepts entries if it has any entry before them, without comparing its term with `prev_term`.
+    fails: [3c-longer-log]
+    breaks: [agreement]
+    says: '`committed['
+    edits:
+      rust:
+        - [' || self.term_at(prev_index) != prev_term', '']
   - name: commits_own_entries
     about: >
       A follower commits up to the leader's commit index, though the entries behind those of this message may be its
@@ -163,6 +172,23 @@ mistakes:
     edits:
       rust:
         - [' && self.term_at(index) == self.term {', ' {']
+  - name: match_index_kept
+    about: >
+      A new leader keeps `match_index` from an earlier term in which it led, and so counts a follower for entries that
+      this follower never had.
+    fails: [3g-second-reign]
+    breaks: [agreement]
+    edits:
+      rust:
+        - ['self.match_index = vec![0; cx.nodes];', 'self.match_index.resize(cx.nodes, 0);']
+  - name: stale_acknowledgement
+    about: >
+      A leader counts a reply to an `AppendEntries` of an earlier term, when its log was another.
+    fails: [3g-second-reign]
+    breaks: [agreement]
+    edits:
+      rust:
+        - ['if term != self.term || self.role != Role::Leader {', 'if self.role != Role::Leader {']
   - name: forgets_term
     about: >
       The term is not saved each time that it changes, or is not read back after a crash.
@@ -180,6 +206,14 @@ mistakes:
     edits:
       rust:
         - ['cx.save(&(self.term, self.voted_for, &self.log))', 'cx.save(&(self.term, self.voted_for, &self.log[..0]))']
+  - name: no_timer_after_restart
+    about: >
+      A node that finds a saved state sets no election timer, so no leader is elected after all have crashed.
+    fails: [4a-all-crash]
+    breaks: [script]
+    edits:
+      rust:
+        - ['node.wait_for_leader(cx);', 'if node.term == 0 { node.wait_for_leader(cx); }']
   - name: vote_not_saved
     about: >
       A vote is not on the disk before the reply leaves, so the node votes again after a crash.
@@ -201,6 +235,15 @@ mistakes:
           - 'let length = self.log.len(); self.log.truncate(prev_index + known);'
         - - "&entries[known..]);\n                    self.save(cx);"
           - '&entries[known..]); if self.log.len() > length { self.save(cx); }'
+  - name: any_candidate_resets_timer
+    about: >
+      A node restarts its election timer for a candidate that it refuses, so a node with an old log keeps the others from
+      an election that they could win.
+    fails: [4d-replaced-entries]
+    breaks: [script]
+    edits:
+      rust:
+        - ['let is_up_to_date =', 'self.wait_for_leader(cx); let is_up_to_date =']
   - name: acknowledges_first
     about: >
       A follower acknowledges entries, or a leader counts its own copy, before they are on the disk.
