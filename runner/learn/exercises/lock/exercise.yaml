@@ -108,3 +108,13 @@ mistakes:
         - ['cx.save(&self.grant);', '']
         - - 'return cx.reply(&client, json!({ "token": token }));'
           - 'cx.reply(&client, json!({ "token": token })); return cx.save(&self.grant);'
+  - name: outage_by_wall_clock
+    about: >
+      After a restart the server computes the rest of the lease from a saved time of the wall clock, which may have
+      jumped. No clock tells how long it was down.
+    fails: [8-clock-set-in-a-crash]
+    breaks: [one_holder, script]
+    edits:
+      rust:
+        - ['cx.now() + grant.lease_ms', 'cx.now() + grant.lease_ms.saturating_sub(cx.wall())']
+        - ['token, lease_ms };', 'token, lease_ms: cx.wall() + lease_ms };']

@@ -185,7 +185,7 @@ mistakes:
     about: >
       A leader counts a reply to an `AppendEntries` of an earlier term, when its log was another.
     fails: [3g-second-reign]
-    breaks: [agreement]
+    breaks: [agreement, no_panic]
     edits:
       rust:
         - ['if term != self.term || self.role != Role::Leader {', 'if self.role != Role::Leader {']
