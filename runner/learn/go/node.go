@@ -22,7 +22,7 @@ import (
 // Node is a state machine, which Start returns: at the first start, and after each crash. A crash drops it, with its
 // timers; only what it has saved survives.
 //
-// It may also have a method State(cx *Context) Fields, whose result properties judge and stories show.
+// It may also have a method State(cx *Context) any, whose fields properties judge and stories show.
 type Node interface {
 	// OnRequest gets a request. Any node may reply to it, at any time.
 	OnRequest(cx *Context, client Client, request Request)
@@ -201,7 +201,7 @@ func main() {
 	cx.Reply(first.client("c0"), Fields{})
 	var node Node = Start(cx)
 	for published := ""; ; {
-		if shown, ok := node.(interface{ State(*Context) Fields }); ok {
+		if shown, ok := node.(interface{ State(*Context) any }); ok {
 			if state := encode(shown.State(cx)); state != published {
 				cx.write("sim", `{"type":"state","state":`+state+"}")
 				published = state

@@ -134,7 +134,7 @@ func (s *Solution) OnTimer(cx *Context, timer string) {
 }
 
 // State has the fields that the scenarios judge. Of the committed entries, the last eight are enough.
-func (s *Solution) State(cx *Context) Fields {
+func (s *Solution) State(cx *Context) any {
 	vote, committed := map[string]int{}, map[int]Client{}
 	if s.VotedFor != none {
 		vote["n"+strconv.Itoa(cx.Me)+" in term "+strconv.Itoa(s.Term)] = s.VotedFor
@@ -142,7 +142,14 @@ func (s *Solution) State(cx *Context) Fields {
 	for index := max(s.commitIndex-7, 1); index <= min(s.commitIndex, len(s.Log)); index++ {
 		committed[index] = s.Log[index-1].Client
 	}
-	return Fields{"role": s.role, "term": s.Term, "vote": vote, "commit_index": s.commitIndex, "committed": committed}
+	// It is encoded after each step, and a struct much sooner than Fields.
+	return struct {
+		Role        string         `json:"role"`
+		Term        int            `json:"term"`
+		Vote        map[string]int `json:"vote"`
+		CommitIndex int            `json:"commit_index"`
+		Committed   map[int]Client `json:"committed"`
+	}{s.role, s.Term, vote, s.commitIndex, committed}
 }
 
 // termAt is the term of the entry at an index; 0 if there is none.

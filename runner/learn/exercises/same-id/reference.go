@@ -29,7 +29,7 @@ func (s *Solution) OnRequest(cx *Context, client Client, request Request) {
 	s.next++
 }
 
-func (s *Solution) State(cx *Context) Fields { return Fields{"next": s.next, "limit": s.limit} }
+func (s *Solution) State(cx *Context) any { return Fields{"next": s.next, "limit": s.limit} }
 
 func (s *Solution) OnMessage(cx *Context, from int, message Message) {}
 
