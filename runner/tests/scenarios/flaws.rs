@@ -52,8 +52,7 @@ fn names_its_subject(message: &str, scenario: &str) -> bool {
     };
     let is_name =
         |word| nodes.contains(&word) || ["x", "y", "z"].contains(&word) || is_numbered(word);
-    // The absence of a leader is a fact about the whole cluster.
-    message.ends_with("there is no leader") || words(message).any(is_name)
+    words(message).any(is_name)
 }
 
 /// Checks that the scenario of a flaw fails as it says, on each seed, with a message that names its subject, and only

@@ -50,7 +50,10 @@ impl<P: Replica> Goal<P> for StableLeader<P::Reign> {
             (Some((node, _)), _) => {
                 format!("{node} has been the leader only since {}", self.since)
             }
-            (None, []) => "there is no leader".into(),
+            (None, []) => {
+                let up = self.membership.of(&self.nodes).map(|(node, _)| node);
+                format!("there is no leader among {:?}", up.collect::<Vec<_>>())
+            }
             (None, [node]) => format!("{node} leads, but another node has heard of a later leader"),
             (None, _) => format!("{leaders:?} all believe that they lead"),
         }
@@ -90,34 +93,46 @@ impl<R: Copy + Ord> StableLeader<R> {
 }
 
 /// `same_log`: all members that are up have the same log, committed up to the same entry.
+///
+/// Most steps change a log, and few are asked whether the goal is met. So the logs are compared only then, and count as
+/// equal since the last change of one.
 #[derive(Clone, Hash, Debug)]
 pub struct SameLog<R> {
     nodes: Seen<Option<Held>>,
     membership: Membership<R>,
-    since: Option<Time>,
+    changed: Time,
 }
 
 impl<R> Default for SameLog<R> {
     fn default() -> Self {
-        Self { nodes: Seen::default(), membership: Membership::default(), since: None }
+        Self { nodes: Seen::default(), membership: Membership::default(), changed: Time::ZERO }
     }
 }
 
 impl<P: Replica> Goal<P> for SameLog<P::Reign> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
-        let known = self.nodes.is_last(step.node.index(), Some(state.held()));
-        if !known || self.membership.changes_with(state) {
-            self.take_in(step.time, step.node, state);
+        let held = Some(state.held());
+        match self.nodes.get_mut(step.node.index()) {
+            Some(known) if !self.membership.changes_with(state) => {
+                if *known != held {
+                    (*known, self.changed) = (held, step.time);
+                }
+            }
+            _ => self.take_in(step.time, step.node, state),
         }
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.look(time, node, None);
+        self.nodes.note(node.index(), None);
+        self.changed = time;
     }
 
     fn met_since(&self) -> Option<Time> {
-        self.since
+        let mut up = self.membership.of(&self.nodes).map(|(_, held)| held);
+        // Empty logs are equal too, but show no progress.
+        let first = up.next().filter(|first| first.committed > 0)?;
+        up.all(|other| other == first).then_some(self.changed)
     }
 
     fn waiting_for(&self) -> String {
@@ -129,23 +144,12 @@ impl<P: Replica> Goal<P> for SameLog<P::Reign> {
 }
 
 impl<R: Copy + Ord> SameLog<R> {
+    /// Takes in the first step of a node, or one that names other members.
     #[inline(never)]
     fn take_in<P: Replica<Reign = R>>(&mut self, time: Time, node: NodeId, state: &P) {
         self.membership.see(state);
-        self.look(time, node, Some(state.held()));
-    }
-}
-
-impl<R> SameLog<R> {
-    /// Called only when a log or its committed part has changed; compares up to the first
-    /// difference.
-    fn look(&mut self, time: Time, node: NodeId, now: Option<Held>) {
-        self.nodes.note(node.index(), now);
-        let mut up = self.membership.of(&self.nodes).map(|(_, held)| held);
-        // Empty logs are equal too, but show no progress.
-        let first = up.next().filter(|first| first.committed > 0);
-        let same = first.is_some_and(|first| up.all(|other| other == first));
-        self.since = if same { self.since.or(Some(time)) } else { None };
+        self.nodes.note(node.index(), Some(state.held()));
+        self.changed = time;
     }
 }
 
