@@ -68,10 +68,16 @@ pub enum Action<C> {
     },
 }
 
-/// The entries of a message, shared by all receivers. An empty batch needs no allocation: most
-/// messages are heartbeats.
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Batch<C>(Option<Rc<[Entry<C>]>>);
+/// The entries of a message, shared by all receivers.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Batch<C>(Entries<C>);
+
+/// Most messages have one entry or none, and need no allocation.
+#[derive(Clone, PartialEq, Eq)]
+enum Entries<C> {
+    AtMostOne(Option<Entry<C>>),
+    Several(Rc<[Entry<C>]>),
+}
 
 /// A log.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -276,10 +282,11 @@ impl<C: Clone + Hash> Log<C> {
         let Some(rest) = self.row(from).and_then(|row| self.slots.get(row..)) else {
             return Batch::EMPTY;
         };
-        if rest.is_empty() || most == 0 {
-            return Batch::EMPTY;
-        }
-        rest[..rest.len().min(most)].iter().map(|slot| slot.entry.clone()).collect()
+        let entry = |slot: &Slot<C>| slot.entry.clone();
+        Batch(match &rest[..rest.len().min(most)] {
+            few @ ([] | [_]) => Entries::AtMostOne(few.first().map(entry)),
+            several => Entries::Several(several.iter().map(entry).collect()),
+        })
     }
 }
 
@@ -301,21 +308,34 @@ impl<C> Default for Log<C> {
 
 impl<C> Batch<C> {
     /// No entries.
-    pub const EMPTY: Self = Self(None);
+    pub const EMPTY: Self = Self(Entries::AtMostOne(None));
 }
 
 impl<C> Deref for Batch<C> {
     type Target = [Entry<C>];
 
     fn deref(&self) -> &[Entry<C>] {
-        self.0.as_deref().unwrap_or(&[])
+        match &self.0 {
+            Entries::AtMostOne(entry) => entry.as_slice(),
+            Entries::Several(entries) => entries,
+        }
+    }
+}
+
+impl<C> Hash for Batch<C> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        // Fingerprints and sizes know a batch as an optional list.
+        (!self.is_empty()).then_some(&self[..]).hash(state);
     }
 }
 
 impl<C> FromIterator<Entry<C>> for Batch<C> {
     fn from_iter<I: IntoIterator<Item = Entry<C>>>(entries: I) -> Self {
-        let entries: Rc<[_]> = entries.into_iter().collect();
-        if entries.is_empty() { Self::EMPTY } else { Self(Some(entries)) }
+        let mut entries: Vec<_> = entries.into_iter().collect();
+        Self(match entries.len() {
+            0 | 1 => Entries::AtMostOne(entries.pop()),
+            _ => Entries::Several(entries.into()),
+        })
     }
 }
 

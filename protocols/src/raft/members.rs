@@ -135,7 +135,8 @@ impl Members {
                 }
                 // If a majority is above a mark, it has reached the lowest mark above it.
                 match least {
-                    Some(mark) if count >= enough => (reached, last) = (least, mark),
+                    Some(mark) if count > enough => (reached, last) = (least, mark),
+                    Some(_) if count == enough => return least,
                     _ => return reached,
                 }
             }
@@ -152,6 +153,7 @@ impl Members {
 
     /// All members, with and without a vote.
     #[must_use]
+    #[inline]
     pub fn all(&self) -> NodeSet {
         let mut all = self.voters.clone();
         all.extend(&self.outgoing);

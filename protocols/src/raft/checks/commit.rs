@@ -114,7 +114,11 @@ impl LeaderCompleteness {
         let (commit, led_before) = self.seen.note(step.seat.index(), (state.commit(), led));
         if commit != state.commit() && self.committed.extend(state.log(), state.commit()) {
             let upto = state.commit().min(self.committed.last());
-            let latest = self.by_term.entry(state.term()).or_insert((upto, step.node));
+            // Nearly always it is the last term, which needs no search.
+            let latest = match self.by_term.last_entry() {
+                Some(last) if *last.key() == state.term() => last.into_mut(),
+                _ => self.by_term.entry(state.term()).or_insert((upto, step.node)),
+            };
             if latest.0 < upto {
                 *latest = (upto, step.node);
             }
