@@ -87,11 +87,9 @@ mod nanos {
 }
 
 /// The bucket of a value: its highest bit, and the five below it.
-fn bucket(value: u64) -> usize {
-    let exponent = (value | 1).ilog2().max(SUB_BITS) - SUB_BITS;
-    let sub = value >> exponent;
-    usize::try_from(u64::from(exponent) << SUB_BITS).expect("at most 1,920")
-        + usize::try_from(sub).expect("below 64")
+const fn bucket(value: u64) -> usize {
+    let exponent = u64::BITS - 1 - SUB_BITS - (value | 1 << SUB_BITS).leading_zeros();
+    (exponent << SUB_BITS) as usize + (value >> exponent) as usize
 }
 
 /// The largest value of a bucket.

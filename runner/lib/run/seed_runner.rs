@@ -4,7 +4,6 @@ use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 
-use sim_core::Time;
 use sim_core::check::{Judgement, Violation, builtin};
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{Plan, Simulator};
@@ -286,19 +285,22 @@ fn judge(
 /// The results of the clients' operations, in the order of the requests.
 fn operations(simulation: &dyn Simulator) -> Operations {
     const TENTH: u64 = 100_000_000;
-    let tenth = |time: Time| time.as_nanos() / TENTH;
     let mut operations = Operations::default();
     let (mut first, mut last) = (None, 0);
-    // The tenths of a second with an answer, counted from the first request.
-    let mut served = Vec::new();
+    // The tenths of a second with an answer, counted from the first request. Most are that of the answer before.
+    let (mut served, mut before) = (Vec::new(), u64::MAX);
     simulation.operations(&mut |operation| {
-        let invoked = tenth(operation.invoked.time);
+        let invoked = operation.invoked.time.as_nanos() / TENTH;
         let first = *first.get_or_insert(invoked);
         last = invoked;
         match (&operation.outcome, operation.ended) {
             (Ending::Ok(_), Some(ended)) => {
                 operations.latencies.push(ended.time.since(operation.arrived));
-                served.push(tenth(ended.time) - first);
+                let answered = ended.time.as_nanos() / TENTH - first;
+                if answered != before {
+                    served.push(answered);
+                    before = answered;
+                }
             }
             (Ending::Refused, _) => operations.refused += 1,
             _ => operations.unknown += 1,

@@ -238,6 +238,7 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// Removes this many writes from the buffer; `leave` decides which of them become durable.
+    #[inline(always)]
     fn pass(
         &mut self,
         count: usize,

@@ -196,10 +196,13 @@ impl Network {
     /// The fate of a message sent now, which has this [weight](Self::weigh).
     #[inline(never)]
     pub(crate) fn fate(&mut self, link: Link, now: Time, position: u32, size: u64) -> Fate {
+        let place = positions::place(link.from, link.to, position);
+        if let Some(after) = self.calm_delay(place, now) {
+            return Fate::Arrives { after, copy: None };
+        }
         match self.passage(link) {
             Passage::Cut => Fate::Cut,
             _ => {
-                let place = positions::place(link.from, link.to, position);
                 let message = self.key.about_both(place, now.as_nanos());
                 let settings = self.settings_of(link);
                 let lost = match &self.lanes {

@@ -722,6 +722,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.fingerprint.absorb_both(self.now.as_nanos(), place ^ content);
     }
 
+    #[cold]
     fn violate(&mut self, property: &'static str, seat: Option<Seat>, message: String) {
         if self.violation.is_some() {
             return;

@@ -68,7 +68,8 @@ impl<T: Copy + Eq + Hash> Timers<T> {
 
     #[inline]
     fn find(&self, timer: T) -> Option<usize> {
-        let first = self.slots.iter().take(FEW).position(|slot| slot.timer == timer);
+        let few = &self.slots[..self.slots.len().min(FEW)];
+        let first = few.iter().position(|slot| slot.timer == timer);
         if first.is_some() || self.slots.len() <= FEW { first } else { self.find_by_name(timer) }
     }
 

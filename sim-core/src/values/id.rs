@@ -309,6 +309,7 @@ impl NodeSet {
 
     /// The number of nodes in the set.
     #[must_use]
+    #[inline]
     pub fn len(&self) -> usize {
         let high: u32 = self.high.iter().map(|bits| bits.count_ones()).sum();
         (self.low.count_ones() + high) as usize
@@ -338,12 +339,19 @@ impl NodeSet {
     }
 
     /// Adds every node of another set.
+    #[inline]
     pub fn extend(&mut self, other: &Self) {
         self.low |= other.low;
-        if self.high.len() < other.high.len() {
-            self.high.resize(other.high.len(), 0);
+        if !other.high.is_empty() {
+            self.extend_high(&other.high);
         }
-        self.high.iter_mut().zip(&other.high).for_each(|(bits, more)| *bits |= more);
+    }
+
+    fn extend_high(&mut self, other: &[u64]) {
+        if self.high.len() < other.len() {
+            self.high.resize(other.len(), 0);
+        }
+        self.high.iter_mut().zip(other).for_each(|(bits, more)| *bits |= more);
     }
 
     /// Removes all nodes.

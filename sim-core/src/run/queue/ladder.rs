@@ -106,14 +106,16 @@ impl Ladder {
     /// pass few others.
     #[inline(always)]
     fn insert(&mut self, key: u128) {
-        let mut place = self.near.len();
         self.near.push(key);
-        let near = self.near.as_mut_slice();
-        while let Some(earlier) = place.checked_sub(1).filter(|&earlier| near[earlier] < key) {
-            near[place] = near[earlier];
+        let Some((mut place, others)) = self.near.split_last_mut() else { return };
+        for earlier in others.iter_mut().rev() {
+            if *earlier >= key {
+                break;
+            }
+            *place = *earlier;
             place = earlier;
         }
-        near[place] = key;
+        *place = key;
     }
 
     /// The least key.

@@ -1,6 +1,7 @@
 //! Disks at work: flushes, syncs and their results.
 
 use super::{Event, Simulation};
+use crate::chance::Delay;
 use crate::client::Client;
 use crate::decide::{Decider, ask};
 use crate::fault::Family;
@@ -56,9 +57,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.counters.syncs += 1;
         let node = &mut self.nodes[seat.index()];
         node.syncs += 1;
-        let about = self.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
-        let usual = self.world.disk.fsync;
-        let drawn = node.disk.fsync(usual).draw(&mut about.about(node.syncs).draw());
+        let drawn = match node.disk.fsync(self.world.disk.fsync) {
+            Delay::Fixed(length) => length,
+            delay => {
+                let about = self.keys.disks.about(u64::from(seat.0));
+                delay.draw(&mut about.about(u64::from(node.incarnation)).about(node.syncs).draw())
+            }
+        };
         ask(self.decider.as_ref(), drawn, |decider, drawn| decider.fsync(seat, drawn))
     }
 

@@ -90,26 +90,23 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             state,
             effects,
         };
-        let mut broken = None;
-        for (name, invariant) in &mut self.properties.invariants {
-            if let Err(message) = invariant.observe(&step) {
-                broken = Some((*name, message));
-                break;
-            }
-        }
         let core = &self.world.core;
         if core.is_empty() || core.contains(&step.node) {
             for watched in &mut self.properties.goals {
                 watched.goal.observe(&step);
             }
         }
-        if let (Some(trace), Some(state)) = (&mut self.trace, state) {
+        if let (Some(trace), Some(state)) = (&mut self.trace, step.state) {
             trace.happened(self.now, &Happening::Stepped { seat, state });
         }
-        if let Some((name, message)) = broken {
-            self.violate(name, Some(seat), message);
+        for (name, invariant) in &mut self.properties.invariants {
+            if let Err(message) = invariant.observe(&step) {
+                let name = *name;
+                self.violate(name, Some(seat), message);
+                break;
+            }
         }
-        if complete && self.traps.is_some() {
+        if self.traps.is_some() && complete {
             self.notice_role(seat);
         }
     }
