@@ -1,4 +1,5 @@
-//! The implementation of `sim-runner`, in a package of its own. That crate documents it.
+//! The commands of `sim` without its protocols and scenarios. `sim-runner` adds these, and documents the interface. A
+//! program with only a protocol of its own can use this package under that name, and builds sooner.
 
 #![forbid(unsafe_code)]
 // In a browser there are no commands and no searches, only the page of a run (`runner/web`).
@@ -6,6 +7,7 @@
     target_family = "wasm",
     expect(dead_code, unused_imports, reason = "the commands use it")
 )]
+#![cfg_attr(not(feature = "debugger"), allow(dead_code, reason = "the debugger uses it"))]
 
 // The folders, from the top down; a file imports from its own folder and from those below it, never from one above
 // (`tests/tidy.rs`):
@@ -27,6 +29,7 @@ mod search;
 mod text;
 mod view;
 
+use std::borrow::Borrow;
 use std::io::ErrorKind;
 use std::process::ExitCode;
 
@@ -103,11 +106,11 @@ pub mod vocabulary {
 /// it once, from `main`.
 #[cfg(not(target_family = "wasm"))]
 #[must_use = "it is the program's exit code"]
-pub fn main(catalogue: &Catalogue) -> ExitCode {
+pub fn main(catalogue: impl Borrow<Catalogue>) -> ExitCode {
     panics::install();
     signals::a_file_too_large_is_an_error();
     match commands::args::Cli::try_parse() {
-        Ok(cli) => ExitCode::from(commands::execute(catalogue, &cli)),
+        Ok(cli) => ExitCode::from(commands::execute(catalogue.borrow(), &cli)),
         Err(wrong) => {
             let wrong = commands::usage::with_tip(wrong);
             let is_wrong = wrong.use_stderr();

@@ -55,7 +55,7 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     ship_service_starter(SERVICE);
     #[cfg(feature = "programs")]
     ship_course(course::exercises, course::libraries);
-    sim_runner_lib::main(&catalogue)
+    sim_runner_lib::main(&*catalogue)
 }
 
 /// The crate that `sim new` writes is an example of this package.

@@ -43,8 +43,8 @@ check() {
 }
 
 check w1 20000 60000 450 message
-check w2 20000 60000 735 message
-check w3 100 300 740 message
-# The runner sets up and summarises a simulation, and this build does not optimise it. Optimised: 125,559.
-check w4 50 150 138000 simulation
+check w2 20000 60000 730 message
+check w3 100 300 685 message
+# The runner sets up and summarises a simulation, and this build does not optimise it.
+check w4 50 150 132000 simulation
 exit "$failed"

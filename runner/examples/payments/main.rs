@@ -1,7 +1,7 @@
 //! Payments from one bank to another, each credited exactly once, through lost messages and crashes.
 //!
 //! `bank.rs` is the protocol, `properties.rs` says what must hold, and the files in `scenarios` have the faults. This
-//! program has every command of `sim`:
+//! program has the commands of `sim`:
 //!
 //! ```text
 //! cargo run -- run lossy

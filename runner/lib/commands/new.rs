@@ -92,10 +92,11 @@ fn check_vacant(folder: &Path) -> anyhow::Result<()> {
 }
 
 /// The folder of each crate in a checkout.
-const CRATES: [(&str, &str); 5] = [
+const CRATES: [(&str, &str); 6] = [
     ("sim-core", "sim-core"),
     ("sim-protocol-parts", "protocols/src/parts"),
     ("sim-runner", "runner"),
+    ("sim-runner-lib", "runner/lib"),
     ("sim-tokio", "runner/tokio"),
     ("tokio", "runner/tokio/patch/tokio"),
 ];
@@ -105,8 +106,11 @@ fn with_sources(manifest: &str, checkout: Option<&str>) -> String {
     let Some(checkout) = checkout else { return manifest.to_owned() };
     let repository = format!("git = \"{}\"", env!("CARGO_PKG_REPOSITORY"));
     let line = |line: &str| {
-        let name = line.split(' ').next().unwrap_or_default();
-        match CRATES.iter().find(|(known, _)| *known == name) {
+        let name = match line.split_once("package = \"") {
+            Some((_, renamed)) => renamed.split('"').next(),
+            None => line.split(' ').next(),
+        };
+        match CRATES.iter().find(|(known, _)| Some(*known) == name) {
             // A string of JSON is one of TOML.
             Some((_, folder)) => {
                 let path = serde_json::Value::from(format!("{checkout}/{folder}"));

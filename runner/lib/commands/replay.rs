@@ -16,13 +16,11 @@ use crate::record::recording::{Departure, Event, Recording, Retraced};
 use crate::record::story_options::{States, StoryOptions};
 use crate::run::catalogue::Catalogue;
 use crate::run::kept::{self, Kept};
-use crate::run::played::Playable;
 use crate::run::prepared::Prepared;
 use crate::run::signals;
 use crate::scenario::Source;
 use crate::text::words::{WIDTH, grouped, hex, many, wrapped};
 use crate::text::{PROGRAM, files};
-use crate::view::debugger::{self, DebuggerOptions, Ended};
 use crate::view::page::origin::Origin;
 use crate::view::terminal::{Color, Out, columns, complain};
 
@@ -98,8 +96,20 @@ pub(super) fn check_draws(run: &Run) -> anyhow::Result<()> {
     Ok(())
 }
 
+#[cfg(not(feature = "debugger"))]
+fn interactive(_: &Catalogue, _: &Run, _: bool) -> anyhow::Result<u8> {
+    bail!(
+        "this program was built without the debugger: in Cargo.toml, give sim-runner `features = [\"debugger\"]`; or \
+         step through the run in a browser, by the command `play`"
+    )
+}
+
 /// Lets the user step through the run.
+#[cfg(feature = "debugger")]
 fn interactive(catalogue: &Catalogue, run: &Run, is_colored: bool) -> anyhow::Result<u8> {
+    use crate::run::played::Playable;
+    use crate::view::debugger::{self, DebuggerOptions, Ended};
+
     check_draws(run)?;
     let stop = signals::heed();
     let run = Playable::new(catalogue, (&run.source, &*run.scenario), run.seed);

@@ -1,6 +1,6 @@
 //! Views: records and summaries, for people and for other programs.
 
-#[cfg(not(target_family = "wasm"))]
+#[cfg(all(feature = "debugger", not(target_family = "wasm")))]
 pub(crate) mod debugger;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod explanation;
