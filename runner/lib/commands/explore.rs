@@ -160,7 +160,7 @@ impl Example<'_> {
         let opening = Opening {
             property,
             message: &violation.message,
-            flaw: flaw.map(|flaw| (flaw.name, flaw.about)),
+            flaw,
             from: &paths::anywhere(&self.source.path),
             overrides: &self.source.overrides,
             origin: Origin::Search { steps },

@@ -1,10 +1,13 @@
 //! The failing run of a seed or of a kept failure, for commands that need one.
 
+use sim_core::subject::Flaw;
+
 use super::{change, prepare, seed_or_only};
 use crate::commands::args;
 use crate::record::outcome::{Outcome, Verdict};
 use crate::run::catalogue::Catalogue;
 use crate::run::kept::{self, Kept};
+use crate::run::prepared::Notes;
 use crate::run::signals;
 use crate::scenario::Source;
 use crate::text::paths;
@@ -17,13 +20,14 @@ pub(super) struct Run {
     pub(super) seed: u64,
     /// The scenario of that run alone.
     pub(super) text: String,
+    /// With its signature.
     pub(super) outcome: Outcome,
     pub(super) property: &'static str,
     pub(super) message: String,
     /// Whether the scenario expects the violation.
     pub(super) is_lesson: bool,
-    /// The flaw that the scenario switches on, and its description.
-    pub(super) flaw: Option<(&'static str, &'static str)>,
+    /// The flaw that the scenario switches on.
+    pub(super) flaw: Option<&'static Flaw>,
 }
 
 /// The run of a seed or of a kept failure; `None` if it does not fail.
@@ -91,7 +95,8 @@ pub(super) fn report_none(
 const INCONCLUSIVE: u8 = 3;
 
 impl Run {
-    fn of(
+    /// The run of a seed in the scenario with this text; `None` if it does not fail.
+    pub(super) fn of(
         catalogue: &Catalogue,
         source: Source,
         seed: u64,
@@ -99,13 +104,13 @@ impl Run {
     ) -> anyhow::Result<Option<Self>> {
         let explicit = Source::new(source.path.clone(), text);
         let scenario = catalogue.prepare(&explicit)?;
-        let outcome = scenario.worker().run(seed);
+        let notes = Notes { signatures: true, ..Notes::default() };
+        let outcome = scenario.worker_noting(notes).run(seed);
         let Verdict::Violated(violation) = &outcome.verdict else { return Ok(None) };
         let property = violation.property;
         let message = violation.message.clone();
         let is_lesson = scenario.expectations().violated.contains(&property);
-        let flaw =
-            catalogue.flaw_of(&*scenario, &explicit.text).map(|flaw| (flaw.name, flaw.about));
+        let flaw = catalogue.flaw_of(&*scenario, &explicit.text);
         let text = explicit.text;
         Ok(Some(Self { source, seed, text, outcome, property, message, is_lesson, flaw }))
     }

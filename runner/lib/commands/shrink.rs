@@ -11,9 +11,8 @@ use super::threads;
 use crate::commands::args::Shrink;
 use crate::commands::results;
 use crate::record::anomaly;
-use crate::record::outcome::{Outcome, Verdict};
+use crate::record::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Notes;
 use crate::run::stopwatch::Stopwatch;
 use crate::run::{kept, signals, watch};
 use crate::scenario::Source;
@@ -58,15 +57,15 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
     let report = |shrunk: &Shrunk| {
         write(&run, args, shrunk, &path)?;
         // An interrupted search has no time for another run.
-        let mut steps = None;
+        let mut written = None;
         if shrunk.ending != Ending::Interrupted {
             let checked = watch::in_time(|| check(catalogue, &run, shrunk, &path));
-            steps = checked.transpose()?.flatten();
+            written = checked.transpose()?;
         }
         let shown = paths::shown(&path);
         let replay = Invocation::of_this_process().replay(&shown, shrunk.seed(), &[]);
         let mut out = Out::new(color);
-        for line in summary(&run, shrunk, steps, jobs, (&shown, &replay)) {
+        for line in summary(&run, shrunk, written.as_ref(), jobs, (&shown, &replay)) {
             writeln!(out, "{line}")?;
         }
         anyhow::Ok(out.flush()?)
@@ -115,41 +114,30 @@ fn write(run: &Run, args: &Shrink, shrunk: &Shrunk, path: &Path) -> anyhow::Resu
     files::place_text(path, &format!("{}{body}", opening.comment(shrunk)))
 }
 
-/// The input of the step that violates an invariant: in the original run, and in the smallest scenario.
-type Steps = (String, String);
-
-/// Reads and runs the written file, before it is announced. Returns the violating steps if they differ.
-fn check(
-    catalogue: &Catalogue,
-    run: &Run,
-    shrunk: &Shrunk,
-    path: &Path,
-) -> anyhow::Result<Option<Steps>> {
-    let signed = |source: &Source, seed| {
-        let notes = Notes { signatures: true, ..Notes::default() };
-        anyhow::Ok(catalogue.prepare(source)?.worker_noting(notes).run(seed))
-    };
-    let input = |outcome: &Outcome| Some(outcome.signature.as_ref()?.last_step()?.1.to_owned());
-    let outcome = signed(&Source::read(path)?, shrunk.seed())?;
-    match &outcome.verdict {
-        Verdict::Violated(violation) if violation.property == run.property => {
-            let Some(now) = input(&outcome) else { return Ok(None) };
-            let original =
-                signed(&Source::new(run.source.path.clone(), run.text.clone()), run.seed)?;
-            Ok(input(&original).filter(|before| *before != now).map(|before| (before, now)))
-        }
-        verdict => bail!(
-            "the written scenario {} does not violate {}: {verdict:?}. This is a bug in the tool",
+/// Reads and runs the written file, before it is announced.
+fn check(catalogue: &Catalogue, run: &Run, shrunk: &Shrunk, path: &Path) -> anyhow::Result<Run> {
+    let source = Source::read(path)?;
+    let text = source.text.clone();
+    match Run::of(catalogue, source, shrunk.seed(), text)? {
+        Some(written) if written.property == run.property => Ok(written),
+        other => bail!(
+            "the written scenario {} violates {}, and not {}. This is a bug in the tool",
             paths::shown(path),
+            other.map_or("nothing", |other| other.property),
             run.property
         ),
     }
 }
 
+/// The input of the step that violates an invariant.
+fn last_input(run: &Run) -> Option<&str> {
+    Some(run.outcome.signature.as_ref()?.last_step()?.1)
+}
+
 fn summary(
     run: &Run,
     shrunk: &Shrunk,
-    steps: Option<Steps>,
+    written: Option<&Run>,
     jobs: usize,
     (file, replay): (&str, &str),
 ) -> Vec<String> {
@@ -178,7 +166,9 @@ fn summary(
         let anomaly = anomaly::named_by(violation);
         lines.extend(anomaly.map(|anomaly| format!("anomaly     {anomaly}, as before")));
     }
-    if let Some((before, now)) = steps {
+    if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
+        && before != now
+    {
         // A scenario that passes without its flaw shows that flaw.
         let doubt = if shrunk.has_flaw() { "" } else { ": this may be another bug" };
         let text = format!("`{now}` violates it, and no longer `{before}`{doubt}");

@@ -4,6 +4,7 @@ mod abridged;
 pub(crate) mod brief;
 
 use anstyle::Style;
+use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
 use crate::search::explain::{Chain, Explanation, Futures, Link, Parting, Sibling};
@@ -18,8 +19,8 @@ pub(crate) struct About<'a> {
     pub(crate) path: &'a str,
     /// The description of the property.
     pub(crate) promise: Option<&'a str>,
-    /// The flaw that the scenario activates, with its description.
-    pub(crate) flaw: Option<(&'static str, &'static str)>,
+    /// The flaw that the scenario activates.
+    pub(crate) flaw: Option<&'a Flaw>,
     /// The command that shows the run.
     pub(crate) replay: &'a str,
     /// The file of its page, if one was requested.
@@ -72,7 +73,7 @@ fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines.extend(
         about.promise.map(|promise| said(&format!("It says: {promise}."))).unwrap_or_default(),
     );
-    if let Some((name, what)) = about.flaw {
+    if let Some(Flaw { name, about: what, .. }) = about.flaw {
         lines.extend(said(&format!("The flaw {name} is active: {what}.")));
     }
     let (seen, broken) = (explanation.seen_ns, explanation.broken_ns);

@@ -1,5 +1,7 @@
 //! The comment at the top of a shrunk scenario: what it shows, how it was obtained, and the line that replays it.
 
+use sim_core::subject::Flaw;
+
 use crate::text::words::wrapped;
 
 use super::size::Size;
@@ -10,8 +12,8 @@ pub(crate) struct Opening<'a> {
     pub(crate) property: &'a str,
     /// The violation, in the protocol's words.
     pub(crate) message: &'a str,
-    /// The flaw that the scenario switches on, and its description.
-    pub(crate) flaw: Option<(&'a str, &'a str)>,
+    /// The flaw that the scenario switches on.
+    pub(crate) flaw: Option<&'a Flaw>,
     /// The original scenario, and its overrides.
     pub(crate) from: &'a str,
     pub(crate) overrides: &'a [String],
@@ -40,7 +42,7 @@ impl Opening<'_> {
     pub(crate) fn about(&self) -> String {
         let property = self.property;
         match self.flaw {
-            Some((_, about)) => format!("Breaks {property}: {about}."),
+            Some(Flaw { about, .. }) => format!("Breaks {property}: {about}."),
             None => format!("Breaks {property}: {}", self.said().0),
         }
     }
@@ -58,7 +60,7 @@ impl Opening<'_> {
     /// The text of the comment.
     pub(crate) fn comment(&self, shrunk: &Shrunk) -> String {
         let under =
-            self.flaw.map(|(flaw, _)| format!(" under the flaw {flaw}")).unwrap_or_default();
+            self.flaw.map(|flaw| format!(" under the flaw {}", flaw.name)).unwrap_or_default();
         let (message, details) = self.said();
         let what = format!("{} does not hold{under}: {message}", self.property);
         let with = match self.overrides {
