@@ -1,6 +1,6 @@
 //! An explanation on one screen: the verdict, the steps that are evidence with their lines of code, and what decided.
 
-use super::abridged::abridged;
+use super::abridged::Fields;
 use super::{About, BAD, DOUBTFUL, INDENT, link, outcome, time};
 use crate::search::explain::{Explanation, Sibling, Step};
 use crate::text::words::{WIDTH, clipped, wrapped};
@@ -60,21 +60,25 @@ fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
         best().filter(|it| !it.changes.is_empty()).map(|it| it.rank).collect();
     with_changes.sort_unstable();
     with_changes.truncate(WITH_CHANGES);
-    let row = |step: &Step| {
-        let mark = if step.is_only_here { "*" } else { "" };
-        let code = step
-            .short
-            .as_ref()
-            .map(|line| format!(" {mark}{}", clipped(line, CODE)))
-            .unwrap_or_default();
+    let mut folds = MOST_FOLDS;
+    let mut row = |step: &Step, left: usize| {
+        let code = code(step);
         let width = WIDTH - indent - code.chars().count();
         let (time, name) = (step.time().to_string(), clipped(&step.who, who));
-        let what = abridged(&step.what, &step.weights, width);
-        let mut row =
-            vec![format!("{time:>at$} {name:<who$} {what:<width$}{code}").trim_end().to_owned()];
+        let line = |what: &str| {
+            format!("{time:>at$} {name:<who$} {what:<width$}{code}").trim_end().to_owned()
+        };
+        let fields = Fields::of(&step.what, &step.weights);
+        let mut row = vec![line(&fields.abridged(width))];
+        if folds > 0 && left > 1 && !fields.suffices(width) {
+            folds -= 1;
+            let [first, second] = fields.folded(width, WIDTH - indent - INDENT.len());
+            row = vec![line(&first), format!("{:indent$}{INDENT}{second}", "")];
+        }
         if with_changes.contains(&step.rank) {
             row.push(format!("{:indent$}now {}", "", changes(step, WIDTH - indent - "now ".len())));
         }
+        row.truncate(left);
         row
     };
     let mut rows: Vec<(usize, &Step)> = best().enumerate().collect();
@@ -83,7 +87,7 @@ fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
     let mut rows: Vec<_> = rows
         .into_iter()
         .map_while(|(place, step)| {
-            let row: Vec<String> = row(step).into_iter().take(left).collect();
+            let row = row(step, left);
             left -= row.len();
             (!row.is_empty()).then_some((place, step, row))
         })
@@ -92,17 +96,32 @@ fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
     rows.into_iter().map(|(_, step, row)| (step, row)).collect()
 }
 
+/// The line of code of a step, after a space. A long name of a file loses its beginning, so that the number stays.
+fn code(step: &Step) -> String {
+    let Some(line) = &step.short else { return String::new() };
+    let mark = if step.is_only_here { "*" } else { "" };
+    match line.chars().count().saturating_sub(CODE) {
+        0 => format!(" {mark}{line}"),
+        excess => format!(" {mark}…{}", line.chars().skip(excess + 1).collect::<String>()),
+    }
+}
+
 /// The first change of the state, and those of the others that fit into this width.
 fn changes(step: &Step, width: usize) -> String {
     let Some((first, others)) = step.changes.split_first() else { return String::new() };
-    others.iter().fold(abridged(first, &step.weights_of_change, width), |shown, change| {
-        let longer = format!("{shown}; {change}");
-        if longer.chars().count() <= width { longer } else { shown }
-    })
+    others.iter().fold(
+        Fields::of(first, &step.weights_of_change).abridged(width),
+        |shown, change| {
+            let longer = format!("{shown}; {change}");
+            if longer.chars().count() <= width { longer } else { shown }
+        },
+    )
 }
 
 /// So many of the best inputs have a second line, with the changes of the state.
 const WITH_CHANGES: usize = 2;
+/// So many of the best steps go on in a second line, if one has no room for the values that decide.
+const MOST_FOLDS: usize = 2;
 /// The greatest widths of the name of a node, and of a line of code.
 const NAME: usize = 11;
 const CODE: usize = 26;
