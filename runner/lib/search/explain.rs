@@ -8,6 +8,7 @@ mod evidence;
 mod futures;
 mod link;
 mod moment;
+mod recorded;
 mod sibling;
 mod workers;
 
@@ -26,6 +27,7 @@ use crate::search::progress::Spinner;
 use self::evidence::Evidence;
 pub(crate) use self::evidence::Step;
 pub(crate) use self::link::Link;
+use self::recorded::Recorded;
 use self::workers::Workers;
 
 /// The run to explain, and the limits of the work.
@@ -189,13 +191,17 @@ pub(crate) fn explain(
         is_complete: false,
     };
     known(&explanation, None);
-    let (run, lines) = scenario.chronicle_with_lines(seed, &Variation::default(), true);
+    let Recorded { run, lines, has_states } = Recorded::of(&workers, outcome);
     let past = run.past_of_violation();
     let evidence = Evidence::of(&run, &lines, &past);
     explanation.evidence = evidence.as_ref().map(|it| it.steps(None)).unwrap_or_default();
     explanation.chains = chains(&run);
     explanation.faults = faults(&run, seen);
     known(&explanation, Some(&run));
+    if workers.is_over() {
+        options.progress.over();
+        return;
+    }
     let broken = moment::broken(&workers, &run, seen);
     explanation.broken_ns = broken.as_nanos();
     explanation.faults = faults(&run, broken);
@@ -209,7 +215,7 @@ pub(crate) fn explain(
     }
     known(&explanation, Some(&run));
     explanation.futures = futures::draw(&case);
-    explanation.is_complete = !case.workers.is_over();
+    explanation.is_complete = has_states && !case.workers.is_over();
     options.progress.over();
     known(&explanation, Some(&run));
 }

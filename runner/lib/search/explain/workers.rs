@@ -59,6 +59,11 @@ impl<'a> Workers<'a> {
         self.stop.load(Ordering::Relaxed) || self.clock.elapsed() >= self.time
     }
 
+    /// The real time that is left.
+    pub(super) fn time_left(&self) -> Duration {
+        Duration::from_nanos(self.time.as_nanos().saturating_sub(self.clock.elapsed().as_nanos()))
+    }
+
     /// Runs one variation; `None` if the search must end.
     pub(super) fn attempt(&self, variation: &Variation) -> Option<RunResult> {
         if self.is_over() {
