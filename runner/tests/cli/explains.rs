@@ -106,6 +106,48 @@ fn two_records_of_one_version_are_both_evidence() {
     assert!(brief.contains(" now "), "the state after the violating step: {brief}");
 }
 
+/// A missed goal has no violating step, and a timer that stopped leaves no message.
+#[test]
+fn a_missed_goal_is_explained_by_the_timer_that_stopped() {
+    for (scenario, timer) in [
+        ("raft/flaws/ignores_members_between", "B timer Election fires (never set again)"),
+        ("saga/flaws/begins_unwritten", "Agency crash ends timer Silence(c1#1)"),
+    ] {
+        let brief = Place::new().sim(&["explain", scenario, "--budget=1ms"]).ends_with(0).out;
+        assert!(brief.contains(timer), "{timer}: {brief}");
+        assert_eq!(brief.matches("(never set again)").count(), 1, "{brief}");
+    }
+}
+
+/// States take far longer to record than events. A run of a thousand events is recorded before the time is looked at.
+#[test]
+fn states_are_not_recorded_beyond_the_budget() {
+    let place = place();
+    let changes = |budget: &str| {
+        let flaw = "--set=config.flaw=acknowledged_before_committed";
+        let explanation = explained(&place, &["explain", "late.yaml", flaw, budget]);
+        let steps = explanation["evidence"].as_array().expect("a list");
+        assert!(steps.iter().any(|step| step["line"].is_string()), "{explanation}");
+        (steps.iter().any(|step| step["changes"].is_array()), explanation["is_complete"] == true)
+    };
+    place.write(
+        "late.yaml",
+        "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms }\n\
+         config: { heartbeat: 2ms }\nscript: [{ at: 800ms, through: A, do: put x 1 }]\n\
+         run: { for: 1s, seeds: 0..1 }\nexpect: { always: [acknowledged_is_committed] }\n",
+    );
+    assert_eq!(changes("--budget=1ns"), (false, false));
+    assert_eq!(changes(ENOUGH_TIME), (true, true));
+}
+
+#[test]
+fn a_long_name_of_a_file_keeps_the_number_of_its_line() {
+    let scenario = "consistent_hashing/flaws/answers_before_sync";
+    let brief = Place::new().sim(&["explain", scenario, ENOUGH_TIME]).ends_with(0).out;
+    let (_, after) = brief.split_once("_hashing/mod.rs:").unwrap_or_else(|| panic!("{brief}"));
+    assert!(after.lines().next().is_some_and(|line| line.parse::<u32>().is_ok()), "{brief}");
+}
+
 #[test]
 fn it_does_not_depend_on_the_number_of_threads() {
     let place = place();

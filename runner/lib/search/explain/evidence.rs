@@ -7,6 +7,9 @@
 //!
 //! Three more kinds of step count: the first that mentions a value, since it computed that value; the direct causes of
 //! the violation; and steps near the violation that take a rare line of code, since sweeps leave bugs in rare cases.
+//!
+//! No message says that a node forgot something, or stopped doing something. So [restarts] and [timers] are looked for
+//! apart.
 
 #![expect(
     clippy::float_arithmetic,
@@ -14,8 +17,10 @@
 )]
 
 mod focus;
+mod restarts;
 mod teller;
 mod terms;
+mod timers;
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -69,6 +74,8 @@ impl Step {
 const MOST_CANDIDATES: usize = 400;
 /// The number of steps whose versions count too, and between which a restart matters.
 const BEST: usize = 8;
+/// The most values of a missed goal that are in the focus.
+const MOST_VALUES: usize = 2;
 /// The most steps.
 const MOST_STEPS: usize = 24;
 /// More than any terms weigh.
@@ -99,19 +106,36 @@ struct Candidate {
 }
 
 impl Candidate {
+    /// A candidate without terms and without weight.
+    fn new(event: EventId, place: Option<usize>, told: Told, line: Option<Line>) -> Self {
+        let Told { what, gist, kind: factor } = told;
+        let (terms, changed, conflict) = (Vec::new(), Vec::new(), None);
+        let (extra, weight) = (0.0, 0.0);
+        Self { event, place, what, gist, terms, changed, line, conflict, factor, extra, weight }
+    }
+
     /// The weightiest first, then the latest.
     fn order(&self, other: &Self) -> Ordering {
         let order = other.weight.total_cmp(&self.weight);
         order.then(other.event.cmp(&self.event)).then(self.place.cmp(&other.place))
     }
 
-    fn weigh(&mut self, weight: impl Fn(Term) -> f64) {
-        self.weight =
-            self.terms.iter().copied().map(weight).sum::<f64>() * self.factor + self.extra;
+    /// Its weight, given that of each term.
+    fn weighed(&self, weight: impl Fn(Term) -> f64) -> f64 {
+        self.terms.iter().copied().map(weight).sum::<f64>() * self.factor + self.extra
     }
 
     fn effect<'a>(&self, run: &'a Chronicle) -> Option<&'a Effect> {
         run.event(self.event).effects.get(self.place?)
+    }
+
+    /// Whether it is a record or a reply: a node that repeats one may have done something twice.
+    fn is_record_or_reply(&self, run: &Chronicle) -> bool {
+        match self.effect(run) {
+            Some(Effect::Write { .. } | Effect::Checkpoint { .. } | Effect::Loses { .. }) => true,
+            Some(Effect::Sent(id)) => matches!(run.message(*id).to, Endpoint::Client(_)),
+            _ => false,
+        }
     }
 }
 
@@ -122,6 +146,8 @@ pub(super) struct Evidence<'a> {
     focus: Focus,
     terms: Terms,
     candidates: Vec<Candidate>,
+    /// The timers that ended before something failed to happen.
+    stopped: Vec<Candidate>,
 }
 
 impl<'a> Evidence<'a> {
@@ -130,16 +156,18 @@ impl<'a> Evidence<'a> {
         let violation = run.violation?;
         let What::Violation { message, .. } = &run.event(violation).what else { return None };
         let (teller, focus) = (Teller::of(run), Focus::of(run, violation, past));
-        let mut evidence =
-            Self { run, teller, focus, terms: Terms::default(), candidates: Vec::new() };
+        let (terms, candidates, stopped) = (Terms::default(), Vec::new(), Vec::new());
+        let mut evidence = Self { run, teller, focus, terms, candidates, stopped };
         (0..violation.0).for_each(|event| evidence.read(EventId(event), lines));
         evidence.terms.ask(run, message);
+        evidence.focus_on_values();
         evidence.weigh_places(lines);
         for best in evidence.ranked(|_| false).iter().take(BEST) {
             evidence.terms.follow_versions(&best.terms);
         }
         evidence.weigh_origins();
         evidence.weigh_conflicts();
+        evidence.stopped = evidence.stopped_timers(lines);
         Some(evidence)
     }
 
@@ -149,8 +177,8 @@ impl<'a> Evidence<'a> {
         let input = self.teller.input(event).map(|told| (None, told));
         let effects = self.teller.effects(event).map(|(place, told)| (Some(place), told));
         let mut mentioned = BTreeSet::new();
-        for (place, Told { what, gist, kind }) in input.into_iter().chain(effects) {
-            let terms = self.terms.read(&gist);
+        for (place, told) in input.into_iter().chain(effects) {
+            let terms = self.terms.read(&told.gist);
             mentioned.extend(&terms);
             if !is_wanted {
                 continue;
@@ -165,21 +193,9 @@ impl<'a> Evidence<'a> {
             // The verdict has the requests of clients already.
             let is_request =
                 place.is_some() && self.is_at_a_client(event) && !line.is_some_and(lines::is_own);
-            let factor = if is_request { kind / 2.0 } else { kind };
-            let (conflict, extra, weight) = (None, 0.0, 0.0);
-            self.candidates.push(Candidate {
-                event,
-                place,
-                what,
-                gist,
-                terms,
-                changed,
-                line,
-                conflict,
-                factor,
-                extra,
-                weight,
-            });
+            let factor = if is_request { told.kind / 2.0 } else { told.kind };
+            let candidate = Candidate::new(event, place, told, line);
+            self.candidates.push(Candidate { terms, changed, factor, ..candidate });
         }
         self.terms.count(mentioned);
     }
@@ -190,6 +206,23 @@ impl<'a> Evidence<'a> {
 
     fn changes(&self, event: EventId) -> Vec<String> {
         self.teller.changes(event).collect()
+    }
+
+    /// A cluster that misses a goal was stuck long before that is judged. If the verdict names values, the focus is where
+    /// these first and last appear.
+    fn focus_on_values(&mut self) {
+        if !self.focus.is_of_a_goal {
+            return;
+        }
+        let ends = |value: Term| {
+            let mentions =
+                |it: &&Candidate| it.terms.contains(&value) || it.changed.contains(&value);
+            [self.candidates.iter().find(mentions), self.candidates.iter().rfind(mentions)]
+        };
+        let values = self.terms.rarest_values(MOST_VALUES);
+        let events: Vec<EventId> =
+            values.into_iter().flat_map(ends).flatten().map(|it| it.event).collect();
+        self.focus.move_to(&events);
     }
 
     /// Weighs each candidate by its place in the run, and by the rarity of its line.
@@ -293,17 +326,17 @@ impl<'a> Evidence<'a> {
 
     /// The weightiest candidates, the best first. Those on a suspect line count twice.
     fn ranked(&self, is_suspect: impl Fn(Line) -> bool) -> Vec<Candidate> {
-        let mut ranked = self.candidates.clone();
-        for candidate in &mut ranked {
-            if candidate.line.is_some_and(&is_suspect) {
-                (candidate.factor, candidate.extra) =
-                    (2.0 * candidate.factor, 2.0 * candidate.extra);
-            }
-            candidate.weigh(|term| self.terms.weight(term));
-        }
-        ranked.sort_by(Candidate::order);
-        ranked.truncate(MOST_CANDIDATES);
-        ranked
+        let times = |it: &Candidate| if it.line.is_some_and(&is_suspect) { 2.0 } else { 1.0 };
+        let weight = |it: &Candidate| times(it) * it.weighed(|term| self.terms.weight(term));
+        let mut ranked: Vec<(f64, &Candidate)> =
+            self.candidates.iter().map(|it| (weight(it), it)).collect();
+        ranked.sort_by(|one, other| other.0.total_cmp(&one.0).then_with(|| one.1.order(other.1)));
+        let best = ranked.into_iter().take(MOST_CANDIDATES);
+        best.map(|(weight, it)| {
+            let (factor, extra) = (times(it) * it.factor, times(it) * it.extra);
+            Candidate { factor, extra, weight, ..it.clone() }
+        })
+        .collect()
     }
 
     /// The evidence, in order of time. `passing` has the lines of code of the nearest run that passes.
@@ -313,12 +346,13 @@ impl<'a> Evidence<'a> {
         };
         let mut chosen = self.choose(self.ranked(is_only_here));
         let ends = chosen.iter().take_while(|it| it.extra >= IN_ANY_CASE).count();
-        let restarts = self.restarts(&chosen[..chosen.len().min(BEST)]);
+        let mut silent = self.stopped.clone();
+        silent.extend(self.restarts(&chosen[..chosen.len().min(BEST)]).into_iter().cloned());
         chosen.retain(|it| {
-            restarts.iter().all(|other| (it.event, it.place) != (other.event, other.place))
+            silent.iter().all(|other| (it.event, it.place) != (other.event, other.place))
         });
         let ends = ends.min(chosen.len());
-        chosen.splice(ends..ends, restarts);
+        chosen.splice(ends..ends, silent);
         let mut chosen: Vec<(usize, Candidate)> = chosen.into_iter().enumerate().collect();
         chosen.sort_by_key(|(_, candidate)| (candidate.event, candidate.place));
         let step = |(rank, candidate): (usize, Candidate)| {
@@ -378,8 +412,7 @@ impl<'a> Evidence<'a> {
         {
             let candidate = found.remove(0);
             let place = |it: &Candidate| self.run.event(it.event).place;
-            let may_repeat =
-                candidate.what.starts_with("disk: ") || candidate.what.starts_with("-> c");
+            let may_repeat = candidate.is_record_or_reply(self.run);
             let is_new = match chosen
                 .iter()
                 .filter(|it| it.gist == candidate.gist)
@@ -411,46 +444,12 @@ impl<'a> Evidence<'a> {
                     other.extra *= 0.7;
                 }
                 let times = |term| told.get(&term).copied().unwrap_or_default();
-                other.weigh(|term| self.terms.weight(term) * 0.7_f64.powi(times(term)));
+                other.weight =
+                    other.weighed(|term| self.terms.weight(term) * 0.7_f64.powi(times(term)));
             }
             found.sort_by(Candidate::order);
             chosen.push(candidate);
         }
         chosen
-    }
-
-    /// The last restart of a node between two of its best steps, and the writes that its disk lost: no message says that a
-    /// node forgot something.
-    fn restarts(&self, best: &[Candidate]) -> Vec<Candidate> {
-        let run = self.run;
-        let place = |it: &Candidate| run.event(it.event).place;
-        let first = best.iter().map(|it| it.event).min();
-        let is_between = |it: &&Candidate| {
-            let is_followed =
-                |other: &Candidate| place(other) == place(it) && other.event >= it.event;
-            matches!(run.event(it.event).what, What::Start { found: Some(_) })
-                && it.place.is_none()
-                && Some(it.event) > first
-                && best.iter().any(is_followed)
-        };
-        let loss_before = |restart: &Candidate| {
-            let is_start = |id: &EventId| {
-                run.event(*id).place == place(restart)
-                    && matches!(run.event(*id).what, What::Start { .. })
-            };
-            let started = (0..restart.event.0).rev().map(EventId).find(is_start);
-            self.candidates.iter().rfind(|it| {
-                Some(it.event) > started
-                    && it.event <= restart.event
-                    && place(it) == place(restart)
-                    && matches!(it.effect(run), Some(Effect::Loses { .. }))
-            })
-        };
-        let restarts: Vec<&Candidate> = self.candidates.iter().filter(is_between).collect();
-        let lossy = restarts.iter().rev().find_map(|it| Some([loss_before(it)?, *it]));
-        match lossy {
-            Some(both) => both.map(Candidate::clone).into(),
-            None => restarts.last().copied().cloned().into_iter().collect(),
-        }
     }
 }

@@ -21,6 +21,10 @@ pub(super) struct Focus {
     pub(super) seen: Option<EventId>,
     /// The events that end the operations: a node replied or, if a reply is missing, the client invoked it.
     pub(super) ends: BTreeSet<EventId>,
+    /// Whether something failed to happen: a goal or a reply.
+    pub(super) is_missing: bool,
+    /// Whether that is a goal, so that the violation has neither a step nor operations.
+    pub(super) is_of_a_goal: bool,
     /// The direct causes of these events, each with its distance.
     causes: BTreeMap<EventId, i32>,
     spans: Vec<RangeInclusive<EventId>>,
@@ -54,7 +58,8 @@ impl Focus {
         }
         let spans = blamed.iter().map(|it| it.invoked..=it.completed.unwrap_or(violation));
         let mut spans: Vec<_> = spans.chain(seen.map(|seen| seen..=seen)).collect();
-        if spans.is_empty() {
+        let is_of_a_goal = spans.is_empty();
+        if is_of_a_goal {
             // A cluster that misses a goal was stuck long before that is judged.
             let writes = |id: &&EventId| {
                 run.event(**id).effects.iter().any(|it| matches!(it, Effect::Write { .. }))
@@ -62,7 +67,14 @@ impl Focus {
             let last = events.iter().rfind(writes).copied().unwrap_or(violation);
             spans.push(last..=last);
         }
-        Self { events, seen, ends, causes, spans }
+        Self { events, seen, ends, is_missing, is_of_a_goal, causes, spans }
+    }
+
+    /// Moves the focus to these events, if there are any.
+    pub(super) fn move_to(&mut self, events: &[EventId]) {
+        if !events.is_empty() {
+            self.spans = events.iter().map(|event| *event..=*event).collect();
+        }
     }
 
     /// One within the focus, and near zero far from it.

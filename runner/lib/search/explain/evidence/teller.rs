@@ -8,7 +8,6 @@ use sim_core::{Duration, Time};
 use super::focus::handled;
 use crate::record::chronicle::{Chronicle, Effect, End, EventId, Message, MessageId, Part, What};
 use crate::text::durations::rough;
-use crate::text::words::{WIDTH, clipped};
 
 /// A message is late if it is so many times older than usual.
 const LATE: u64 = 5;
@@ -69,14 +68,15 @@ impl<'a> Teller<'a> {
             _ => return None,
         };
         let gist = self.run.said(self.run.message(message));
+        let worth = worth(self.run.message(message));
         let Some(mark) = self.unusual(message, event.time) else {
-            return Some(Told { what, gist, kind: 0.8 });
+            return Some(Told { what, gist, kind: 0.8 * worth });
         };
         let has_acted = !event.effects.is_empty() || !event.changed.is_empty();
         Some(Told {
             what: format!("{what} ({mark})"),
             gist,
-            kind: if has_acted { 1.5 } else { 0.8 },
+            kind: if has_acted { 1.5 } else { 0.8 } * worth,
         })
     }
 
@@ -100,7 +100,7 @@ impl<'a> Teller<'a> {
         let end = self.ended.get(&id).map(|end| &self.run.event(*end).changed);
         event.changed.iter().chain(end.into_iter().flatten()).take(most).map(|Part { path, is }| {
             match is {
-                Some(is) => format!("{path} = {}", clipped(is, WIDTH)),
+                Some(is) => format!("{path} = {is}"),
                 None => format!("{path} removed"),
             }
         })
@@ -160,7 +160,7 @@ impl<'a> Teller<'a> {
         to.dedup();
         let gist = run.said(message);
         let mark = fate.map(|fate| format!(" ({fate})")).unwrap_or_default();
-        let kind = if fate.is_some() { 1.2 } else { 1.0 };
+        let kind = if fate.is_some() { 1.2 } else { 1.0 } * worth(message);
         Some(Told { what: format!("-> {} {gist}{mark}", to.join(", ")), gist, kind })
     }
 
@@ -169,4 +169,9 @@ impl<'a> Teller<'a> {
         let overtaken = || self.overtaken.contains(&id).then_some("overtaken");
         self.run.message(id).end.trouble().or_else(overtaken)
     }
+}
+
+/// A redirect names a request and a node, as many verdicts do, but it changes nothing.
+fn worth(message: &Message) -> f64 {
+    if message.kind == "redirect" { 0.3 } else { 1.0 }
 }

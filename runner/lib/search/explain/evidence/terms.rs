@@ -94,6 +94,9 @@ impl Terms {
 
     /// Gives weight to the terms of a verdict, and of the operations that it names.
     pub(super) fn ask(&mut self, run: &Chronicle, verdict: &str) {
+        // The engine puts the deadline of a missed goal first: `not within 5s of the last fault: `.
+        let unmet = verdict.strip_prefix("not ").and_then(|rest| rest.split_once(": "));
+        let verdict = unmet.map_or(verdict, |(_, unmet)| unmet);
         // The lines between have operations, and compare with others.
         let reasons = verdict.lines().skip_while(|line| *line != "because");
         for line in verdict.lines().take(1).chain(reasons) {
@@ -145,6 +148,16 @@ impl Terms {
     pub(super) fn is_value(&self, term: Term) -> bool {
         let text = &self.entries[term.0].text;
         text.contains(|letter: char| letter.is_ascii_digit()) && !is_small_number(text)
+    }
+
+    /// The values that the verdict is about, the weightiest first.
+    pub(super) fn rarest_values(&self, most: usize) -> Vec<Term> {
+        let all = (0..self.entries.len()).map(Term);
+        let mut values: Vec<Term> =
+            all.filter(|it| self.weight(*it) > 0.0 && self.is_value(*it)).collect();
+        values.sort_by(|one, other| self.weight(*other).total_cmp(&self.weight(*one)));
+        values.truncate(most);
+        values
     }
 
     pub(super) fn weight(&self, term: Term) -> f64 {
