@@ -30,6 +30,21 @@ impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
     }
 }
 
+/// `only_replicas_store`: a broker that knows that it has no replica has no records.
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct OnlyReplicasStore;
+
+impl Invariant<Kraft> for OnlyReplicasStore {
+    fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
+        match step.state {
+            Some(Kraft::Broker(broker)) if !broker.is_replica() && broker.log.held().last > 0 => {
+                Err(format!("{} is no replica, and has not deleted its log", step.node))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
 /// A broker replies by its log, and a controller by the committed metadata.
 impl Accountable for Kraft {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {

@@ -11,6 +11,7 @@ use sim_replicated_log::{
     SameBelowHighWatermark,
 };
 
+use super::checks::OnlyReplicasStore;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{Config, Flaw, InSync, Kraft, OfBrokers};
 use sim_protocol_parts::replica::{SameLog, StableLeader};
@@ -112,6 +113,10 @@ const PROPERTIES: &[Property<ControlledPartition>] = &[
     Property::always::<OfBrokers<AppendedOnce>>(
         "appended_once",
         "no request has two committed records",
+    ),
+    Property::always::<OnlyReplicasStore>(
+        "only_replicas_store",
+        "a broker that is no replica has deleted its log",
     ),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
