@@ -1,6 +1,6 @@
 //! The invariants of the log, checked against writes, replies and recovered states. Each node has a log of its own.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::check::{Invariant, Step};
 use sim_core::context::Effect;
@@ -142,6 +142,33 @@ impl Invariant<WriteAheadLog> for LogStaysShort {
         match state.covered(state.snapshot) {
             Some(first) => Err(format!("{node} keeps log.{first}, which its snapshot covers")),
             None => Ok(()),
+        }
+    }
+}
+
+/// `covered_files_go`: of the segments that a process has written, none stays on the disk that its snapshot covers.
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct CoveredFilesGo(BTreeMap<(NodeId, u32), BTreeSet<u64>>);
+
+impl Invariant<WriteAheadLog> for CoveredFilesGo {
+    fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
+        let Some(state) = step.state else { return Ok(()) };
+        let files = self.0.entry((step.node, step.incarnation)).or_default();
+        for call in step.records() {
+            let (Call::Write { file, .. } | Call::Remove { file }) = call else { continue };
+            let Some(Ok(first)) = file.strip_prefix("log.").map(str::parse) else { continue };
+            match call {
+                Call::Remove { .. } => files.remove(&first),
+                _ => files.insert(first),
+            };
+        }
+        // A segment ends where the next one begins.
+        let mut begun = files.range(..=state.snapshot + 1);
+        match (begun.next(), begun.next()) {
+            (Some(first), Some(_)) => {
+                Err(format!("{} has not removed log.{first}, which its snapshot covers", step.node))
+            }
+            _ => Ok(()),
         }
     }
 }

@@ -5,6 +5,7 @@ use sim_core::explore::Exploration;
 use sim_core::protocol::Cluster;
 use sim_core::subject::{self, ExploreOf, OperationsOf, Point, Property, Subject};
 
+use super::checks::CoveredFilesGo;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::{AnsweredIsKept, Config, LogStaysShort, RecoversThePast, WriteAheadLog};
@@ -58,6 +59,10 @@ const PROPERTIES: &[Property<LoggedKv>] = &[
     Property::always::<LogStaysShort>(
         "log_stays_short",
         "checkpoints are made in time, and remove the log segments that they cover",
+    ),
+    Property::always::<CoveredFilesGo>(
+        "covered_files_go",
+        "no log segment that the snapshot covers stays on the disk",
     ),
     Property::of_the_history(
         "linearizable",
