@@ -24,7 +24,9 @@ matrix:
     # Two changes: one begins the reassignment, and one ends it.
     replica removed: { script: [{ at: 2100ms, through: K1, do: "reassign A,B" }], expect.measured: { latency: 43.5ms..44.5ms } }
     # Another controller, and a broker, name the active one: one more round trip.
-    through a controller: { script: [{ at: 2100ms, through: K2, do: "reassign A,B" }], expect.measured: { latency: 63.5ms..64.5ms } }
+    through a controller:
+      script: [{ at: 2100ms, through: K2, do: "reassign A,B" }]
+      expect.measured: { latency: 63.5ms..64.5ms }
     through a broker: { script: [{ at: 2100ms, through: A, do: "reassign A,B" }], expect.measured: { latency: 63.5ms..64.5ms } }
     # A controller names the leader of the partition.
     record through a controller:

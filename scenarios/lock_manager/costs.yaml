@@ -12,7 +12,9 @@ matrix:
   case:
     # The seventh message releases the lock.
     append: { expect.measured: { latency: 62.5ms..63.5ms, messages_per_request: 7, lease_over: 0% } }
-    read: { script: [{ at: 100ms, through: A, do: read x }], expect.measured: { latency: 41.5ms..42.5ms, messages_per_request: 5 } }
+    read:
+      script: [{ at: 100ms, through: A, do: read x }]
+      expect.measured: { latency: 41.5ms..42.5ms, messages_per_request: 5 }
     # The lock passes to B with A's release, 73 ms after A began: (63 + 73 + 53 - 10) / 2.
     two workers:
       script: [{ at: 100ms, through: A, do: append x }, { at: 110ms, through: B, do: append x }]

@@ -26,7 +26,9 @@ matrix:
         - { at: 200ms, through: P, do: propose 3, expect: value 1 }
       expect.measured: { latency: 28ms..29ms, messages_per_request: 5 }
     # A copy of Prepare has no answer.
-    duplicates: { faults: [{ copy: 5ms, when: { message: Prepare, until: 500ms } }], expect.measured: { messages_per_request: 15 } }
+    duplicates:
+      faults: [{ copy: 5ms, when: { message: Prepare, until: 500ms } }]
+      expect.measured: { messages_per_request: 15 }
     # The proposer loses patience, and begins a second ballot.
     first ballot lost:
       faults: [{ cut: "P -> A,B,C", at: 0s, until: 200ms }]

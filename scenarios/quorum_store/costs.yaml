@@ -12,7 +12,9 @@ matrix:
   case:
     write: { expect.measured: { latency: 41.5ms..42.5ms, messages_per_request: 8 } }
     # A quorum has the version, so there is no second phase.
-    read: { script: [{ at: 100ms, through: A, do: get x }], expect.measured: { latency: 19.5ms..20.5ms, messages_per_request: 4 } }
+    read:
+      script: [{ at: 100ms, through: A, do: get x }]
+      expect.measured: { latency: 19.5ms..20.5ms, messages_per_request: 4 }
     # C missed the write. With its own copy of the newest version a quorum has that: (42 + 21) / 2, and (7 + 4) / 2.
     read through a stale node:
       script: [{ at: 100ms, through: A, do: put x 1 }, { at: 300ms, through: C, do: get x, expect: value 1 }]

@@ -16,7 +16,9 @@ matrix:
     # The retry is answered from the session, without a sync.
     reply lost: { faults: [{ cut: A -> c1, at: 0s, until: 200ms }], expect.measured: { latency: 219.5ms..220.5ms } }
     # The entry is written and synced once more.
-    sync fails: { faults: [{ disk_fails: A, at: 105ms, until: 117ms }], expect.measured: { latency: 29.5ms..30.5ms, sync_failed: 100% } }
+    sync fails:
+      faults: [{ disk_fails: A, at: 105ms, until: 117ms }]
+      expect.measured: { latency: 29.5ms..30.5ms, sync_failed: 100% }
 measure: [latency]
 run: { for: 1s, seeds: 0..1 }
 expect:
