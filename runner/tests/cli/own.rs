@@ -39,7 +39,8 @@ fn a_new_crate_is_swept_and_its_flaws_are_found() {
             Said::by(place.command(&example(program), arguments).current_dir(place.at("ledger")))
         };
         for scenario in ["lossy", "swarm"] {
-            sim(&["run", scenario, "--seeds=30", "--verify-determinism"]).ends_with(0);
+            let said = sim(&["run", scenario, "--seeds=30", "--verify-determinism"]).ends_with(0);
+            assert!(!said.err.contains("warning"), "{}", said.err);
         }
         for (flaw, property) in [(flaw, "credited_once"), ("early_ack", "all_credited")] {
             let set = format!("--set=config.flaw={flaw}");

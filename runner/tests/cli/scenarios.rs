@@ -113,6 +113,7 @@ fn a_node_with_the_name_of_a_role_is_meant_and_warned_of() {
     warned(&names("leader").replace("crash: A", "crash: B"), &[]);
     warned(&crashes("it"), &["`it` is the node of that name here, not the node that triggers"]);
     warned(&crashes("leaders"), &[]);
+    warned(&crashes("receiver"), &[]);
     let slow = names("all").replace("crash: A", "link: all\n    loss: 1%");
     warned(&slow, &["`all` means every link here"]);
     // It is the only follower at the start: both meanings are the same.

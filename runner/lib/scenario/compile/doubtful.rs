@@ -58,8 +58,10 @@ pub(super) fn names(
         }
         let role = topology.roles.iter().find(|role| names_roles && **role == word);
         let role = role.map(|role| Meaning::Role(role));
-        let stands_for = || WORDS.iter().find(|known| known.0 == word).map(|known| known.1);
-        if let Some(second) = role.or_else(|| stands_for().map(Meaning::Word)) {
+        let stands_for = WORDS.iter().find(|known| known.0 == word).map(|known| known.1);
+        // A fault that begins at a time has no message, and so no receiver.
+        let stands_for = stands_for.filter(|_| !(names_roles && word == "receiver"));
+        if let Some(second) = role.or_else(|| stands_for.map(Meaning::Word)) {
             let span = value.start + start..value.start + start + word.len();
             let node = topology.names.find(word);
             found.push(Doubtful { name: word.to_owned(), span, node, second });
