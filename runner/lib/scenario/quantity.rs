@@ -65,7 +65,9 @@ impl Expected {
     /// Whether a measured value is among them.
     pub(crate) fn includes(&self, value: f64) -> bool {
         let [least, greatest] = self.ends;
-        (least..=greatest).contains(&value)
+        // A mean that is exactly an end may have been rounded to the other side of it.
+        let rounding = value.abs() * 1e-12;
+        (least - rounding..=greatest + rounding).contains(&value)
     }
 }
 
@@ -100,6 +102,8 @@ mod tests {
         assert_eq!(includes(Sort::Number, "4..8.5", 8.5), Ok(true));
         assert_eq!(includes(Sort::Number, "1_000", 1_000.0), Ok(true));
         assert_eq!(includes(Sort::Lengths, "10ms..20ms", 0.021), Ok(false));
+        assert_eq!(includes(Sort::Lengths, "300ms", 0.1 + 0.2), Ok(true));
+        assert_eq!(includes(Sort::Lengths, "300ms", 0.300_000_001), Ok(false));
         for (sort, text) in [
             (Sort::Share, "0.3..0.45"),
             (Sort::Number, "30%"),
