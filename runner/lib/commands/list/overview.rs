@@ -13,17 +13,21 @@ pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
     let heading = |text: &str, command: &str| format!("{HEADING}{text}{HEADING:#}  {command}");
     let names =
         |names: &[String]| in_rows(names, WIDTH - 2).into_iter().map(|line| format!("  {line}"));
-    let mut lines =
-        vec![heading("Protocols", "sim list protocols, or all about one: sim list raft")];
+    let one = protocols.first().map_or("NAME", String::as_str);
+    let mut lines = vec![heading(
+        "Protocols",
+        &format!("sim list protocols, or all about one: sim list {one}"),
+    )];
     lines.extend(names(&protocols));
     lines.push(String::new());
     lines.push(heading(
         "Scenarios",
-        "sim run NAME, and those of a protocol: sim list scenarios raft",
+        &format!("sim run NAME, and those of a protocol: sim list scenarios {one}"),
     ));
     lines.extend(names(&scenarios(lists, &protocols)));
     lines.push(String::new());
-    lines.push(heading("More names", "of all protocols, or of one: sim list flaws raft"));
+    lines
+        .push(heading("More names", &format!("of all protocols, or of one: sim list flaws {one}")));
     let others =
         Topic::ALL.into_iter().filter(|it| ![Topic::Protocols, Topic::Scenarios].contains(it));
     let rows: Vec<[Cell; 2]> = others
