@@ -27,7 +27,7 @@ pub struct Bucket {
     /// The least recently seen first.
     pub contacts: Vec<Seen>,
     /// A contact for which the bucket had no place, and the first contact, which was pinged then.
-    waiting: Option<(Seen, Contact)>,
+    pub(super) waiting: Option<(Seen, Contact)>,
     /// When a lookup last went to this bucket.
     looked_up: Option<Time>,
 }
@@ -129,8 +129,9 @@ impl Table {
     pub(super) fn pinged(&mut self, place: u8) -> Option<Contact> {
         let bucket = &mut self.buckets[usize::from(place)];
         let (mut newcomer, pinged) = bucket.waiting.take()?;
-        // A contact that has answered is no longer the first one.
-        let first = *bucket.contacts.first().filter(|first| first.contact == pinged)?;
+        // A contact that has answered is the first one again if it is alone, or if all others were seen after it.
+        let is_silent = |first: &&Seen| first.contact == pinged && first.at < newcomer.at;
+        let first = *bucket.contacts.first().filter(is_silent)?;
         if bucket.contacts.iter().any(|it| it.contact == newcomer.contact) {
             return None;
         }
@@ -252,6 +253,18 @@ mod tests {
         answers.see(contact(6), at(20));
         answers.see(contact(4), at(21));
         assert_eq!((answers.pinged(2), bucket(&answers, 2)), (None, vec![5, 4]));
+    }
+
+    #[test]
+    fn a_contact_that_has_answered_stays_though_it_is_the_first_again() {
+        let mut table = table(None);
+        for id in [1, 2, 4, 5] {
+            table.see(contact(id), at(1));
+        }
+        assert_eq!(table.see(contact(6), at(20)), Seeing::Ping(NodeId(4), 2));
+        table.see(contact(4), at(21));
+        table.see(contact(5), at(22));
+        assert_eq!((table.pinged(2), bucket(&table, 2)), (None, vec![4, 5]));
     }
 
     #[test]
