@@ -8,8 +8,10 @@ use sim_core::history::{History, Outcome};
 use sim_core::id::{NodeId, NodeSet};
 use sim_core::time::{Duration, Time};
 
+use super::flaw::Flaw;
 use super::{
-    Bucket, Document, Heard, Id, Kademlia, Lookup, Message, Progress, Purpose, Reply, Request,
+    Bucket, Contact, Document, Heard, Id, Kademlia, Lookup, Message, Number, Progress, Purpose,
+    Reply, Request, Seen, Timer,
 };
 
 /// `buckets_in_order`: no bucket has more than `k` contacts, or the node itself, and the least recently seen is the first.
@@ -50,6 +52,137 @@ impl Invariant<Kademlia> for LiveAreKept {
             }
             None => Ok(()),
         }
+    }
+}
+
+/// The bucket for a contact.
+fn bucket(node: &Kademlia, contact: Contact) -> &[Seen] {
+    let place = node.table.place(contact.id);
+    place.map_or(&[], |place| &node.table.buckets()[usize::from(place)].contacts)
+}
+
+/// `silent_are_replaced`: a contact that left a lookup unanswered may be replaced, and one that left a ping unanswered is,
+/// by the newcomer for which it was pinged (§2.2).
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct SilentAreReplaced {
+    /// The newcomer and the pinged contact, by node, incarnation and bucket.
+    pings: BTreeMap<(NodeId, u32, u8), (Contact, Seen)>,
+}
+
+impl Invariant<Kademlia> for SilentAreReplaced {
+    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+        let (Some(node), me) = (step.state, step.node) else { return Ok(()) };
+        for lookup in &node.ended {
+            for Heard { contact, .. } in lookup.heard().filter(|it| it.progress == Progress::Silent)
+            {
+                let is_trusted =
+                    |it: &Seen| it.contact == *contact && it.at < lookup.began && !it.silent;
+                if bucket(node, *contact).iter().any(is_trusted) {
+                    return Err(format!(
+                        "{me} takes {} for live, which did not answer",
+                        contact.node
+                    ));
+                }
+            }
+        }
+        let (key, of) = (
+            |place| (me, step.incarnation, place),
+            |place| &node.table.buckets()[usize::from(place)],
+        );
+        let over =
+            self.pings.range(key(0)..=key(u8::MAX)).find(|(key, _)| of(key.2).waiting.is_none());
+        if let Some((&over, &(newcomer, pinged))) = over {
+            self.pings.remove(&over);
+            let (contacts, other) = (&of(over.2).contacts, pinged.contact.node);
+            let is_pinged = |it: &Seen| (it.contact, it.at) == (pinged.contact, pinged.at);
+            if let Some(removed) = node.table.removed.filter(|it| !is_pinged(it)) {
+                return Err(format!(
+                    "{me} pinged {other}, and drops {}, which is live",
+                    removed.contact.node
+                ));
+            }
+            let is_due = node.table.removed.is_some() || contacts.iter().any(is_pinged);
+            if is_due && contacts.iter().all(|it| it.contact != newcomer) {
+                return Err(format!(
+                    "{me} pinged {other} in vain, and has no place for {}",
+                    newcomer.node
+                ));
+            }
+        }
+        let timer = step.effects.iter().find_map(|effect| match effect {
+            Effect::SetTimer { timer: Timer::Ping(place), .. } => Some(*place),
+            _ => None,
+        });
+        let pings = step.messages().any(|it| *it == Message::Ping);
+        match timer.and_then(|place| Some((place, of(place).waiting?.0, of(place).contacts[0]))) {
+            // A node with that flaw greets with a ping.
+            None if !pings || node.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
+            Some((place, newcomer, first))
+                if pings
+                    && newcomer.at.since(first.at) >= node.config.refresh
+                    && !self.pings.contains_key(&key(place)) =>
+            {
+                self.pings.insert(key(place), (newcomer.contact, first));
+                Ok(())
+            }
+            _ => Err(format!("{me} does not ping one stale contact at a time, and wait for it")),
+        }
+    }
+}
+
+/// `lookups_are_served`: a node that is asked names the `k` closest of its other live contacts (§2.3). The asking node is the
+/// last one in its bucket then, unless that is full of live ones and `k` others are closer (§2.2, §2.4).
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct LookupsAreServed {
+    /// The target of each lookup; `None` for a number that a node with a stopped clock has used again.
+    targets: BTreeMap<(NodeId, Number), Option<Id>>,
+}
+
+impl Invariant<Kademlia> for LookupsAreServed {
+    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+        let me = step.node;
+        for effect in step.effects {
+            let Effect::Send { to: Destination::One(to), message } = effect else { continue };
+            let (number, target) = match (message, step.state) {
+                (Message::FindNode(number, target), _) => (*number, *target),
+                (Message::FindValue(number, document), _) => (*number, Id::from(*document)),
+                (Message::Nodes(number, named), Some(node)) => {
+                    let Some(&Some(target)) = self.targets.get(&(*to, *number)) else { continue };
+                    let all = || node.table.buckets().iter().flat_map(|bucket| &bucket.contacts);
+                    let live = all().filter(|it| !it.silent && it.contact.node != *to);
+                    let mut due: Vec<Contact> = live.map(|it| it.contact).collect();
+                    due.sort_unstable_by_key(|it| it.id.distance(target));
+                    due.truncate(node.config.k());
+                    if **named != *due {
+                        return Err(format!(
+                            "{me} names {named:?} to {to}, and {due:?} are closest"
+                        ));
+                    }
+                    let (asker, k) = (Contact::from(*to), node.config.k());
+                    let contacts = bucket(node, asker);
+                    let is_closer =
+                        |it: &&Seen| node.table.place(it.contact.id) < node.table.place(asker.id);
+                    let is_noted = match contacts.iter().find(|it| it.contact == asker) {
+                        Some(seen) => !seen.silent && contacts.iter().all(|it| it.at <= seen.at),
+                        None => {
+                            contacts.len() >= k
+                                && contacts.iter().all(|it| !it.silent)
+                                && all().take_while(is_closer).count() >= k
+                        }
+                    };
+                    if !is_noted {
+                        return Err(format!(
+                            "{me} has heard from {to}, and its bucket does not show it"
+                        ));
+                    }
+                    continue;
+                }
+                _ => continue,
+            };
+            let known = self.targets.entry((me, number)).or_insert(Some(target));
+            *known = known.filter(|known| *known == target);
+        }
+        Ok(())
     }
 }
 
@@ -297,7 +430,6 @@ mod tests {
     use sim_core::id::{ClientId, RequestId};
 
     use super::super::Number;
-    use super::super::flaw::Flaw;
     use super::super::testing::{asking, names, node};
     use super::*;
     use sim_protocol_parts::testing::{request, step};

@@ -1,4 +1,4 @@
-//! The quantity that a sweep can measure, the hops of a lookup, and its law.
+//! The quantities that a sweep can measure, and the law of the hops of a lookup.
 
 #![expect(clippy::float_arithmetic, reason = "a law is an expected value")]
 
@@ -12,13 +12,27 @@ use sim_core::world::World;
 
 use super::{Config, DistributedHashTable, Document, Id};
 
-pub(super) const QUANTITIES: &[Quantity<DistributedHashTable>] = &[Quantity {
-    name: "hops",
-    about: "how many nodes a lookup asks one after the other until the closest one answers",
-    gauge: Gauge::Lengths(hops),
-}];
+pub(super) const QUANTITIES: &[Quantity<DistributedHashTable>] = &[
+    Quantity {
+        name: "hops",
+        about: "how many nodes a lookup asks one after the other until the closest one answers",
+        gauge: Gauge::Lengths(hops),
+    },
+    Quantity {
+        name: "copies",
+        about: "how many nodes have a replica or a cached copy of a document at the end",
+        gauge: Gauge::Lengths(copies),
+    },
+];
 
-pub(super) const NUMBERS: &[&str] = &["hops"];
+pub(super) const NUMBERS: &[&str] = &["hops", "copies"];
+
+fn copies(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
+    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let mut copies = BTreeMap::new();
+    nodes.flat_map(|node| node.copies.keys()).for_each(|it| *copies.entry(it).or_default() += 1);
+    copies.into_values().map(Duration::from_secs).collect()
+}
 
 fn hops(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
     let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));

@@ -7,7 +7,7 @@ use sim_core::subject::{
     self, Law, NodeByName, Operations, OperationsOf, Point, Property, Quantity, Scope, Subject,
 };
 
-use super::checks::ReturnedWasStored;
+use super::checks::{LookupsAreServed, ReturnedWasStored, SilentAreReplaced};
 use super::figures::{LAWS, NUMBERS, QUANTITIES};
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -102,6 +102,14 @@ const PROPERTIES: &[Property<DistributedHashTable>] = &[
     Property::always::<StoredAtClosest>(
         "stored_at_closest",
         "a document is stored on the k closest nodes that have answered",
+    ),
+    Property::always::<SilentAreReplaced>(
+        "silent_are_replaced",
+        "a contact that does not answer gives way to a newcomer",
+    ),
+    Property::always::<LookupsAreServed>(
+        "lookups_are_served",
+        "a node that is asked names its k closest live contacts, and keeps the asking node if it has a place",
     ),
     Property::of_the_history(
         "returned_was_stored",
