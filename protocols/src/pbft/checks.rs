@@ -6,13 +6,15 @@ use std::collections::BTreeMap;
 use sim_core::check::{Invariant, Step};
 use sim_core::context::Effect;
 use sim_core::id::NodeId;
+use sim_core::protocol::{Cluster, Found, Protocol, Recovered};
 
 use super::Pbft;
+use super::ordering::Slot;
 use super::statements::{Digest, Phase, Sequence, View, Vote};
 use super::view_change::Awaited;
 use super::wire::{Message, Timer};
 use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::replica::Seen;
+use sim_protocol_parts::replica::{Replica, Seen};
 
 /// How far each replica's executions were checked: its incarnation, the state that it began with,
 /// and their number.
@@ -95,7 +97,12 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
                 ));
             }
         }
-        Ok(())
+        let (node, executed) = (step.node, state.state.executed());
+        if due == executed {
+            Ok(())
+        } else {
+            Err(format!("{node} is at sequence number {executed}, and executed up to {due}"))
+        }
     }
 }
 
@@ -149,14 +156,18 @@ impl<M: Machine> Invariant<Pbft<M>> for OneProposal {
     }
 }
 
-/// `water_marks`: no replica votes for a number above its high water mark (§4.2).
+/// `water_marks`: no replica votes for a number above its high water mark (§4.2), or keeps messages about numbers that are
+/// not between its water marks (§4.3).
 #[derive(Clone, Default, Hash, Debug)]
 pub struct WaterMarks;
 
 impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        let (_, high) = state.water_marks();
+        let (low, high) = state.water_marks();
+        let slots = state.slots.keys().next().into_iter().chain(state.slots.keys().next_back());
+        let marks = state.marks.keys().next().into_iter().chain(state.marks.keys().next_back());
+        let mut kept = slots.chain(state.taken.keys().next()).chain(marks.map(|(of, _)| of));
         match votes(step, Phase::Prepare).find(|vote| vote.sequence > high) {
             Some(vote) => {
                 let (node, sequence) = (step.node, vote.sequence);
@@ -164,7 +175,12 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
                     "{node} voted for sequence number {sequence}, above its high water mark {high}"
                 ))
             }
-            None => Ok(()),
+            None => kept.find(|it| **it <= low || **it > high).map_or(Ok(()), |sequence| {
+                Err(format!(
+                    "{} keeps sequence number {sequence}, with the water marks {low} and {high}",
+                    step.node
+                ))
+            }),
         }
     }
 }
@@ -196,6 +212,93 @@ impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
             )),
             None => Ok(()),
         }
+    }
+}
+
+/// `requests_are_timed`: the timer of a backup runs whenever it waits for a request (§4.4).
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct RequestsAreTimed;
+
+impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
+    fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
+        let idle =
+            step.state.filter(|it| it.awaited.is_none() && it.suspects() && !it.is_primary());
+        idle.and_then(|state| state.waiting.first()).map_or(Ok(()), |request| {
+            Err(format!("{} waits for {} without a timer", step.node, request.id()))
+        })
+    }
+}
+
+/// `votes_in_its_view`: a replica votes in the view that it has entered, and in no other: its view change has reported all
+/// that it prepared before (§4.4).
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct VotesInItsView;
+
+impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
+    fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
+        let Some(state) = step.state else { return Ok(()) };
+        let mut votes = votes(step, Phase::Prepare).chain(votes(step, Phase::Commit));
+        let stray = votes.find(|vote| !state.entered || vote.view != state.view);
+        stray.map_or(Ok(()), |vote| Err(format!("{} is {state:?}, and sends {vote:?}", step.node)))
+    }
+}
+
+/// `promises_are_durable`: a replica that restarted now would have its view, its checkpoint, and the batches that it has
+/// accepted and prepared. Each replica has a double here, which restores what the replica writes.
+#[derive(Clone, Hash)]
+pub(super) struct PromisesAreDurable<M: Machine>(BTreeMap<NodeId, (u32, Pbft<M>)>);
+
+impl<M: Machine> Default for PromisesAreDurable<M> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
+    fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
+        let (Some(state), node) = (step.state, step.node) else { return Ok(()) };
+        let Some((_, double)) = self.0.get_mut(&node).filter(|it| it.0 == step.incarnation) else {
+            self.0.insert(node, (step.incarnation, state.clone()));
+            return Ok(());
+        };
+        let mut has_promised = false;
+        for effect in step.effects {
+            let records = match effect {
+                Effect::Write { record } => std::slice::from_ref(record),
+                Effect::Checkpoint { records } => {
+                    *double =
+                        Pbft::new(node, &Cluster::new(vec![state.config.clone(); state.nodes]));
+                    records
+                }
+                Effect::Send { message: Message::Vote(_) | Message::ViewChange(_), .. } => &[],
+                _ => continue,
+            };
+            double.restore(Recovered::new(records.iter().cloned().map(Found::Record).collect()));
+            has_promised = true;
+        }
+        let place = |it: &Pbft<M>| (it.view, it.entered, it.reign(), it.stable.sequence());
+        if place(state) != place(double) {
+            return Err(format!("{node} is {state:?}, and would restart as {double:?}"));
+        }
+        for (sequence, slot) in state.slots.iter().take_while(|_| has_promised) {
+            let promises = |slot: &Slot<M::Command>| {
+                let accepted = slot.proposal.as_ref().map(|it| *it.vote);
+                // `one_proposal` judges those of a primary.
+                let accepted = accepted.filter(|vote| vote.view.primary(state.nodes) != node);
+                [accepted, slot.prepared.as_ref().and_then(|it| it.about())]
+            };
+            let found = double.slots.get(sequence).map(promises).unwrap_or_default();
+            if let Some((Some(vote), _)) = promises(slot)
+                .into_iter()
+                .zip(found)
+                .find(|(made, found)| made.is_some() && made != found)
+            {
+                return Err(format!(
+                    "{node} has voted for {vote:?}, and would not know it after a restart"
+                ));
+            }
+        }
+        Ok(())
     }
 }
 

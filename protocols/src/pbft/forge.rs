@@ -46,6 +46,11 @@ pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
         about: "with authenticators, proves its votes and checkpoints to every second node only",
         forge: half_proven,
     },
+    Forgery {
+        name: "swaps_the_batch",
+        about: "puts the null request under votes that are for another batch",
+        forge: swaps_the_batch,
+    },
 ];
 
 /// Byzantine nodes that do not know of each other forge the same batch: the worst that they could
@@ -125,4 +130,30 @@ fn half_proven(_: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Messa
         Message::Checkpoint(mark) => mark.proved_to(believes).map(Message::Checkpoint),
         _ => None,
     }
+}
+
+/// All votes are genuine, and only the digest tells that the batch is not.
+fn swaps_the_batch(cx: &mut Context<Pbft<Kv>>, message: &Message<Kv>) -> Option<Message<Kv>> {
+    let proposal =
+        |it: &Proposal<Command>| Proposal { vote: it.vote.clone(), batch: Batch::null() };
+    let certificate = |it: &Rc<Certificate<Command>>| {
+        Rc::new(Certificate { batch: Batch::null(), votes: it.votes.clone() })
+    };
+    Some(match message {
+        Message::PrePrepare(it) => Message::PrePrepare(proposal(it)),
+        Message::Committed(it) => Message::Committed(certificate(it)),
+        Message::ViewChange(it) => {
+            let (stable, prepared) =
+                (Rc::clone(&it.stable), it.prepared.iter().map(certificate).collect());
+            Message::ViewChange(Rc::new(
+                it.reseal(cx, ViewChange { view: it.view, stable, prepared }),
+            ))
+        }
+        Message::NewView(it) => {
+            let (changes, proposals) =
+                (it.changes.clone(), it.proposals.iter().map(proposal).collect());
+            Message::NewView(Rc::new(it.reseal(cx, NewView { view: it.view, changes, proposals })))
+        }
+        _ => return None,
+    })
 }

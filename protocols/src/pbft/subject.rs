@@ -3,6 +3,7 @@
 use sim_core::protocol::Cluster;
 use sim_core::subject::{self, Forgery, OperationsOf, Point, Property, Subject};
 
+use super::checks::{PromisesAreDurable, RequestsAreTimed, VotesInItsView};
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
 use super::released::MUTANTS;
@@ -104,11 +105,23 @@ const PROPERTIES: &[Property<PbftKv>] = &[
     ),
     Property::always::<WaterMarks>(
         "water_marks",
-        "no honest replica votes for a sequence number above its high water mark",
+        "no honest replica votes for a sequence number above its high water mark, or keeps one outside its water marks",
     ),
     Property::always::<PatienceReturns>(
         "patience_returns",
         "once a backup's oldest request is executed, it gives the next one no more time than at first",
+    ),
+    Property::always::<RequestsAreTimed>(
+        "requests_are_timed",
+        "the timer of a backup runs whenever it waits for a request",
+    ),
+    Property::always::<VotesInItsView>(
+        "votes_in_its_view",
+        "a replica votes in the view that it has entered, and in no other",
+    ),
+    Property::always::<PromisesAreDurable<Kv>>(
+        "promises_are_durable",
+        "a replica that restarted now would have its view, and the batches that it has accepted and prepared",
     ),
     Property::of_the_history(
         "linearizable",
