@@ -1,4 +1,4 @@
-//! The quantities that a sweep can measure: how much is sent for nothing, and how long an update travels.
+//! The quantities that a sweep can measure: how much is sent for nothing or kept, and how long an update travels.
 
 #![expect(clippy::float_arithmetic, reason = "a law says how long something takes on average")]
 
@@ -50,13 +50,26 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedData>] = &[
         about: "from the last update until the last replica has heard of it",
         gauge: Gauge::Lengths(spreading),
     },
+    Quantity {
+        name: "deltas",
+        about: "how many deltas the replicas keep for each other at the end",
+        gauge: Gauge::Lengths(|run| {
+            let kept = replicas(run).map(|replica| replica.changes.deltas.len() as u64);
+            vec![Duration::from_secs(kept.sum())]
+        }),
+    },
 ];
+
+pub(super) const NUMBERS: &[&str] = &["deltas"];
 
 type Run = RunOf<ReplicatedData>;
 
+fn replicas(run: &Run) -> impl Iterator<Item = &Replica> {
+    (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)))
+}
+
 fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
-    let replicas = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
-    replicas.map(|replica: &Replica| &*replica.figures)
+    replicas(run).map(|replica| &*replica.figures)
 }
 
 fn redundant(run: &Run) -> (u64, u64) {

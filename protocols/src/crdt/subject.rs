@@ -10,7 +10,7 @@ use sim_core::subject::{
 };
 
 use super::checks::within_what_was_asked;
-use super::figures::{LAWS, QUANTITIES};
+use super::figures::{LAWS, NUMBERS, QUANTITIES};
 use super::flaw::Flaw;
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
@@ -39,6 +39,7 @@ impl Subject for ReplicatedData {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [Law<Self>] = LAWS;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
