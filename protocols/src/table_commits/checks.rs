@@ -1,11 +1,12 @@
 //! The invariants of the table. Serializability is judged by the history.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use sim_core::check::{Invariant, Step};
+use sim_core::id::{NodeId, RequestId};
 
-use super::{File, Files, Node, Record, Snapshot};
+use super::{File, Files, Message, Node, Record, Snapshot};
 
 /// The snapshots that the catalogue wrote in a step.
 fn committed<'a>(step: &Step<'a, Node>) -> impl Iterator<Item = &'a Snapshot> {
@@ -61,10 +62,36 @@ impl Invariant<Node> for FilesExist {
     }
 }
 
+/// `names_are_new`: an engine gives no number to attempts or files of two requests, not even after a restart. A delayed
+/// reply would count for the wrong attempt, and a file would be overwritten.
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct NamesAreNew(BTreeMap<(NodeId, u64), RequestId>);
+
+impl Invariant<Node> for NamesAreNew {
+    fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
+        for message in step.messages() {
+            let (attempt, files) = match message {
+                Message::Load(attempt) => (attempt, &[][..]),
+                Message::Write(attempt, files) => (attempt, &files[..]),
+                _ => continue,
+            };
+            for number in files.iter().map(|(file, _)| file.number).chain([attempt.number]) {
+                let (node, id) = (step.node, attempt.id);
+                let first = *self.0.entry((node, number)).or_insert(id);
+                if first != id {
+                    return Err(format!(
+                        "{node} uses the number {number} for {first} and for {id}"
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use sim_core::context::Effect;
-    use sim_core::id::NodeId;
 
     use super::super::testing::{attempt, node};
     use super::*;

@@ -2,12 +2,16 @@
 
 use sim_core::check::isolation::Level;
 use sim_core::client::OneReply;
-use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{
+    self, Gauge, Operations, OperationsOf, Point, Property, Quantity, Subject,
+};
+use sim_core::{Duration, Seat};
 
+use super::checks::NamesAreNew;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{FilesExist, LinearHistory, Node};
+use super::{FilesExist, LinearHistory, Node, STORE};
 use sim_protocol_parts::tables::point;
 use sim_protocol_parts::transactions::{self, isolated};
 
@@ -31,6 +35,15 @@ impl Subject for TableCommits {
     };
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const QUANTITIES: &'static [Quantity<Self>] = &[Quantity {
+        name: "files",
+        about: "how many files the store has at the end",
+        gauge: Gauge::Lengths(|run| match run.process(Seat(STORE.0)) {
+            Some(Node::Store(store)) => vec![Duration::from_secs(store.files.len() as u64)],
+            _ => Vec::new(),
+        }),
+    }];
+    const NUMBERS: &'static [&'static str] = &["files"];
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 }
@@ -50,6 +63,10 @@ const PROPERTIES: &[Property<TableCommits>] = &[
     Property::always::<FilesExist>(
         "files_exist",
         "the store has each file of the current snapshot",
+    ),
+    Property::always::<NamesAreNew>(
+        "names_are_new",
+        "an engine gives no number to attempts or files of two requests, not even after a restart",
     ),
     Property::of_the_history(
         "serializable",
