@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use sim_core::check::{Goal, Invariant, Step};
+use sim_core::context::Effect;
 use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_core::time::{Duration, Time};
 
-use super::BenOr;
 use super::wire::{Message, Value};
+use super::{BenOr, Timer};
 use sim_protocol_parts::waiting::Waiting;
 
 /// `agreement`: no two nodes decide differently.
@@ -107,6 +108,39 @@ impl Goal<BenOr> for Decides {
             [one] => format!("{one} has not decided"),
             more => format!("{} have not decided", more.join(", ")),
         }
+    }
+}
+
+/// `timeouts_grow`: a node waits longer for the heartbeats of another one each time that it has suspected it wrongly, and
+/// only then. So its detector is right in the end (Chandra and Toueg 1996, §9.1).
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct TimeoutsGrow {
+    /// The timeout of each node for each other one, and whether it has run out.
+    timeouts: BTreeMap<(NodeId, NodeId), (Duration, bool)>,
+}
+
+impl Invariant<BenOr> for TimeoutsGrow {
+    fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
+        let (Some(state), node) = (step.state, step.node) else { return Ok(()) };
+        for effect in step.effects {
+            let Effect::SetTimer { timer: Timer::Silence(other), delay } = effect else { continue };
+            let now = delay.longest();
+            let before = self.timeouts.insert((node, *other), (now, false));
+            if let Some((before, suspected)) = before
+                && step.incarnation == 0
+                && (now > before) != suspected
+            {
+                let was = if suspected { "was" } else { "was not" };
+                return Err(format!(
+                    "{node} waited {before} for {other}, which {was} suspected, and now {now}"
+                ));
+            }
+        }
+        for ((_, other), (_, suspected)) in self.timeouts.iter_mut().filter(|(of, _)| of.0 == node)
+        {
+            *suspected = state.detector.trusted().all(|it| it != *other);
+        }
+        Ok(())
     }
 }
 

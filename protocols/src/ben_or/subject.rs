@@ -7,6 +7,7 @@ use sim_core::subject::{
     self, ExploreOf, Operations, OperationsOf, Point, Property, Scheduler, Subject,
 };
 
+use super::checks::TimeoutsGrow;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::scheduler::SCHEDULERS;
@@ -78,5 +79,9 @@ const PROPERTIES: &[Property<BinaryConsensus>] = &[
     Property::always::<OneVote>("one_vote", "no two nodes vote for different values in a round"),
     Property::always::<Agreement>("agreement", "no two nodes decide differently"),
     Property::always::<Validity>("validity", "only values that a client proposed are decided"),
+    Property::always::<TimeoutsGrow>(
+        "timeouts_grow",
+        "a node waits longer for another one each time that it has suspected it wrongly, and only then",
+    ),
     Property::eventually::<Decides>("decides", "every node that is up has decided"),
 ];

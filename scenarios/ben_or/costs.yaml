@@ -1,0 +1,34 @@
+about: >
+  The messages and the time of a decision on a single proposal. Each message takes 1 ms. Without a crash, no way of
+  terminating costs time; with one, each costs what it waits for the crashed node.
+protocol: ben_or
+nodes: [A, B, C]
+config: { timeout: 50ms, heartbeat: 10ms }
+network: { latency: 1ms }
+script:
+  - { at: 0s, through: A, do: propose 0, expect: value 0 }
+matrix:
+  case:
+    # Each node reports, votes and announces its decision to two others. The report of A makes a majority at B and C,
+    # so A has their reports and votes after one round trip.
+    coin: { expect.measured: { messages_per_request: 18, latency: 1.9ms..2.1ms } }
+    alone: { nodes: [A], expect.measured: { latency: 0ms } }
+    # Nodes that wait for all need one step more, for the reports of B and C to each other. The detector adds one heartbeat of each.
+    timeout: { config.escape: timeout, expect.measured: { messages_per_request: 18, latency: 2.9ms..3.1ms } }
+    detector: { config.escape: detector, expect.measured: { messages_per_request: 24, latency: 2.9ms..3.1ms } }
+    # Both phases time out.
+    timeout, crash:
+      config.escape: timeout
+      faults: [{ crash: C, at: 0s }]
+      expect.measured: { latency: 99.9ms..100.1ms }
+    # C starts late. It is suspected once, after 50 ms, and then both nodes vote.
+    detector, crash:
+      config.escape: detector
+      nodes: [A, B, { name: C, start: later }]
+      faults: [{ start: C, at: 100ms }]
+      expect.eventually: ~
+      expect.measured: { latency: 50.9ms..51.1ms }
+run: { for: 500ms, seeds: 0..10 }
+expect:
+  always: all
+  eventually: { decides: 200ms }
