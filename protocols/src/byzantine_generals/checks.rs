@@ -2,10 +2,10 @@
 //! decide.
 
 use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::NodeId;
+use sim_core::id::{NodeId, NodeSet};
 use sim_core::time::Time;
 
-use super::{COMMANDER, General, Order};
+use super::{COMMANDER, General, Message, Order};
 use sim_protocol_parts::waiting::Waiting;
 
 /// `same_order`: all loyal lieutenants obey the same order (IC1).
@@ -86,6 +86,29 @@ impl Goal<General> for Decided {
             Some((node, ())) => format!("{node} has not decided"),
             None => "no general was up to decide".into(),
         }
+    }
+}
+
+/// `relays_are_sound`: an order that a loyal general relays began at the commander, and passed no general twice. All
+/// signatures under it are for that order.
+#[derive(Clone, Copy, Default, Hash, Debug)]
+pub(super) struct RelaysAreSound;
+
+impl Invariant<General> for RelaysAreSound {
+    fn observe(&mut self, step: &Step<'_, General>) -> Result<(), String> {
+        let is_way = |path: &[NodeId]| {
+            path.first() == Some(&COMMANDER)
+                && path.iter().copied().collect::<NodeSet>().len() == path.len()
+        };
+        let is_sound = |message: &Message| match message {
+            Message::Oral { path, .. } => is_way(path),
+            Message::Written(all) => {
+                is_way(&all.iter().map(|it| it.by()).collect::<Vec<_>>())
+                    && all.iter().all(|it| **it == *all[0])
+            }
+        };
+        let unsound = step.messages().find(|message| !is_sound(message));
+        unsound.map_or(Ok(()), |message| Err(format!("{} relays {message:?}", step.node)))
     }
 }
 

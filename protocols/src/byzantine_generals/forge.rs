@@ -23,6 +23,11 @@ pub(super) const FORGERIES: &[Forgery<ByzantineGenerals>] = &[
         about: "relays a signed order without signing it",
         forge: unsigned,
     },
+    Forgery {
+        name: "false_path",
+        about: "relays an order on a path that it cannot have taken, or with a signature that does not fit",
+        forge: false_path,
+    },
 ];
 
 fn another_order(cx: &mut Context<General>, message: &Message) -> Option<Message> {
@@ -50,6 +55,23 @@ fn unsigned(_: &mut Context<General>, message: &Message) -> Option<Message> {
     let Message::Written(signatures) = message else { return None };
     let (_, before) = signatures.split_last().filter(|(_, before)| !before.is_empty())?;
     Some(Message::Written(before.to_vec()))
+}
+
+/// One name on the path is that of a random general, or the traitor signs twice, or signs the other order.
+fn false_path(cx: &mut Context<General>, message: &Message) -> Option<Message> {
+    let mut forged = message.clone();
+    match &mut forged {
+        Message::Oral { path, .. } => {
+            let at = usize::try_from(cx.choose(path.len() as u64)).ok()?;
+            path[at] = cx.sample(1).iter().next()?;
+        }
+        Message::Written(signatures) => {
+            let own = signatures.pop()?;
+            let twice = cx.choose(2) == 0;
+            signatures.extend(if twice { vec![own, own] } else { vec![cx.sign(own.other())] });
+        }
+    }
+    Some(forged)
 }
 
 #[cfg(test)]

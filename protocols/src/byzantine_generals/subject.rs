@@ -4,6 +4,7 @@ use sim_core::client::OneReply;
 use sim_core::protocol::Cluster;
 use sim_core::subject::{self, Forgery, Operations, OperationsOf, Point, Property, Subject};
 
+use super::checks::RelaysAreSound;
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
 use super::released::MUTANTS;
@@ -77,5 +78,9 @@ const PROPERTIES: &[Property<ByzantineGenerals>] = &[
         "if the commander is loyal, all loyal lieutenants obey his order",
     ),
     Property::always::<SameOrder>("same_order", "all loyal lieutenants obey the same order"),
+    Property::always::<RelaysAreSound>(
+        "relays_are_sound",
+        "an order that a loyal general relays began at the commander, and passed no general twice",
+    ),
     Property::eventually::<Decided>("decided", "every loyal general attacks or retreats"),
 ];
