@@ -58,6 +58,9 @@ impl Invariant<Clocks> for VectorOrder {
             let mut counts: Vec<u64> =
                 (0..length).map(|node| most(node).map_or(0, |&it| it)).collect();
             counts[node] += 1;
+            if event.id.number != counts[node] {
+                return Err(format!("{:?} is event {} of its node", event.id, counts[node]));
+            }
             if event.stamp.vector.0 == counts {
                 return Ok(counts);
             }
