@@ -1,0 +1,25 @@
+about: >
+  The messages and the time of writes and reads on four disks. Each message takes 1 ms.
+protocol: erasure_code
+nodes: [A, B, C, D]
+config: { heal: 1h }
+network: { latency: 1ms }
+script:
+  - { at: 0s, through: A, do: put x 1, expect: ok }
+matrix:
+  case:
+    # Two round trips to three other disks, and the news that the version is complete: 5 × 3 messages.
+    write: { expect.measured: { messages_per_request: 15, latency: 3.9ms..4.1ms } }
+    # A complete version is read in one round trip, also after all disks have restarted. The write of y syncs the record
+    # that says so: (15 + 15 + 6) / 3 messages.
+    read after a restart:
+      script:
+        - { at: 0s, through: A, do: put x 1 }
+        - { at: 50ms, through: A, do: put y 2 }
+        - { at: 500ms, through: B, do: get x, expect: value 1 }
+      faults: [{ crash: "A,B,C,D", at: 100ms, until: 200ms }]
+      expect.measured: { messages_per_request: 12 }
+    # Each disk sends four lists of its objects, and none has anything to restore.
+    nothing to heal: { config.heal: 220ms, expect.measured: { messages_per_request: 31 } }
+run: { for: 1s, seeds: 0..10 }
+expect: { always: all }
