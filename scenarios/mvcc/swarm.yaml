@@ -39,4 +39,4 @@ run: { chaos: 8s, calm: 9s, seeds: 0..1_000 }
 expect:
   always: all
   eventually: { collected: 8s }
-  sometimes: [read_the_past, read_waited, conflict, committed_before, aborted, expired, too_old, primary_back]
+  sometimes: [read_the_past, read_waited, conflict, committed_before, aborted, expired, too_old, primary_back, replica_back]

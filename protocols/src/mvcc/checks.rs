@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::Time;
+use sim_core::id::{ClientId, NodeId, RequestId};
+use sim_core::time::{Duration, Time};
 
 use super::Mvcc;
 use super::versions::Past;
@@ -105,25 +105,46 @@ impl Invariant<Mvcc> for NoFalseConflict {
     }
 }
 
-/// `open_snapshots_are_kept`: no version that an open transaction may read is collected.
+/// `open_snapshots_are_kept`: no version that an open transaction may read is collected. A transaction is open from the
+/// first reply to its `Begin` until it ends, the primary crashes, or `patience` is over.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct OpenSnapshotsAreKept {
+    incarnation: u32,
     horizon: Timestamp,
+    /// The transaction of each client: the number of its `Begin`, its snapshot, and the time of the reply.
+    open: BTreeMap<ClientId, (u32, Timestamp, Time)>,
 }
 
 impl Invariant<Mvcc> for OpenSnapshotsAreKept {
     fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
         let Some(Mvcc::Primary(primary)) = step.state else { return Ok(()) };
+        if std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation {
+            self.open.clear();
+        }
+        for (id, reply) in step.replies() {
+            match reply {
+                _ if self.open.get(&id.client).is_some_and(|open| open.0 >= id.number) => {}
+                Reply::Begun(start) => {
+                    self.open.insert(id.client, (id.number, *start, step.time));
+                }
+                _ if primary.outcome(id).is_some() => drop(self.open.remove(&id.client)),
+                _ => {}
+            }
+        }
         let horizon = primary.versions.horizon();
         if std::mem::replace(&mut self.horizon, horizon) == horizon {
             return Ok(());
         }
-        match primary.open().find(|(_, start)| *start < horizon) {
-            Some((client, start)) => Err(format!(
-                "{client} reads as of {start:?}, and the versions before {horizon:?} are collected"
-            )),
-            None => Ok(()),
+        // The clock of the primary may be fast by a hundredth.
+        let patience = Duration::from_nanos(primary.config.patience.as_nanos() / 100 * 99);
+        for (client, (_, start, began)) in &self.open {
+            if *start < horizon && step.time.since(*began) < patience {
+                return Err(format!(
+                    "{client} reads as of {start:?}, and the versions before {horizon:?} are collected"
+                ));
+            }
         }
+        Ok(())
     }
 }
 
@@ -150,7 +171,7 @@ impl Accountable for Mvcc {
     }
 }
 
-/// `collected`: no node has versions or tombstones that no transaction needs, and that remains so.
+/// `collected`: no node has versions or tombstones that no transaction needs, nor reads that it could answer, and that remains so.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct Collected {
     waiting: Waiting<()>,
@@ -163,7 +184,9 @@ impl Goal<Mvcc> for Collected {
         let Some(versions) = step.state.map(Mvcc::versions) else { return };
         let now = (step.incarnation, versions.latest(), versions.horizon());
         if self.seen.insert(step.node, now) != Some(now) {
-            self.waiting.see(step.time, step.node, versions.has_garbage().then_some(()));
+            let has_garbage = versions.has_garbage()
+                || matches!(step.state, Some(Mvcc::Replica(replica)) if replica.keeps_due_read());
+            self.waiting.see(step.time, step.node, has_garbage.then_some(()));
         }
     }
 

@@ -139,7 +139,12 @@ impl Protocol for Mvcc {
     fn on_start(&mut self, cx: &mut Context<Self>) {
         match self {
             Self::Primary(primary) => primary.on_restart(cx),
-            Self::Replica(replica) => replica.pull(cx),
+            Self::Replica(replica) => {
+                if replica.versions.latest() > Timestamp(0) {
+                    cx.reached("replica_back");
+                }
+                replica.pull(cx);
+            }
         }
     }
 

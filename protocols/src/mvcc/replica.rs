@@ -77,6 +77,11 @@ impl Replica {
         }
     }
 
+    /// Whether it keeps a read of a snapshot that it has reached.
+    pub(super) fn keeps_due_read(&self) -> bool {
+        self.waiting.values().any(|(_, at)| *at <= self.versions.latest())
+    }
+
     pub(super) fn restore(&mut self, commit: &Commit) {
         self.versions.install(commit, &self.config);
     }

@@ -47,6 +47,7 @@ const POINTS: &[Point] = &[
     point("expired", "a read or a commit came too late for its snapshot"),
     point("too_old", "a transaction lasted so long that its snapshot is not kept for it any more"),
     point("primary_back", "the primary restarted after a crash"),
+    point("replica_back", "a replica restarted with commits from its disk"),
 ];
 
 const PROPERTIES: &[Property<MultiVersionStore>] = &[

@@ -1,0 +1,26 @@
+about: >
+  A node answers each request without another node. A read that is ahead of its replica gets its reply as soon as the
+  primary has pushed the commit. A restarted primary collects the old versions of its log again.
+protocol: mvcc
+nodes: [A, B, C]
+network: { latency: 10ms }
+disk: { fsync: 1ms }
+script:
+  - { at: 100ms, through: A, do: put x 1, expect: value done }
+  - { at: 220ms, through: A, do: commit, expect: value committed at 1 }
+  - { at: 220ms, through: B, do: get x at 1, expect: value 1 }
+  - { at: 325ms, through: A, do: get x at 1, expect: value 1 }
+  - { at: 325ms, through: C, do: get x at 1, expect: value 1 }
+  - { at: 400ms, through: A, do: put x 2, expect: value done }
+  - { at: 500ms, through: A, do: commit, expect: value committed at 2 }
+  - { at: 600ms, through: A, do: commit, expect: value committed at 2 }
+faults:
+  - { crash: A, at: 700ms, until: 750ms }
+run: { for: 1s, seeds: 0..10 }
+expect:
+  always: all
+  # Only the read at B takes more than a sync: 11 ms, where the next pull would take 50. Two replicas pull twenty times
+  # each, two pulls meet the crash, and two commits are pushed to both: 84 messages for eight requests.
+  measured: { latency: 1ms..2ms, messages_per_request: 10..10.6 }
+  eventually: { collected: 100ms }
+  sometimes: [read_waited, primary_back]
