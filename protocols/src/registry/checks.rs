@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::check::{Goal, Invariant, Step};
+use sim_core::context::Effect;
 use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
 
@@ -66,24 +67,25 @@ impl Invariant<Discovery> for UpToDate {
 /// `remembers`: a change that a client was told of survives a crash of the registry.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct Remembers {
-    /// The latest revision of which a client was told.
-    told: u64,
+    /// The list of which a client was told last, until the registry writes a change.
+    told: Option<List>,
 }
 
 impl Invariant<Discovery> for Remembers {
     fn observe(&mut self, step: &Step<'_, Discovery>) -> Result<(), String> {
-        let Some(registry) = registry(step) else { return Ok(()) };
-        let revision = registry.revision();
-        if revision < self.told {
-            return Err(format!(
-                "{REGISTRY} is back at revision {revision}, and a client was told of {}",
-                self.told
-            ));
+        for effect in step.effects {
+            match effect {
+                Effect::Write { .. } => self.told = None,
+                Effect::Reply { reply, .. } => self.told = Some(reply.clone()),
+                _ => {}
+            }
         }
-        if step.replies().next().is_some() {
-            self.told = revision;
+        match registry(step).map(Registry::list).zip(self.told.as_ref()) {
+            Some((list, told)) if list != told => {
+                Err(format!("{REGISTRY} lists {list:?}, and a client was told of {told:?}"))
+            }
+            _ => Ok(()),
         }
-        Ok(())
     }
 }
 

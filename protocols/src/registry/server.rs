@@ -14,8 +14,6 @@ use super::{Config, Discovery};
 pub struct Registry {
     pub(super) config: Config,
     pub(super) list: List,
-    /// The number of changes of the list.
-    revision: u64,
     /// When each registered service was heard last.
     renewed: BTreeMap<NodeId, Time>,
     /// The last reply to each client.
@@ -36,17 +34,10 @@ impl Registry {
         Self {
             config,
             list: List::default(),
-            revision: 0,
             renewed: BTreeMap::new(),
             sessions: BTreeMap::new(),
             waiting: BTreeMap::new(),
         }
-    }
-
-    /// The number of changes of the list.
-    #[must_use]
-    pub const fn revision(&self) -> u64 {
-        self.revision
     }
 
     /// The keys of the registered services.
@@ -71,7 +62,6 @@ impl Registry {
 
     /// Makes a change, now or after a restart.
     pub(super) fn apply(&mut self, change: Change, now: Time) {
-        self.revision += 1;
         match change {
             Change::Added(service) => {
                 self.list.0.insert(key(service));

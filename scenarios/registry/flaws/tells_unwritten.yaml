@@ -1,5 +1,5 @@
-# remembers does not hold under the flaw tells_unwritten: Registry is back at revision 0, and a
-# client was told of 1.
+# remembers does not hold under the flaw tells_unwritten: Registry lists none, and a client was
+# told of x.
 # Shrunk from seed 0 of scenarios/registry/registry_restarts.yaml with config.flaw=tells_unwritten:
 #   from 4 faults, 12 requests, 4 nodes, 1.60s, 196 events
 #   to   1 fault, 1 request, 2 nodes, 3.00ms, 8 events
