@@ -134,12 +134,50 @@ impl Invariant<Swim> for HelpersAreAlive {
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(helper), message } = effect
                 && let What::PingReq { target, .. } = message.what
-                && state.dead().contains(*helper)
+                && (state.dead().contains(*helper) || *helper == target)
             {
                 let node = step.node;
                 return Err(format!(
                     "{node} asks {helper} to ping {target}, and believes that {helper} is dead"
                 ));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// `news_is_bounded`: a message has at most `news` items, and a member tells each item O(log n) times (§4.1). The doubt
+/// that a receiver has to refute does not count.
+#[derive(Clone, Hash, Debug)]
+pub(super) struct NewsIsBounded {
+    /// The bits in the size of the group: its logarithm, rounded up.
+    logarithm: u32,
+    /// The last statement of a member about another, with the life of its process and how often it was told.
+    told: BTreeMap<(NodeId, NodeId), ((u32, Status), u32)>,
+}
+
+impl NewsIsBounded {
+    pub(super) fn new(cluster: &Cluster<Config>) -> Self {
+        Self { logarithm: cluster.size().max(1).ilog2() + 1, told: BTreeMap::new() }
+    }
+}
+
+impl Invariant<Swim> for NewsIsBounded {
+    fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
+        let (Some(Swim { config, .. }), node) = (step.state, step.node) else { return Ok(()) };
+        for effect in step.effects {
+            let Effect::Send { to: Destination::One(to), message } = effect else { continue };
+            let news = message.news.iter().filter(|(member, _)| member != to);
+            for (&(member, status), items) in news.zip(1..) {
+                let now = (step.incarnation, status);
+                let (said, times) = self.told.entry((node, member)).or_insert((now, 0));
+                *times = if std::mem::replace(said, now) == now { *times + 1 } else { 1 };
+                if items > config.news {
+                    return Err(format!("{node} sends {to} more than {} items", config.news));
+                }
+                if *times > (config.repeats * self.logarithm).max(1) {
+                    return Err(format!("{node} says {times} times that {member} is {status:?}"));
+                }
             }
         }
         Ok(())

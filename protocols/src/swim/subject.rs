@@ -3,6 +3,7 @@
 use sim_core::client::NoClient;
 use sim_core::subject::{self, Check, Law, Point, Property, Quantity, Subject};
 
+use super::checks::NewsIsBounded;
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::QUANTITIES;
@@ -58,6 +59,11 @@ const PROPERTIES: &[Property<Membership>] = &[
         "helpers_are_alive",
         "a member asks only those to ping another one that it does not believe to be dead",
     ),
+    Property {
+        name: "news_is_bounded",
+        about: "a message has a few items of news, and a member tells each O(log n) times",
+        check: Check::Invariant(|cluster| Box::new(NewsIsBounded::new(cluster))),
+    },
     Property {
         name: "completeness",
         about: "all members that are up believe all that are down to be dead",
