@@ -10,7 +10,7 @@ use sim_core::protocol::Cluster;
 use sim_core::time::Time;
 
 use super::block::{Block, BlockId, Coin, Payment};
-use super::wire::Record;
+use super::wire::{Record, Timer};
 use super::{Config, Nakamoto, Strategy, Ties};
 
 /// The state of a node after a step, if the node is honest.
@@ -90,7 +90,7 @@ impl Invariant<Nakamoto> for MostWork {
 }
 
 /// `first_seen_kept`: no node leaves its chain for one with the same work, unless its ties are
-/// random.
+/// random; not in a restart either.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct FirstSeenKept {
     work: Work,
@@ -105,8 +105,15 @@ impl Invariant<Nakamoto> for FirstSeenKept {
         let Some((before, left)) = self.tips.insert(step.node, (incarnation, tip)) else {
             return Ok(());
         };
+        // After a restart a node may have other rules, and refuse its last block.
+        if before != incarnation && !state.tree().contains(left) && !state.refused.contains(&left) {
+            return Err(format!(
+                "{} worked on the chain of {left}, and lost it in a crash",
+                step.node
+            ));
+        }
         let is_choice =
-            before == incarnation && left != tip && state.config().ties == Ties::FirstSeen;
+            left != tip && state.tree().contains(left) && state.config().ties == Ties::FirstSeen;
         if is_choice && self.work.of(left) == self.work.of(tip) {
             return Err(format!(
                 "{} left the chain of {left} for that of {tip}, which has the same work",
@@ -163,6 +170,62 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
             }
         }
         Ok(())
+    }
+}
+
+/// `ships_once`: a payee ships the goods as soon as a payment has enough confirmations, and never again.
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct ShipsOnce {
+    /// The shipments that payees have written, and whether the record is durable for certain.
+    shipped: BTreeMap<(NodeId, Coin), bool>,
+    /// The confirmed blocks that were checked, by node and incarnation.
+    checked: BTreeSet<(NodeId, u32, BlockId)>,
+}
+
+impl Invariant<Nakamoto> for ShipsOnce {
+    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+        let node = step.node;
+        for payment in shipped(step) {
+            if payment.to != node {
+                return Err(format!("{node} ships for {payment}, which pays another node"));
+            }
+            if self.shipped.insert((node, payment.coin), step.state.is_some()) == Some(true) {
+                return Err(format!("{node} ships for {payment} a second time"));
+            }
+        }
+        let Some(state) = honest(step) else { return Ok(()) };
+        let unconfirmed = state.config().confirmations.saturating_sub(1) as usize;
+        let confirmed = state.tree().chain(state.tree().tip()).skip(unconfirmed);
+        let new = confirmed.take_while(|it| self.checked.insert((node, step.incarnation, it.id())));
+        let is_shipped =
+            |coin| self.shipped.contains_key(&(node, coin)) && state.has_shipped_for(coin);
+        match new.flat_map(|it| it.payments()).find(|it| it.to == node && !is_shipped(it.coin)) {
+            Some(payment) => {
+                Err(format!("{node} has not shipped for {payment}, which is confirmed"))
+            }
+            None => Ok(()),
+        }
+    }
+}
+
+/// `work_is_done`: a block claims the work for which its miner has drawn the time to find it.
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct WorkIsDone(BTreeMap<NodeId, u64>);
+
+impl Invariant<Nakamoto> for WorkIsDone {
+    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+        let (Some(state), node) = (honest(step), step.node) else { return Ok(()) };
+        let due = state.work_after(state.tree().tip());
+        if step.effects.iter().any(|it| matches!(it, Effect::SetTimer { timer: Timer::Found, .. }))
+        {
+            self.0.insert(node, due);
+        }
+        match self.0.get(&node) {
+            Some(done) if *done != due && !state.config().hash_power.is_never() => {
+                Err(format!("{node} does work {done} for a block that claims {due}"))
+            }
+            _ => Ok(()),
+        }
     }
 }
 

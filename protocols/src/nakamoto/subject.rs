@@ -6,6 +6,7 @@ use sim_core::subject::{
     self, Check, Law, Operations, OperationsOf, Point, Property, Quantity, Subject,
 };
 
+use super::checks::{ShipsOnce, WorkIsDone};
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::QUANTITIES;
@@ -99,6 +100,11 @@ const PROPERTIES: &[Property<ProofOfWork>] = &[
         "ships_when_confirmed",
         "nodes ship goods only for payments with enough confirmations",
     ),
+    Property::always::<ShipsOnce>(
+        "ships_once",
+        "a payee ships as soon as a payment has enough confirmations, and never again",
+    ),
+    Property::always::<WorkIsDone>("work_is_done", "a block claims the work that its miner does"),
     Property::always::<ShippedGoodsStayPaid>(
         "shipped_goods_stay_paid",
         "no payment is reversed after its goods were shipped",
