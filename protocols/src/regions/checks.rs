@@ -220,6 +220,46 @@ impl Invariant<Server> for Survives {
     }
 }
 
+/// `promises_are_kept`: a node obeys no older epoch than it has promised or begun. After a restart it has each of its shards,
+/// with that epoch and its log.
+#[derive(Clone, Default, Hash, Debug)]
+pub(super) struct PromisesAreKept(BTreeMap<NodeId, (u32, Vec<Promise>)>);
+
+type Promise = (Shard, Epoch, Version);
+
+impl Invariant<Server> for PromisesAreKept {
+    fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
+        let (Some(server), node) = (step.state, step.node) else { return Ok(()) };
+        for message in step.messages() {
+            let (shard, epoch, is_home) = match message {
+                Message::Promise(shard, epoch, _) => (shard, *epoch, false),
+                Message::Update(shard, update) => (shard, update.part.epoch, true),
+                _ => continue,
+            };
+            let replica = &server.replicas[shard];
+            if replica.promised < epoch || !is_home && replica.duty.is_some() {
+                return Err(format!(
+                    "{node} is bound to {epoch:?} of {shard:?}, and obeys an older one"
+                ));
+            }
+        }
+        let (incarnation, had) = self.0.entry(node).or_default();
+        if std::mem::replace(incarnation, step.incarnation) != step.incarnation {
+            for (shard, epoch, version) in had.iter() {
+                let replica = server.replicas.get(shard);
+                if replica.is_none_or(|it| it.promised < *epoch || it.version() < *version) {
+                    return Err(format!(
+                        "{node} obeyed {epoch:?} and had version {version:?} of {shard:?}, and has less after a crash"
+                    ));
+                }
+            }
+        }
+        had.clear();
+        had.extend(server.replicas.iter().map(|(shard, it)| (*shard, it.promised, it.version())));
+        Ok(())
+    }
+}
+
 /// `stays_in_region`: no node outside its region stores a pinned row.
 #[derive(Clone, Copy, Default, Hash, Debug)]
 pub struct StaysInRegion;

@@ -10,6 +10,7 @@ use sim_core::subject::{
 };
 use sim_core::time::Duration;
 
+use super::checks::PromisesAreKept;
 use super::flaw::Flaw;
 use super::places::Places;
 use super::released::MUTANTS;
@@ -166,6 +167,10 @@ const PROPERTIES: &[Property<Regions>] = &[
     Property::always::<Survives>(
         "survives",
         "an acknowledged write is on disks in two regions, unless its row is pinned to one",
+    ),
+    Property::always::<PromisesAreKept>(
+        "promises_are_kept",
+        "a node obeys no older epoch than it has promised, and keeps that and its logs in a crash",
     ),
     Property::always::<Atomic>("atomic", "both rows of a transaction are written, or neither"),
     Property::always::<OneShard>("one_shard", "a row is written in one shard at a time"),

@@ -1,0 +1,17 @@
+about: >
+  A busy node gives a shard away if another node then has less than it had, and else divides one in the middle of its load.
+  Rows stay on their nodes if the load is even, or if all requests are for one row.
+protocol: regions
+nodes: [A, B, C]
+config: { regions: 1, hot: 60%, heartbeat: 300ms }
+network: { latency: 1ms }
+clients: { count: 3, think: 20ms, timeout: 1s, keys: 30, mix: { get: 100% } }
+matrix:
+  load:
+    # A serves all requests for two seconds, and half of them for three.
+    one shard: { expect.measured: { busiest_node: 65%..76%, divided: 100%, handed_over: 100% } }
+    three shards: { config.regions: 3, expect.measured: { busiest_node: 33%..40%, handed_over: 0% } }
+    one row: { clients.keys: 1, expect.measured: { divided: 0%, handed_over: 0% } }
+measure: [busiest_node]
+run: { for: 5s, seeds: 0..5 }
+expect: { always: all }

@@ -1,0 +1,35 @@
+about: >
+  The nodes claim a lost shard in turn, a third of a lease apart, so one claim is enough. A replica that restarts or is cut off
+  does not disturb a home.
+protocol: regions
+nodes: [A, B, C]
+config: { regions: 1, heartbeat: 100ms, lease: 900ms }
+network: { latency: 10ms }
+disk: { fsync: 1ms }
+clients: { timeout: 5s, retry: 50ms }
+script:
+  - { at: 1050ms, through: B, do: put x 1, expect: ok }
+matrix:
+  fault:
+    # The write waits for the end of the lease and the next heartbeat timer. The messages are heartbeats, its entry, and one claim.
+    the home crashes:
+      faults: [{ crash: A, at: 1050ms }]
+      expect.measured: { latency: 900ms..1200ms, messages_per_request: 130..138 }
+    all restart:
+      faults: [{ crash: "A,B,C", at: 1s, until: 1050ms }]
+      expect.measured: { latency: 900ms..1200ms, messages_per_request: 130..138 }
+    a replica restarts:
+      faults: [{ crash: C, at: 1s, until: 1050ms }]
+      expect.measured: { latency: 40ms..45ms, moved: 0% }
+    # B claims the shard in vain: C respects the lease of A, after a restart too, when it knows of no home.
+    a replica is cut off:
+      script:
+        - { at: 1970ms, through: C, do: get x within 1ms, expect: refused }
+        - { at: 3s, through: A, do: put x 1, expect: ok }
+      faults:
+        - { partition: A | B, at: 1050ms }
+        - { crash: C, at: 1950ms, until: 1960ms }
+        - { cut: A -> C, at: 1950ms, until: 2600ms }
+      expect.measured: { moved: 0% }
+run: { for: 4s, seeds: 0..5 }
+expect: { always: all }
