@@ -92,6 +92,15 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         }),
     },
     Quantity {
+        name: "still_open",
+        about: "the share of the requests that their coordinators still keep at the end",
+        gauge: Gauge::Share(|run| {
+            let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+            let open = nodes.map(|node: &Dynamo| node.open.len() as u64).sum();
+            (open, run.history().operations().len() as u64)
+        }),
+    },
+    Quantity {
         name: "affected",
         about: "the share of all keys of which a change of the ring moves a copy",
         gauge: Gauge::Share(|run| {

@@ -1,0 +1,17 @@
+about: >
+  A request takes one round trip to the replicas, whatever its level, and a read at `one` on a replica none. No node stands in
+  for a replica that answers, and a read repairs no replica that has the result.
+protocol: dynamo
+nodes: [A, B, C]
+config: { places: 4, interval: 1h }
+network: { latency: 10ms }
+disk: { fsync: 1ms }
+clients: { count: 1, think: 200ms, timeout: 1s, retry: 1s, from: 100ms, until: 5s, keys: 5, mix: { put: 100% } }
+matrix:
+  request:
+    # Two messages to the other replicas and two back, and four in all for the first ring.
+    put: { expect.measured: { latency: 41ms..43ms, messages_per_request: 4..4.3, still_open: 0% } }
+    get: { clients.mix: { get: 100% }, expect.measured: { latency: 39ms..41ms, messages_per_request: 4..4.3, still_open: 0% } }
+    get at one: { clients.mix: { get at one: 100% }, expect.measured: { latency: 19ms..21ms, messages_per_request: 0..0.3, still_open: 0% } }
+run: { for: 6s, seeds: 0..10 }
+expect: { always: all }
