@@ -1,0 +1,22 @@
+about: >
+  The read of c1 is a second on its way, and c2 writes the key twice meanwhile. With three versions of each key the read finds
+  its snapshot. With two the snapshot is gone, and the transaction begins again.
+protocol: percolator
+nodes: [A, B]
+config: { versions: 3 }
+network: { latency: 10ms, links: { c1 -> B: { latency: 1s } } }
+clients: { count: 2, timeout: 3s, retry: 3s }
+script:
+  - { at: 100ms, by: c2, do: append y }
+  - { at: 400ms, by: c1, do: read y }
+  - { at: 600ms, by: c2, do: append y }
+  - { at: 900ms, by: c2, do: append y }
+matrix:
+  versions:
+    3: { expect.measured: { past_forgotten: 0% } }
+    2: { config.versions: 2, expect.measured: { past_forgotten: 100% } }
+run: { for: 4s, seeds: 0..10 }
+expect:
+  always: all
+  answered_within: 2500ms
+  sometimes: [read_the_past]
