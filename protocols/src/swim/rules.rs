@@ -70,10 +70,11 @@ impl Swim {
 
     /// Others say how this member is. If they doubt that it is alive, it begins another incarnation, which overrides that.
     pub(super) fn refute(&mut self, said: Status) {
-        // A member that was restarted does not know its last incarnation, and goes on after the doubted one.
         let is_doubted = said.health != Health::Alive && said.incarnation >= self.incarnation;
-        if is_doubted && !self.has(Flaw::NeverRefutes) {
-            self.incarnation = said.incarnation + 1;
+        // A member that was restarted does not know its last incarnation.
+        let is_behind = said.incarnation > self.incarnation;
+        if (is_doubted || is_behind) && !self.has(Flaw::NeverRefutes) {
+            self.incarnation = said.incarnation + u32::from(is_doubted);
             self.news.insert(self.me, 0);
         }
     }
