@@ -202,4 +202,21 @@ mod tests {
         goal.crashed(Time::from_nanos(2), NodeId(0));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
     }
+
+    #[test]
+    fn a_timeout_grows_after_a_wrong_suspicion_and_only_then() {
+        let (mut check, trusts) = (TimeoutsGrow::default(), heard(0, &[Message::Alive]));
+        let (mut node, mut cx) = (trusts.0.clone(), Context::bare(NodeId(0), 3));
+        node.on_timer(&mut cx, Timer::Silence(NodeId(1)));
+        let suspects = (node.clone(), cx.take_effects());
+        node.on_message(&mut cx, NodeId(1), Message::Alive);
+        let waits_longer = (node, cx.take_effects());
+        assert_eq!(check.observe(&step(1, 0, &trusts)), Ok(()));
+        let error = "n0 waited 50ms for n1, which was not suspected, and now 100ms";
+        assert_eq!(check.clone().observe(&step(2, 0, &waits_longer)), Err(error.into()));
+        assert_eq!(check.observe(&step(2, 0, &suspects)), Ok(()));
+        let error = "n0 waited 50ms for n1, which was suspected, and now 50ms";
+        assert_eq!(check.clone().observe(&step(3, 0, &trusts)), Err(error.into()));
+        assert_eq!(check.observe(&step(3, 0, &waits_longer)), Ok(()));
+    }
 }

@@ -114,8 +114,10 @@ impl Invariant<General> for RelaysAreSound {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::context::{Destination, Effect};
+
     use super::super::Messages;
-    use super::super::testing::{config, in_round};
+    use super::super::testing::{config, in_round, signed};
     use super::*;
     use sim_protocol_parts::testing::{Alone, step};
 
@@ -161,5 +163,22 @@ mod tests {
         assert_eq!((goal.met_since(), &*goal.waiting_for()), (None, "n1 has not decided"));
         goal.crashed(Time::from_nanos(2), NodeId(1));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
+    }
+
+    #[test]
+    fn a_relayed_order_began_at_the_commander_and_passed_no_general_twice() {
+        let relays = |message| {
+            let sends = [Effect::Send { to: Destination::Others, message }];
+            RelaysAreSound.observe(&step(1, &obeying(None), &sends))
+        };
+        let order = Order::Attack;
+        let oral = |path: [u32; 3]| relays(Message::Oral { path: path.map(NodeId).into(), order });
+        assert_eq!(oral([0, 2, 1]), Ok(()));
+        assert_eq!(oral([3, 2, 1]), Err("n1 relays Oral(attack by n3, n2, n1)".into()));
+        assert_eq!(oral([0, 1, 1]), Err("n1 relays Oral(attack by n0, n1, n1)".into()));
+        let signs =
+            |own| relays(Message::Written([signed(&[0], order), signed(&[1], own)].concat()));
+        assert_eq!(signs(order), Ok(()));
+        assert_eq!(signs(order.other()), Err("n1 relays Written(attack by n0, n1)".into()));
     }
 }

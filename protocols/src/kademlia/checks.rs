@@ -429,8 +429,8 @@ impl Goal<Kademlia> for Found {
 mod tests {
     use sim_core::id::{ClientId, RequestId};
 
-    use super::super::Number;
-    use super::super::testing::{asking, names, node};
+    use super::super::testing::{asking, names, near, node};
+    use super::super::{Number, Table};
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
@@ -509,5 +509,42 @@ mod tests {
         };
         assert_eq!(replaces(None), 0);
         assert!(replaces(Some(Flaw::ReplacesTheOldest)) > 0);
+    }
+
+    fn sends(to: u32, message: Message) -> Effect<Kademlia> {
+        Effect::Send { to: Destination::One(NodeId(to)), message }
+    }
+
+    #[test]
+    fn a_contact_that_leaves_a_ping_unanswered_is_replaced() {
+        let (mut check, mut node) = (SilentAreReplaced::default(), node(None));
+        let config = node.config;
+        node.table = Table::new(Id(0), config, None);
+        for other in [1, 2, 4, 5] {
+            node.table.see(near(other), Time::ZERO);
+        }
+        let unchanged = node.clone();
+        node.table.see(near(6), Time::ZERO + config.refresh);
+        let waits = Effect::SetTimer { timer: Timer::Ping(2), delay: config.patience.into() };
+        assert_eq!(check.observe(&step(0, &node, &[sends(4, Message::Ping), waits])), Ok(()));
+        let error = check.clone().observe(&step(0, &unchanged, &[]));
+        assert_eq!(error, Err("n0 pinged n4 in vain, and has no place for n6".into()));
+        node.rings(Timer::Ping(2));
+        assert_eq!(check.observe(&step(0, &node, &[])), Ok(()));
+    }
+
+    #[test]
+    fn a_node_that_is_asked_names_the_closest_and_notes_who_asked() {
+        let (mut check, mut node) = (LookupsAreServed::default(), node(None));
+        let question = Message::FindNode(Number(1), Id(0));
+        assert_eq!(check.observe(&step(1, &node, &[sends(0, question.clone())])), Ok(()));
+        node.hears(2, Message::Pong);
+        let answer = [sends(1, Message::Nodes(Number(1), [NodeId(2).into()].into()))];
+        let error = check.observe(&step(0, &node, &answer));
+        assert_eq!(error, Err("n0 has heard from n1, and its bucket does not show it".into()));
+        node.hears(1, question);
+        assert_eq!(check.observe(&step(0, &node, &answer)), Ok(()));
+        let error = check.observe(&step(0, &node, &[sends(1, names(&[]))]));
+        assert_eq!(error, Err("n0 names [] to n1, and [n2] are closest".into()));
     }
 }

@@ -144,10 +144,12 @@ impl Broker {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::check::Invariant;
     use sim_replicated_log::Epoch;
 
+    use super::super::checks::OnlyReplicasStore;
     use super::*;
-    use sim_protocol_parts::testing::Alone;
+    use sim_protocol_parts::testing::{Alone, step};
 
     /// The metadata in which n3 leads, and these brokers are replicas.
     fn partition(version: u64, epoch: u64, replicas: &[u32]) -> Partition {
@@ -179,5 +181,21 @@ mod tests {
         assert_eq!(node.held().last, 1);
         node.finds([Record::Partition(partition(2, 2, &[3]))]);
         assert_eq!(node.held().last, 0);
+    }
+
+    #[test]
+    fn only_a_replica_has_records() {
+        let id = sim_protocol_parts::testing::request(1);
+        let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
+        let appended = Record::Broker(Stored::Appended(record));
+        let mut node: Alone<Kraft> = Alone::new(4, 5, Config::default());
+        let mut finds = |record| {
+            node.finds([record]);
+            OnlyReplicasStore.observe(&step(4, &node, &[]))
+        };
+        assert_eq!(finds(Record::Partition(partition(1, 1, &[3, 4]))), Ok(()));
+        assert_eq!(finds(appended.clone()), Ok(()));
+        assert_eq!(finds(Record::Partition(partition(2, 2, &[3]))), Ok(()));
+        assert_eq!(finds(appended), Err("n4 is no replica, and has not deleted its log".into()));
     }
 }

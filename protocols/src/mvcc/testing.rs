@@ -64,6 +64,20 @@ fn an_open_transaction_keeps_its_versions() {
 }
 
 #[test]
+fn a_delayed_abort_or_commit_does_not_end_the_next_transaction() {
+    for end in [Request::Abort, commit(0, &[(X, Some(1))])] {
+        let open_after = |number| {
+            let mut node = node(0, None);
+            node.asked(3, Request::Begin);
+            node.asked(number, end.clone());
+            let Mvcc::Primary(primary) = &*node else { unreachable!("it is the first node") };
+            primary.open().count()
+        };
+        assert_eq!((open_after(2), open_after(4)), (1, 0), "{end:?}");
+    }
+}
+
+#[test]
 fn a_replica_waits_until_it_has_reached_the_time_of_a_read() {
     let mut replica = node(1, None);
     assert_eq!(replica.asked(1, read(Y, 1)), ["reached read_waited"]);

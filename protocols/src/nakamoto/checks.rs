@@ -478,4 +478,29 @@ mod tests {
         goal.crashed(Time::from_nanos(2), NodeId(1));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
     }
+
+    #[test]
+    fn a_payee_ships_once_for_a_confirmed_payment() {
+        let mut node = node(Config { confirmations: 1, ..Config::default() });
+        grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 0)]);
+        let error = ShipsOnce::default().observe(&step(0, &node, &[]));
+        assert_eq!(error, Err("n0 has not shipped for coin 7 to n0, which is confirmed".into()));
+        let ships = [Effect::Write { record: Record::Shipped(pay(7, 0)) }];
+        let mut check = ShipsOnce::default();
+        assert_eq!(check.observe(&step(0, &node, &ships)), Ok(()));
+        let error = check.observe(&step(0, &node, &ships));
+        assert_eq!(error, Err("n0 ships for coin 7 to n0 a second time".into()));
+    }
+
+    #[test]
+    fn a_miner_begins_anew_when_the_difficulty_changes() {
+        let config = Config { retarget: Some(1), ..Config::default() };
+        let mines = [Effect::SetTimer { timer: Timer::Found, delay: config.interval.into() }];
+        let (mut check, mut node) = (WorkIsDone::default(), node(config));
+        assert_eq!(check.observe(&step(0, &node, &mines)), Ok(()));
+        grow(&mut node, BlockId::GENESIS, 300, vec![]);
+        let error = check.observe(&step(0, &node, &[]));
+        assert_eq!(error, Err("n0 does work 1000 for a block that claims 2000".into()));
+        assert_eq!(check.observe(&step(0, &node, &mines)), Ok(()));
+    }
 }

@@ -306,7 +306,7 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
 mod tests {
     use super::super::Batch;
     use super::super::flaw::Flaw;
-    use super::super::testing::{asked, deliver, flawed, node, pre_prepare, vote};
+    use super::super::testing::{asked, deliver, effects, flawed, node, pre_prepare, vote};
     use super::*;
     use sim_protocol_parts::kv::{Command, Kv};
     use sim_protocol_parts::testing::step;
@@ -337,5 +337,40 @@ mod tests {
         let early = executes(flawed(2, Flaw::ExecutesOutOfOrder), 2, &asked(2));
         let error = check.observe(&step(2, &early, &[])).expect_err("1 is missing");
         assert_eq!(error, "n2 executed sequence number 2 instead of 1");
+    }
+
+    #[test]
+    fn a_backup_waits_for_a_request_with_a_timer() {
+        let mut backup = node(1);
+        deliver(&mut backup, pre_prepare(0, 1, &asked(1)));
+        assert_eq!(RequestsAreTimed.observe(&step(1, &backup, &[])), Ok(()));
+        backup.awaited = None;
+        let error = RequestsAreTimed.observe(&step(1, &backup, &[]));
+        assert_eq!(error, Err("n1 waits for c1#1 without a timer".into()));
+    }
+
+    #[test]
+    fn a_replica_votes_only_in_the_view_that_it_has_entered() {
+        let (mut backup, batch) = (node(2), asked(1));
+        let votes = effects(&mut backup, pre_prepare(0, 1, &batch));
+        assert_eq!(VotesInItsView.observe(&step(2, &backup, &votes)), Ok(()));
+        let vote = format!("Prepare(view 0, seq 1: {})", batch.digest());
+        for (view, entered, place) in [(1, true, "view 1"), (0, false, "before view 0")] {
+            (backup.view, backup.entered) = (View(view), entered);
+            let error = format!("n2 is backup, {place}, executed 0, and sends {vote}");
+            assert_eq!(VotesInItsView.observe(&step(2, &backup, &votes)), Err(error));
+        }
+    }
+
+    #[test]
+    fn a_replica_writes_the_proposal_that_it_votes_for() {
+        let (mut check, mut backup, batch) = (PromisesAreDurable::default(), node(1), asked(1));
+        assert_eq!(check.observe(&step(1, &backup, &[])), Ok(()));
+        let mut votes = effects(&mut backup, pre_prepare(0, 1, &batch));
+        assert_eq!(check.clone().observe(&step(1, &backup, &votes)), Ok(()));
+        votes.retain(|effect| !matches!(effect, Effect::Write { .. }));
+        let vote = format!("PrePrepare(view 0, seq 1: {})", batch.digest());
+        let error = format!("n1 has voted for {vote}, and would not know it after a restart");
+        assert_eq!(check.observe(&step(1, &backup, &votes)), Err(error));
     }
 }

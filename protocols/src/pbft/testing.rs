@@ -26,7 +26,8 @@ pub(super) fn flawed(me: u32, flaw: Flaw) -> Pbft<Kv> {
     Pbft::new(me, &cluster.with_mutant(me, flaw.name()))
 }
 
-fn effects(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Effect<Pbft<Kv>>> {
+/// The effects of a message on a node.
+pub(super) fn effects(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Effect<Pbft<Kv>>> {
     let mut cx = Context::bare(node.me, 4);
     let from = NodeId((node.me.0 + 1) % 4);
     node.on_message(&mut cx, from, message);

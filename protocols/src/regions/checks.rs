@@ -336,6 +336,8 @@ impl Goal<Server> for Replicated {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::context::{Destination, Effect};
+
     use super::super::testing::{X, ask, has, home, log, node, put};
     use super::super::{Ask, Write};
     use super::*;
@@ -353,5 +355,22 @@ mod tests {
         replica.finds([Record::Log(Shard(0), log(1, &[first, put(1, 1)]))]);
         assert!(check.observe(&step(1, &*replica, &[])).is_ok());
         assert!(check.observe(&step(0, &*home, &[])).is_ok());
+    }
+
+    #[test]
+    fn a_promise_binds_a_replica_and_survives_a_crash() {
+        let message = Message::Promise(Shard(0), Epoch(2), log(1, &[]).into());
+        let promises = [Effect::Send { to: Destination::One(NodeId(2)), message }];
+        let (mut check, unbound, mut bound) =
+            (PromisesAreKept::default(), node(1, None), node(1, None));
+        bound.finds([Record::Promised(Shard(0), Epoch(2))]);
+        let error = check.observe(&step(1, &unbound, &promises));
+        assert_eq!(error, Err("n1 is bound to Epoch(2) of shard 1, and obeys an older one".into()));
+        assert_eq!(check.observe(&step(1, &bound, &promises)), Ok(()));
+        let restarts =
+            |node: &Server| check.clone().observe(&Step { incarnation: 1, ..step(1, node, &[]) });
+        assert_eq!(restarts(&bound), Ok(()));
+        let error = "n1 obeyed Epoch(2) and had version 1.0 of shard 1, and has less after a crash";
+        assert_eq!(restarts(&unbound), Err(error.into()));
     }
 }

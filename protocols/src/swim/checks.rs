@@ -469,4 +469,21 @@ mod tests {
         complete.observe(&step(1, &told(1, dead), &[]));
         assert!(complete.met_since().is_some());
     }
+
+    #[test]
+    fn news_is_told_only_so_often_and_fits_in_a_message() {
+        let (mut check, mut node) =
+            (NewsIsBounded::new(&cluster()), Swim::new(NodeId(0), &cluster()));
+        let buries = says(0, Health::Dead);
+        for _ in 0..6 {
+            assert_eq!(check.observe(&step(0, &node, &buries)), Ok(()));
+        }
+        let error = check.observe(&step(0, &node, &buries));
+        assert_eq!(error, Err("n0 says 7 times that n2 is Dead 0".into()));
+        let later = says(1, Health::Alive);
+        assert_eq!(check.observe(&step(0, &node, &later)), Ok(()));
+        node.config.news = 0;
+        let error = check.observe(&step(0, &node, &later));
+        assert_eq!(error, Err("n0 sends n1 more than 0 items".into()));
+    }
 }

@@ -91,12 +91,14 @@ impl Invariant<Node> for NamesAreNew {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
+    use sim_core::context::{Destination, Effect};
 
+    use super::super::Attempt;
     use super::super::testing::{attempt, node};
     use super::*;
     use sim_protocol_parts::kv::Key;
-    use sim_protocol_parts::testing::step;
+    use sim_protocol_parts::testing::{request, step};
+    use sim_protocol_parts::transactions::List;
 
     const FILE: File = File { by: NodeId(2), number: 5 };
 
@@ -124,5 +126,21 @@ mod tests {
         assert_eq!(check.observe(&step(0, &catalogue, &commits(1, 0))), Ok(()));
         let error = check.observe(&step(1, &store, &removes)).expect_err("it is needed");
         assert_eq!(error, "the current snapshot has the file n2.5 for x, which was removed");
+    }
+
+    #[test]
+    fn a_number_serves_one_request() {
+        let (mut check, engine) = (NamesAreNew::default(), node(2, None));
+        let mut sends = |message| {
+            check.observe(&step(2, &engine, &[Effect::Send { to: Destination::Others, message }]))
+        };
+        let writes = |attempt| Message::Write(attempt, vec![(FILE, List([].into()))]);
+        let next = |number| Attempt { id: request(2), ..attempt(number) };
+        assert_eq!(sends(Message::Load(attempt(1))), Ok(()));
+        assert_eq!(sends(writes(attempt(1))), Ok(()));
+        assert_eq!(sends(Message::Load(next(6))), Ok(()));
+        let error = |number| Err(format!("n2 uses the number {number} for c1#1 and for c1#2"));
+        assert_eq!(sends(Message::Load(next(1))), error(1));
+        assert_eq!(sends(writes(next(6))), error(5));
     }
 }

@@ -208,4 +208,20 @@ mod tests {
         let error = comes_back(1, &stores[0]).expect_err("the log of another node");
         assert_eq!(error, "n1 recovered a state that differs from its log up to entry 1");
     }
+
+    #[test]
+    fn a_segment_that_the_snapshot_covers_is_removed() {
+        let begins = |file: &str| Effect::Write {
+            record: Call::Write { file: file.into(), at: 0, bytes: Vec::new() },
+        };
+        let (mut check, (mut node, _)) =
+            (CoveredFilesGo::default(), Node::starting(1, Files::default()));
+        assert_eq!(check.observe(&step(0, &node.process, &[begins("log.1")])), Ok(()));
+        node.asked(0, "put x 1");
+        node.synced(1);
+        let error = check.clone().observe(&step(0, &node.process, &[begins("log.2")]));
+        assert_eq!(error, Err("n0 has not removed log.1, which its snapshot covers".into()));
+        let removes = Effect::Write { record: Call::Remove { file: "log.1".into() } };
+        assert_eq!(check.observe(&step(0, &node.process, &[removes, begins("log.2")])), Ok(()));
+    }
 }
