@@ -53,7 +53,7 @@ fn each_exercise_has_a_skeleton_in_each_language_without_the_answer() {
         }
         assert!(!place.at(&format!("{name}/exercise.yaml")).exists(), "it names the mistakes");
     }
-    assert!(place.sim(&["learn"]).words().contains("A lock with leases 0 of 7"));
+    assert!(place.sim(&["learn"]).words().contains("A lock with leases 0 of 8"));
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn a_folder_that_cannot_be_judged_has_a_mark_too() {
         without_tools(&place, &["learn", "lock", "--format", "csv", "--mark", "=1+1", "huge"]);
     let mut table = csv::Reader::from_reader(said.out.as_bytes());
     let rows: Vec<Vec<String>> = table.deserialize().map(Result::unwrap).collect();
-    assert_eq!(rows[0][..5], ["./=1+1", "lock", "", "0", "7"], "{said:#?}");
+    assert_eq!(rows[0][..5], ["./=1+1", "lock", "", "0", "8"], "{said:#?}");
     assert!(rows[1][6].ends_with("solution.rs has more than a megabyte"), "{said:#?}");
 
     // A missing compiler is no fault of a learner.
