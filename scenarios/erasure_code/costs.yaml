@@ -21,5 +21,12 @@ matrix:
       expect.measured: { messages_per_request: 12 }
     # Each disk sends four lists of its objects, and none has anything to restore.
     nothing to heal: { config.heal: 220ms, expect.measured: { messages_per_request: 31 } }
+    # D misses its shard, but hears that the version is complete. It is healed all the same, so C and D alone restore x.
+    complete without a shard:
+      config.heal: 20ms
+      script:
+        - { at: 0s, through: A, do: put x 1, expect: ok }
+        - { at: 600ms, through: C, do: get x, expect: value 1 }
+      faults: [{ cut: A -> D, at: 1500us, until: 3500us }, { crash: "A,B", at: 500ms }]
 run: { for: 1s, seeds: 0..10 }
 expect: { always: all }
