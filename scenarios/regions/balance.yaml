@@ -12,6 +12,20 @@ matrix:
     one shard: { expect.measured: { busiest_node: 65%..76%, divided: 100%, handed_over: 100% } }
     three shards: { config.regions: 3, expect.measured: { busiest_node: 33%..40%, handed_over: 0% } }
     one row: { clients.keys: 1, expect.measured: { divided: 0%, handed_over: 0% } }
+    # A has two shards with two requests each, B has two requests, and C none. C would then have less than the four of A,
+    # and B would not.
+    one idle node:
+      config.regions: 2
+      clients: { timeout: 1s }
+      script:
+        - { at: 500ms, through: A, do: split z, expect: ok }
+        - { at: 600ms, through: B, do: get y, expect: ok }
+        - { at: 700ms, through: B, do: get y, expect: ok }
+        - { at: 1100ms, through: A, do: get x, expect: ok }
+        - { at: 1200ms, through: A, do: get x, expect: ok }
+        - { at: 1300ms, through: A, do: get z, expect: ok }
+        - { at: 1400ms, through: A, do: get z, expect: ok }
+      expect.measured: { handed_over: 100% }
 measure: [busiest_node]
 run: { for: 5s, seeds: 0..5 }
 expect: { always: all }

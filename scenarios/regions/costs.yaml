@@ -73,5 +73,27 @@ matrix:
       disk.fsync: 50ms
       script: [{ at: 1005ms, through: A, do: put x 1, expect: ok }]
       expect.measured: { latency: 120ms..125ms }
+    # The retry after 100 ms sends the lost request for the lock again, long before a heartbeat. Then as in `put both`.
+    a retried transaction:
+      clients.retry: 100ms
+      script: [{ at: 1200ms, through: A, do: "put x,y 1", expect: ok }]
+      faults: [{ drop: true, when: { message: Prepare, times: 1 } }]
+      expect.measured: { latency: 160ms..169ms }
+    # The answer is lost. The retry after 15 ms finds the entry not yet committed, and is answered in two hops.
+    a retried asynchronous write:
+      clients.retry: 15ms
+      script: [{ at: 1200ms, through: B, do: put x 1 async, expect: ok }]
+      faults: [{ drop: true, when: { message: Answer, times: 1 } }]
+      expect.measured: { latency: 35ms..39ms }
+    # No heartbeat has returned a time yet, so the copy is as old as the run. The bound includes that age: no hop.
+    a copy as old as the bound:
+      script: [{ at: 500ms, through: B, do: get x within 500ms, expect: ok }]
+      expect.measured: { latency: 0ms..1ms }
+    # Two shards with three other replicas in all: 12 messages. B has no copy of x and asks A and C. A answers, and C passes
+    # nothing on.
+    get of a pinned row:
+      config: { heartbeat: 1s, lease: 5s, regions: 2, pinned: 1 }
+      script: [{ at: 1200ms, through: B, do: get x, expect: ok }]
+      expect.measured: { latency: 20ms..21ms, messages_per_request: 15 }
 run: { for: 1900ms, seeds: 0..5 }
 expect: { always: all }

@@ -31,5 +31,13 @@ matrix:
         - { crash: C, at: 1950ms, until: 1960ms }
         - { cut: A -> C, at: 1950ms, until: 2600ms }
       expect.measured: { moved: 0% }
+    # C is down, so the first turn is that of A: a lease and a third after it gave the shard up, at 2250 ms. It claims at its next
+    # heartbeat timer, 1250 ms after the request. The retry 50 ms later moves the shard in about 60 ms.
+    a hand-over is lost:
+      script: [{ at: 1050ms, through: A, do: move x B, expect: ok }]
+      faults:
+        - { crash: C, at: 1050ms }
+        - { drop: true, when: { message: HandOver, times: 1 } }
+      expect.measured: { latency: 1300ms..1400ms }
 run: { for: 4s, seeds: 0..5 }
 expect: { always: all }
