@@ -55,7 +55,9 @@ impl Expected {
     /// The mistake and, after a semicolon, its remedy.
     pub(crate) fn read(name: &'static str, sort: Sort, text: &str) -> Result<Self, String> {
         let ends = match sort {
-            Sort::Point | Sort::Share => ends(text, |it: Chance| f64::from(it.ppm()) / 1e6),
+            Sort::Point => chances(text),
+            // A share, such as the messages for each comparison, may be more than the whole.
+            Sort::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
             Sort::Lengths => ends(text, |it: Duration| it.as_nanos() as f64 / 1e9),
             Sort::Number => numbers(text),
         };
@@ -79,6 +81,16 @@ where
     Ok([from, to].map(in_units))
 }
 
+fn chances(text: &str) -> Result<[f64; 2], String> {
+    ends(text, |it: Chance| f64::from(it.ppm()) / 1e6)
+}
+
+fn percentages(text: &str) -> Option<[f64; 2]> {
+    let (from, to) = text.split_once("..").unwrap_or((text, text));
+    let bare = format!("{}..{}", from.trim().strip_suffix('%')?, to.trim().strip_suffix('%')?);
+    Some(numbers(&bare).ok().filter(|[least, _]| *least >= 0.0)?.map(|end| end / 100.0))
+}
+
 fn numbers(text: &str) -> Result<[f64; 2], String> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let number = |text: &str| text.trim().replace('_', "").parse::<f64>().ok();
@@ -98,6 +110,7 @@ mod tests {
         let read = |sort, text| Expected::read("x", sort, text);
         let includes = |sort, text, value| read(sort, text).map(|it| it.includes(value));
         assert_eq!(includes(Sort::Share, "30%..45%", 0.3), Ok(true));
+        assert_eq!(includes(Sort::Share, "90%..400%", 4.0), Ok(true));
         assert_eq!(includes(Sort::Point, "30%..45%", 0.451), Ok(false));
         assert_eq!(includes(Sort::Number, "4..8.5", 8.5), Ok(true));
         assert_eq!(includes(Sort::Number, "1_000", 1_000.0), Ok(true));
@@ -106,6 +119,7 @@ mod tests {
         assert_eq!(includes(Sort::Lengths, "300ms", 0.300_000_001), Ok(false));
         for (sort, text) in [
             (Sort::Share, "0.3..0.45"),
+            (Sort::Point, "400%"),
             (Sort::Number, "30%"),
             (Sort::Number, "8..4"),
             (Sort::Number, "NaN"),
