@@ -1,5 +1,5 @@
 about: >
-  What do two replicas send each other, and what do they keep? Each message takes 1 ms. Unless a case says otherwise, a
+  Two replicas send each other only the copies that differ, and keep them. Each message takes 1 ms. Unless a case says otherwise, a
   node compares only when it starts, so no later comparison makes up for a mistake.
 protocol: causal_store
 nodes: [A, B]
