@@ -59,7 +59,7 @@ impl Expected {
             // A share, such as the messages for each comparison, may be more than the whole.
             Sort::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
             Sort::Lengths => ends(text, |it: Duration| it.as_nanos() as f64 / 1e9),
-            Sort::Number => numbers(text),
+            Sort::Number => numbers(text, ""),
         };
         Ok(Self { name, ends: ends?, text: text.into() })
     }
@@ -86,14 +86,13 @@ fn chances(text: &str) -> Result<[f64; 2], String> {
 }
 
 fn percentages(text: &str) -> Option<[f64; 2]> {
-    let (from, to) = text.split_once("..").unwrap_or((text, text));
-    let bare = format!("{}..{}", from.trim().strip_suffix('%')?, to.trim().strip_suffix('%')?);
-    Some(numbers(&bare).ok().filter(|[least, _]| *least >= 0.0)?.map(|end| end / 100.0))
+    Some(numbers(text, "%").ok().filter(|[least, _]| *least >= 0.0)?.map(|end| end / 100.0))
 }
 
-fn numbers(text: &str) -> Result<[f64; 2], String> {
+fn numbers(text: &str, unit: &str) -> Result<[f64; 2], String> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
-    let number = |text: &str| text.trim().replace('_', "").parse::<f64>().ok();
+    let number =
+        |text: &str| text.trim().strip_suffix(unit)?.trim().replace('_', "").parse::<f64>().ok();
     match number(from).zip(number(to)) {
         Some((from, to)) if from <= to => Ok([from, to]),
         Some((from, to)) => Err(format!("the range is reversed; write `{to}..{from}`")),
