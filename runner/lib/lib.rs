@@ -7,7 +7,6 @@
     target_family = "wasm",
     expect(dead_code, unused_imports, reason = "the commands use it")
 )]
-#![cfg_attr(not(feature = "debugger"), allow(dead_code, reason = "the debugger uses it"))]
 
 // The folders, from the top down; a file imports from its own folder and from those below it, never from one above
 // (`tests/tidy.rs`):

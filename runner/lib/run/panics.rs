@@ -49,6 +49,7 @@ pub(crate) fn hint_with(hint: impl Fn(u64) -> String + Send + Sync + 'static) {
 }
 
 /// Calls this before a bug in the tool is printed.
+#[cfg_attr(not(feature = "debugger"), expect(dead_code, reason = "the debugger uses it"))]
 pub(crate) fn first(what: fn()) {
     // There is one screen, and one way to restore it.
     let _ = FIRST.set(what);

@@ -10,6 +10,7 @@ pub(crate) struct Playable<'a> {
     catalogue: &'a Catalogue,
     /// The scenario, with the world that the seed drew written out.
     written: Source,
+    #[cfg_attr(not(feature = "debugger"), expect(dead_code, reason = "the debugger uses it"))]
     pub(crate) seed: u64,
 }
 
@@ -54,6 +55,7 @@ impl<'a> Playable<'a> {
 
 impl Played {
     /// Runs it and records all events with their causes.
+    #[cfg_attr(not(feature = "debugger"), expect(dead_code, reason = "the debugger uses it"))]
     pub(crate) fn chronicle(&self, seed: u64) -> Chronicle {
         self.scenario.chronicle(seed, None)
     }

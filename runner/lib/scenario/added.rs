@@ -25,11 +25,13 @@ pub(crate) const LISTS: [&str; 3] = ["faults", "script", "schedule"];
 
 impl Added {
     /// A decision that goes otherwise.
+    #[cfg_attr(not(feature = "debugger"), expect(dead_code, reason = "the debugger uses it"))]
     pub(crate) fn decision(entry: &Entry) -> Self {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
     }
 
     /// An entry as typed. It happens right after this time, unless it names a time or an event.
+    #[cfg_attr(not(feature = "debugger"), expect(dead_code, reason = "the debugger uses it"))]
     pub(crate) fn typed(to: &'static str, entry: &str, now: Time) -> Self {
         let typed = Self { to, entry: entry.into() };
         // An error in the entry is reported when it is added.
