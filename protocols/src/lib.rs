@@ -12,207 +12,74 @@
 
 #![forbid(unsafe_code)]
 
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_ben_or as ben_or;
-#[doc(inline)]
-pub use sim_bracha as bracha;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_byzantine_generals as byzantine_generals;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_cache as cache;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_causal_memory as causal_memory;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_causal_store as causal_store;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_circuit_breaker as circuit_breaker;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_clocks as clocks;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_consistent_hashing as consistent_hashing;
 use sim_core::engine::Engine;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_crdt as crdt;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_dynamo as dynamo;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_erasure_code as erasure_code;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_gossip as gossip;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_hash_ring as hash_ring;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_kademlia as kademlia;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_kraft as kraft;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_lock_manager as lock_manager;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_lock_service as lock_service;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_multi_paxos as multi_paxos;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_mvcc as mvcc;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_nakamoto as nakamoto;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_paxos as paxos;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_pbft as pbft;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_percolator as percolator;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_primary_backup as primary_backup;
 #[doc(inline)]
 pub use sim_protocol_parts::{
     client, copies, dots, kv, machine, replica, request, ring, sessions, state, transactions,
 };
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_query_tasks as query_tasks;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_quorum_store as quorum_store;
-#[doc(inline)]
-pub use sim_raft as raft;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_regions as regions;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_registry as registry;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_replicated_log as replicated_log;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_retries as retries;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_saga as saga;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_shared_text as shared_text;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_swim as swim;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_table_commits as table_commits;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_transfers as transfers;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_two_phase_commit as two_phase_commit;
-#[cfg(feature = "all")]
-#[doc(inline)]
-pub use sim_write_ahead_log as write_ahead_log;
 
-/// The engine for each protocol of the catalogue, in the order of its table. Without the feature
-/// `all`, Raft and reliable broadcast.
-#[must_use]
-pub fn engines() -> Vec<Box<dyn Engine>> {
-    vec![
-        raft::engine(),
-        bracha::engine(),
-        #[cfg(feature = "all")]
-        multi_paxos::engine(),
-        #[cfg(feature = "all")]
-        primary_backup::engine(),
-        #[cfg(feature = "all")]
-        replicated_log::engine(),
-        #[cfg(feature = "all")]
-        kraft::engine(),
-        #[cfg(feature = "all")]
-        quorum_store::engine(),
-        #[cfg(feature = "all")]
-        causal_store::engine(),
-        #[cfg(feature = "all")]
-        causal_memory::engine(),
-        #[cfg(feature = "all")]
-        consistent_hashing::engine(),
-        #[cfg(feature = "all")]
-        hash_ring::engine(),
-        #[cfg(feature = "all")]
-        dynamo::engine(),
-        #[cfg(feature = "all")]
-        cache::engine(),
-        #[cfg(feature = "all")]
-        erasure_code::engine(),
-        #[cfg(feature = "all")]
-        regions::engine(),
-        #[cfg(feature = "all")]
-        transfers::engine(),
-        #[cfg(feature = "all")]
-        kademlia::engine(),
-        #[cfg(feature = "all")]
-        gossip::engine(),
-        #[cfg(feature = "all")]
-        swim::engine(),
-        #[cfg(feature = "all")]
-        shared_text::engine(),
-        #[cfg(feature = "all")]
-        crdt::engine(),
-        #[cfg(feature = "all")]
-        pbft::engine(),
-        #[cfg(feature = "all")]
-        paxos::engine(),
-        #[cfg(feature = "all")]
-        two_phase_commit::engine(),
-        #[cfg(feature = "all")]
-        saga::engine(),
-        #[cfg(feature = "all")]
-        circuit_breaker::engine(),
-        #[cfg(feature = "all")]
-        retries::engine(),
-        #[cfg(feature = "all")]
-        percolator::engine(),
-        #[cfg(feature = "all")]
-        mvcc::engine(),
-        #[cfg(feature = "all")]
-        lock_manager::engine(),
-        #[cfg(feature = "all")]
-        lock_service::engine(),
-        #[cfg(feature = "all")]
-        registry::engine(),
-        #[cfg(feature = "all")]
-        table_commits::engine(),
-        #[cfg(feature = "all")]
-        query_tasks::engine(),
-        #[cfg(feature = "all")]
-        write_ahead_log::engine(),
-        #[cfg(feature = "all")]
-        ben_or::engine(),
-        #[cfg(feature = "all")]
-        byzantine_generals::engine(),
-        #[cfg(feature = "all")]
-        nakamoto::engine(),
-        #[cfg(feature = "all")]
-        clocks::engine(),
-    ]
+/// Exports the crate of each protocol under the protocol's name, and lists their engines.
+macro_rules! catalogue {
+    (always: $($first:ident as $always:ident),+; all: $($further:ident as $name:ident,)+) => {
+        $(
+            #[doc(inline)]
+            pub use $first as $always;
+        )+
+        $(
+            #[cfg(feature = "all")]
+            #[doc(inline)]
+            pub use $further as $name;
+        )+
+
+        /// The engine for each protocol of the catalogue, in the order of its table. Without the feature `all`, Raft
+        /// and reliable broadcast.
+        #[must_use]
+        pub fn engines() -> Vec<Box<dyn Engine>> {
+            vec![$($always::engine(),)+ $(#[cfg(feature = "all")] $name::engine(),)+]
+        }
+    };
+}
+
+catalogue! {
+    always:
+    sim_raft as raft,
+    sim_bracha as bracha;
+    all:
+    sim_multi_paxos as multi_paxos,
+    sim_primary_backup as primary_backup,
+    sim_replicated_log as replicated_log,
+    sim_kraft as kraft,
+    sim_quorum_store as quorum_store,
+    sim_causal_store as causal_store,
+    sim_causal_memory as causal_memory,
+    sim_consistent_hashing as consistent_hashing,
+    sim_hash_ring as hash_ring,
+    sim_dynamo as dynamo,
+    sim_cache as cache,
+    sim_erasure_code as erasure_code,
+    sim_regions as regions,
+    sim_transfers as transfers,
+    sim_kademlia as kademlia,
+    sim_gossip as gossip,
+    sim_swim as swim,
+    sim_shared_text as shared_text,
+    sim_crdt as crdt,
+    sim_pbft as pbft,
+    sim_paxos as paxos,
+    sim_two_phase_commit as two_phase_commit,
+    sim_saga as saga,
+    sim_circuit_breaker as circuit_breaker,
+    sim_retries as retries,
+    sim_percolator as percolator,
+    sim_mvcc as mvcc,
+    sim_lock_manager as lock_manager,
+    sim_lock_service as lock_service,
+    sim_registry as registry,
+    sim_table_commits as table_commits,
+    sim_query_tasks as query_tasks,
+    sim_write_ahead_log as write_ahead_log,
+    sim_ben_or as ben_or,
+    sim_byzantine_generals as byzantine_generals,
+    sim_nakamoto as nakamoto,
+    sim_clocks as clocks,
 }

@@ -4,10 +4,9 @@ use proc_macro2::TokenStream;
 use quote::quote;
 use syn::meta::ParseNestedMeta;
 use syn::punctuated::Punctuated;
-use syn::{
-    Attribute, Data, DeriveInput, Error, Expr, ExprLit, Ident, Lit, LitStr, Meta, MetaNameValue,
-    Result, Token, Variant,
-};
+use syn::{Data, DeriveInput, Error, Ident, LitStr, Result, Token, Variant};
+
+use crate::attributes::{first_paragraph, of_name};
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { vis, ident, data, .. } = input;
@@ -105,30 +104,9 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
     Ok((name, row))
 }
 
-/// The attributes of this name.
-fn of_name<'a>(attributes: &'a [Attribute], name: &str) -> impl Iterator<Item = &'a Attribute> {
-    attributes.iter().filter(move |attribute| attribute.path().is_ident(name))
-}
-
 /// The text that a key of an attribute has.
 fn text(key: &ParseNestedMeta<'_>) -> Result<String> {
     Ok(key.value()?.parse::<LitStr>()?.value())
-}
-
-/// The first paragraph of the documentation, as a list has it: without a capital and a full stop.
-fn first_paragraph(attributes: &[Attribute]) -> Option<String> {
-    let lines = of_name(attributes, "doc").map_while(|attribute| match &attribute.meta {
-        Meta::NameValue(MetaNameValue {
-            value: Expr::Lit(ExprLit { lit: Lit::Str(line), .. }),
-            ..
-        }) => Some(line.value().trim().to_owned()).filter(|line| !line.is_empty()),
-        _ => None,
-    });
-    let paragraph = lines.collect::<Vec<_>>().join(" ");
-    let sentence = paragraph.strip_suffix('.').unwrap_or(&paragraph);
-    let mut letters = sentence.chars();
-    let first = letters.next()?;
-    Some(first.to_lowercase().chain(letters).collect())
 }
 
 /// `CountsOldVotes` as `counts_old_votes`: the rule of serde's `rename_all`.

@@ -1,8 +1,10 @@
-//! Derives what a scenario can name from the enums that declare it: the kinds of messages, the timers and the flaws of
-//! a protocol. `sim_core::subject` exports these macros, with examples.
+//! Derives what a scenario can name from the types that declare it: the kinds of messages, the timers, the properties
+//! and the flaws of a protocol. `sim_core::subject` exports these macros, with examples.
 
 #![forbid(unsafe_code)]
 
+mod attributes;
+mod described;
 mod flaws;
 mod named;
 
@@ -37,6 +39,14 @@ pub fn named(input: TokenStream) -> TokenStream {
 pub fn flaws(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
     tokens(flaws::derive(&input))
+}
+
+/// Derives the name and the meaning of a property from the first paragraph of its checker's documentation, which has the
+/// form ``/// `NAME`: what it promises.``
+#[proc_macro_derive(Described)]
+pub fn described(input: TokenStream) -> TokenStream {
+    let input = parse_macro_input!(input as DeriveInput);
+    tokens(described::derive(&input))
 }
 
 fn tokens(derived: Result<proc_macro2::TokenStream>) -> TokenStream {

@@ -1,18 +1,13 @@
 //! The invariants and the goal of consensus.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::wire::{Message, Value};
 use super::{BenOr, Timer};
-use sim_protocol_parts::waiting::Waiting;
 
 /// `agreement`: no two nodes decide differently.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
     first: Option<(NodeId, Value)>,
 }
@@ -29,7 +24,7 @@ impl Invariant<BenOr> for Agreement {
 }
 
 /// `validity`: only values that a client proposed are decided.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Validity {
     told: Vec<Value>,
 }
@@ -59,7 +54,7 @@ const fn first_report(message: &Message) -> Option<Value> {
 }
 
 /// `one_vote`: no two nodes vote for different values in a round.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneVote {
     first: BTreeMap<u32, (NodeId, Value)>,
 }
@@ -81,7 +76,7 @@ impl Invariant<BenOr> for OneVote {
 }
 
 /// `decides`: every node that is up has decided.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Decides {
     undecided: Waiting<()>,
 }
@@ -111,9 +106,10 @@ impl Goal<BenOr> for Decides {
     }
 }
 
-/// `timeouts_grow`: a node waits longer for the heartbeats of another one each time that it has suspected it wrongly, and
-/// only then. So its detector is right in the end (Chandra and Toueg 1996, §9.1).
-#[derive(Clone, Default, Hash, Debug)]
+/// `timeouts_grow`: a node waits longer for another one each time that it has suspected it wrongly, and only then.
+///
+/// So its detector is right in the end (Chandra and Toueg 1996, §9.1).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct TimeoutsGrow {
     /// The timeout of each node for each other one, and whether it has run out.
     timeouts: BTreeMap<(NodeId, NodeId), (Duration, bool)>,

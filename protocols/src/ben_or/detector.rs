@@ -1,9 +1,7 @@
 //! A failure detector. If messages have a greatest delay, however little is known of it, correct
 //! nodes are suspected only for a while (Chandra and Toueg 1996, Figure 10).
 
-use sim_core::Context;
-use sim_core::id::NodeId;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::Message;
 use super::{BenOr, Timer};

@@ -1,6 +1,6 @@
 //! The flaws of consensus that a scenario can configure.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: believes_the_poll }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

@@ -49,14 +49,7 @@ mod scheduler;
 mod subject;
 mod wire;
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Never, Protocol};
-use sim_core::subject::Named;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use self::detector::Detector;
 use self::rounds::Received;
@@ -66,12 +59,7 @@ pub use self::released::Flaw;
 pub use self::subject::BinaryConsensus;
 pub use self::wire::{Message, Phase, Request, Value};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<BinaryConsensus>()
-}
+sim_protocol_parts::engine!(BinaryConsensus);
 
 /// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]

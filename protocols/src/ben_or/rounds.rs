@@ -1,9 +1,6 @@
 //! The rounds, in the order of a run without faults (Ben-Or 1983, Protocol A).
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::rules::receive;
 use super::wire::{Message, Phase, Value};
@@ -49,7 +46,7 @@ impl BenOr {
         });
         if self.config.escape == Escape::Timeout {
             let longer = self.config.timeout.as_nanos().saturating_mul(u64::from(round));
-            cx.set_timer(Timer::Patience, sim_core::Duration::from_nanos(longer));
+            cx.set_timer(Timer::Patience, Duration::from_nanos(longer));
         }
     }
 

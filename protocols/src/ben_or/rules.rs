@@ -1,8 +1,7 @@
 //! The rules on which the consensus rests. Each begins with its reason and the correct line; the flaws that break it
 //! follow.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::rounds::{Received, count};

@@ -1,9 +1,9 @@
 //! The adversarial scheduler that keeps consensus undecided, as Fischer, Lynch and Paterson (1985)
 //! prove possible.
 
-use sim_core::id::NodeId;
 use sim_core::scheduler::Due;
 use sim_core::subject::Scheduler;
+use sim_protocol_parts::prelude::*;
 
 use super::subject::BinaryConsensus;
 use super::wire::{Message, Phase, Value};

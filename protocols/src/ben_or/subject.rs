@@ -1,11 +1,7 @@
 //! The subject `ben_or`: binary consensus.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{
-    self, ExploreOf, Operations, OperationsOf, Point, Property, Scheduler, Subject,
-};
+use sim_core::subject::Scheduler;
+use sim_protocol_parts::prelude::*;
 
 use super::checks::TimeoutsGrow;
 use super::flaw::Flaw;
@@ -13,7 +9,6 @@ use super::released::MUTANTS;
 use super::scheduler::SCHEDULERS;
 use super::wire::{Message, Request, Value};
 use super::{Agreement, BenOr, Config, Decides, OneVote, Timer, Validity, quorum};
-use sim_protocol_parts::tables::point;
 
 /// Ben-Or's binary consensus.
 #[derive(Clone, Copy, Debug)]
@@ -76,12 +71,9 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<BinaryConsensus>] = &[
-    Property::always::<OneVote>("one_vote", "no two nodes vote for different values in a round"),
-    Property::always::<Agreement>("agreement", "no two nodes decide differently"),
-    Property::always::<Validity>("validity", "only values that a client proposed are decided"),
-    Property::always::<TimeoutsGrow>(
-        "timeouts_grow",
-        "a node waits longer for another one each time that it has suspected it wrongly, and only then",
-    ),
-    Property::eventually::<Decides>("decides", "every node that is up has decided"),
+    Property::invariant::<OneVote>(),
+    Property::invariant::<Agreement>(),
+    Property::invariant::<Validity>(),
+    Property::invariant::<TimeoutsGrow>(),
+    Property::goal::<Decides>(),
 ];

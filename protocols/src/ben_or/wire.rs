@@ -1,15 +1,16 @@
 //! Messages between nodes.
 
-use std::fmt;
-
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// The values to decide between: 0 and 1.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[display("{self:?}")]
 pub enum Value {
     /// 0.
+    #[debug("0")]
     Zero,
     /// 1.
+    #[debug("1")]
     One,
 }
 
@@ -19,7 +20,8 @@ impl Value {
 }
 
 /// A client's proposal to a node.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("propose {_0}")]
 pub struct Request(pub Value);
 
 /// The two phases of a round.
@@ -54,27 +56,6 @@ pub enum Message {
     Decided(Value),
     /// A heartbeat.
     Alive,
-}
-
-impl fmt::Display for Value {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Zero => "0",
-            Self::One => "1",
-        })
-    }
-}
-
-impl fmt::Debug for Value {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "propose {}", self.0)
-    }
 }
 
 impl fmt::Debug for Message {

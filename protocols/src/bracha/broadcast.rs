@@ -1,9 +1,6 @@
 //! The steps of a broadcast, in the order of a run without faults (Bracha 1987, Figure 2).
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::Bracha;
 use super::rules::count;

@@ -1,15 +1,10 @@
 //! The invariants and goals of reliable broadcast. Byzantine nodes are not shown to them, and need
 //! not deliver anything.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Id, Message, Value};
 use super::{Bracha, Broadcast};
-use sim_core::context::Effect;
 
 /// The broadcasts that a step may have changed: those of its messages, and the one that it delivered. Other steps change
 /// nothing that is judged.
@@ -30,8 +25,8 @@ const fn id_of(message: &Message) -> Id {
     *id
 }
 
-/// `agreement`: no two honest nodes deliver different values of one broadcast.
-#[derive(Clone, Default, Hash, Debug)]
+/// `agreement`: no two honest nodes deliver different values of a broadcast.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
     delivered: BTreeMap<Id, (NodeId, Value)>,
 }
@@ -56,9 +51,10 @@ impl Invariant<Bracha> for Agreement {
     }
 }
 
-/// `one_ready_value`: no two honest nodes are ready for different values of one broadcast (Bracha
-/// 1987, Lemma 2).
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_ready_value`: no two honest nodes are ready for different values of a broadcast.
+///
+/// See Bracha 1987, Lemma 2.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneReadyValue {
     ready: BTreeMap<Id, (NodeId, Value)>,
 }
@@ -83,9 +79,8 @@ impl Invariant<Bracha> for OneReadyValue {
     }
 }
 
-/// `integrity`: an honest node delivers a value in the name of an honest origin only if that
-/// broadcast it, and never delivers a second one.
-#[derive(Clone, Default, Hash, Debug)]
+/// `integrity`: honest nodes deliver only what an honest origin broadcast, and only once.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Integrity {
     begun: BTreeMap<Id, Value>,
     delivered: BTreeMap<(NodeId, Id), Value>,
@@ -199,8 +194,8 @@ impl Deliveries {
     }
 }
 
-/// `totality`: if one honest node delivers a broadcast, all do.
-#[derive(Clone, Default, Hash, Debug)]
+/// `totality`: if one honest node delivers a broadcast, all honest nodes do.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Totality(Deliveries);
 
 impl Goal<Bracha> for Totality {
@@ -226,7 +221,7 @@ impl Goal<Bracha> for Totality {
 }
 
 /// `validity`: all honest nodes deliver what an honest node broadcasts.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Validity {
     deliveries: Deliveries,
 }

@@ -1,6 +1,6 @@
 //! The flaws of reliable broadcast that a scenario can configure.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: echo_by_majority }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

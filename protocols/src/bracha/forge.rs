@@ -1,8 +1,6 @@
 //! Forged messages of a Byzantine node.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
-use sim_core::subject::Forgery;
+use sim_protocol_parts::prelude::*;
 
 use super::Bracha;
 use super::subject::ReliableBroadcast;

@@ -42,13 +42,8 @@ mod rules;
 mod subject;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Never, Protocol};
 use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::prelude::*;
 
 pub use self::broadcast::Broadcast;
 pub use self::checks::{Agreement, Integrity, OneReadyValue, Totality, Validity};
@@ -56,12 +51,7 @@ pub use self::released::Flaw;
 pub use self::subject::ReliableBroadcast;
 pub use self::wire::{Id, Message, Request, Value};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ReliableBroadcast>()
-}
+sim_protocol_parts::engine!(ReliableBroadcast);
 
 /// The configuration of a node.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Deserialize)]

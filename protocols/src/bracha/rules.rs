@@ -1,10 +1,10 @@
 //! The rules on which the broadcast rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::flaws::count_silent;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{Bracha, Id, tolerated};
-use sim_protocol_parts::flaws::count_silent;
 
 impl Bracha {
     /// Only the origin can begin a broadcast in its name.

@@ -1,18 +1,12 @@
 //! The subject `bracha`: reliable broadcast.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{
-    self, ExploreOf, Forgery, Operations, OperationsOf, Point, Property, Subject,
-};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Request, Value};
 use super::{Agreement, Bracha, Config, Integrity, OneReadyValue, Totality, Validity, tolerated};
-use sim_protocol_parts::tables::point;
 
 /// Bracha's reliable broadcast.
 #[derive(Clone, Copy, Debug)]
@@ -68,24 +62,9 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ReliableBroadcast>] = &[
-    Property::always::<OneReadyValue>(
-        "one_ready_value",
-        "no two honest nodes are ready for different values of a broadcast",
-    ),
-    Property::always::<Agreement>(
-        "agreement",
-        "no two honest nodes deliver different values of a broadcast",
-    ),
-    Property::always::<Integrity>(
-        "integrity",
-        "honest nodes deliver only what an honest origin broadcast, and only once",
-    ),
-    Property::eventually::<Totality>(
-        "totality",
-        "if one honest node delivers a broadcast, all honest nodes do",
-    ),
-    Property::eventually::<Validity>(
-        "validity",
-        "all honest nodes deliver what an honest node broadcasts",
-    ),
+    Property::invariant::<OneReadyValue>(),
+    Property::invariant::<Agreement>(),
+    Property::invariant::<Integrity>(),
+    Property::goal::<Totality>(),
+    Property::goal::<Validity>(),
 ];

@@ -1,15 +1,15 @@
 //! The invariants and the goal of the generals. Traitors are not shown to them, and need not
 //! decide.
 
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::time::Time;
-
-use super::{COMMANDER, General, Message, Order};
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;
 
-/// `same_order`: all loyal lieutenants obey the same order (IC1).
-#[derive(Clone, Default, Hash, Debug)]
+use super::{COMMANDER, General, Message, Order};
+
+/// `same_order`: all loyal lieutenants obey the same order.
+///
+/// This is condition IC1 of the paper.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameOrder {
     first: Option<(NodeId, Order)>,
 }
@@ -29,9 +29,10 @@ impl Invariant<General> for SameOrder {
     }
 }
 
-/// `loyal_commander_obeyed`: if the commander is loyal, every loyal lieutenant obeys his order
-/// (IC2).
-#[derive(Clone, Default, Hash, Debug)]
+/// `loyal_commander_obeyed`: if the commander is loyal, all loyal lieutenants obey his order.
+///
+/// This is condition IC2 of the paper.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LoyalCommanderObeyed {
     ordered: Option<Order>,
 }
@@ -62,7 +63,7 @@ fn obeyed(step: &Step<'_, General>) -> Option<Order> {
 }
 
 /// `decided`: every loyal general attacks or retreats.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Default, Debug, Described)]
 pub struct Decided {
     undecided: Waiting<()>,
 }
@@ -89,9 +90,10 @@ impl Goal<General> for Decided {
     }
 }
 
-/// `relays_are_sound`: an order that a loyal general relays began at the commander, and passed no general twice. All
-/// signatures under it are for that order.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+/// `relays_are_sound`: an order that a loyal general relays began at the commander, and passed no general twice.
+///
+/// All signatures under it are for that order.
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub(super) struct RelaysAreSound;
 
 impl Invariant<General> for RelaysAreSound {

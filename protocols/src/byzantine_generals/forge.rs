@@ -1,7 +1,6 @@
 //! Forged messages of a traitor. He can withhold what another general signed, but not change it.
 
-use sim_core::Context;
-use sim_core::subject::Forgery;
+use sim_protocol_parts::prelude::*;
 
 use super::subject::ByzantineGenerals;
 use super::{General, Message};

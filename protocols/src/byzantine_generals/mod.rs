@@ -57,26 +57,15 @@ mod testing;
 mod wire;
 mod written;
 
-use std::collections::BTreeMap;
-
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Never, Protocol};
 use sim_core::signed::Signed;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{Decided, LoyalCommanderObeyed, SameOrder};
 pub use self::released::Flaw;
 pub use self::subject::ByzantineGenerals;
 pub use self::wire::{Message, Order, Request, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ByzantineGenerals>()
-}
+sim_protocol_parts::engine!(ByzantineGenerals);
 
 /// The commander: the first node. All others are lieutenants.
 pub const COMMANDER: NodeId = NodeId(0);

@@ -1,7 +1,6 @@
 //! Oral messages: the majority decides what a general sent (Lamport, Shostak and Pease 1982, §3).
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::{COMMANDER, General, Message, Order};
 

@@ -1,6 +1,6 @@
 //! The rules on which the agreement rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{COMMANDER, General, Order};

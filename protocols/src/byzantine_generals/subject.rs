@@ -1,8 +1,6 @@
 //! The subject `byzantine_generals`.
 
-use sim_core::client::OneReply;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, Forgery, Operations, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::prelude::*;
 
 use super::checks::RelaysAreSound;
 use super::flaw::Flaw;
@@ -12,7 +10,6 @@ use super::wire::{Message, Timer};
 use super::{
     COMMANDER, Config, Decided, General, LoyalCommanderObeyed, Messages, Order, Request, SameOrder,
 };
-use sim_protocol_parts::tables::point;
 
 /// The Byzantine generals of Lamport, Shostak and Pease.
 #[derive(Clone, Copy, Debug)]
@@ -73,14 +70,8 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ByzantineGenerals>] = &[
-    Property::always::<LoyalCommanderObeyed>(
-        "loyal_commander_obeyed",
-        "if the commander is loyal, all loyal lieutenants obey his order",
-    ),
-    Property::always::<SameOrder>("same_order", "all loyal lieutenants obey the same order"),
-    Property::always::<RelaysAreSound>(
-        "relays_are_sound",
-        "an order that a loyal general relays began at the commander, and passed no general twice",
-    ),
-    Property::eventually::<Decided>("decided", "every loyal general attacks or retreats"),
+    Property::invariant::<LoyalCommanderObeyed>(),
+    Property::invariant::<SameOrder>(),
+    Property::invariant::<RelaysAreSound>(),
+    Property::goal::<Decided>(),
 ];

@@ -1,13 +1,10 @@
 //! Generals and orders for the tests.
 
-use sim_core::Context;
-use sim_core::context::{Destination, Effect};
-use sim_core::id::NodeId;
-use sim_core::protocol::{Cluster, Protocol};
 use sim_core::signed::Signed;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
 
 use super::{COMMANDER, Config, General, Message, Messages, Order, Request, Timer};
-use sim_protocol_parts::testing::{Alone, request};
 
 pub(super) fn config(messages: Messages, traitors: u32) -> Config {
     Config { messages, traitors, ..Config::default() }

@@ -1,17 +1,17 @@
 //! Messages between generals.
 
-use std::fmt;
-
-use sim_core::id::NodeId;
 use sim_core::signed::Signed;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// An order to all generals.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[display("{self:?}")]
 pub enum Order {
     /// Also the decision where there is no order.
+    #[debug("retreat")]
     Retreat,
     /// It fails unless all loyal generals attack.
+    #[debug("attack")]
     Attack,
 }
 
@@ -26,7 +26,8 @@ impl Order {
 }
 
 /// A client's request that the commander give this order.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("order {_0}")]
 pub struct Request(pub Order);
 
 /// The timers of a general.
@@ -48,27 +49,6 @@ pub enum Message {
     },
     /// The signatures of all who relayed an order: the commander first, the sender last.
     Written(Vec<Signed<Order>>),
-}
-
-impl fmt::Display for Order {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Retreat => "retreat",
-            Self::Attack => "attack",
-        })
-    }
-}
-
-impl fmt::Debug for Order {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "order {}", self.0)
-    }
 }
 
 impl fmt::Debug for Message {

@@ -1,9 +1,8 @@
 //! Signed messages: an order with enough signatures becomes known to all loyal generals (Lamport,
 //! Shostak and Pease 1982, §4).
 
-use sim_core::Context;
-use sim_core::id::NodeSet;
 use sim_core::signed::Signed;
+use sim_protocol_parts::prelude::*;
 
 use super::{COMMANDER, General, Message, Order};
 

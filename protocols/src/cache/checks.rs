@@ -1,17 +1,10 @@
 //! The invariants and the goal of the cache. Linearizability is judged by the history.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::{Destination, Effect};
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::time::Time;
+use sim_protocol_parts::peers::names;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::{Places, place};
 
 use super::{Cache, Config, DATABASE, Entry, Lease, Message, Row, ring_of};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::peers::names;
-use sim_protocol_parts::ring::{Places, place};
 
 /// The copy that a cache node served in a step.
 fn served(step: &Step<'_, Cache>) -> Option<(Key, Row)> {
@@ -27,7 +20,7 @@ fn sent(step: &Step<'_, Cache>) -> impl Iterator<Item = (Key, Row)> {
 }
 
 /// `served_in_time`: no copy is served later than its time to live after the database sent it last.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ServedInTime(BTreeMap<(Key, u64), Time>);
 
 impl Invariant<Cache> for ServedInTime {
@@ -51,7 +44,7 @@ impl Invariant<Cache> for ServedInTime {
 }
 
 /// `served_is_committed`: each copy that is served came from the database.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ServedIsCommitted(BTreeMap<(Key, u64), Option<u64>>);
 
 impl Invariant<Cache> for ServedIsCommitted {
@@ -69,7 +62,7 @@ impl Invariant<Cache> for ServedIsCommitted {
 }
 
 /// `invalidation_is_final`: after a cache node has acknowledged an invalidation, it serves no older version.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InvalidationIsFinal(BTreeMap<(NodeId, Key), u64>);
 
 impl Invariant<Cache> for InvalidationIsFinal {
@@ -93,9 +86,10 @@ impl Invariant<Cache> for InvalidationIsFinal {
     }
 }
 
-/// `leases_are_new`: a node gives no lease twice, not even after a restart. A copy that was under way for the first one would
-/// fit the second.
-#[derive(Clone, Default, Hash, Debug)]
+/// `leases_are_new`: a cache node gives no lease twice, not even after a restart.
+///
+/// A copy that was under way for the first one would fit the second.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeasesAreNew(BTreeMap<NodeId, (u32, Lease)>);
 
 impl Invariant<Cache> for LeasesAreNew {
@@ -113,8 +107,10 @@ impl Invariant<Cache> for LeasesAreNew {
     }
 }
 
-/// `on_its_replicas`: a key is read from and copied to the nodes that follow its place on the ring, and to no others.
-#[derive(Clone, Hash, Debug)]
+/// `on_its_replicas`: a key is on the nodes that follow its place on the ring, and on no others.
+///
+/// The check judges where a key is read from, and where it is copied to.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct OnItsReplicas {
     ring: Places,
     replicas: usize,
@@ -152,7 +148,7 @@ impl Invariant<Cache> for OnItsReplicas {
 }
 
 /// `copies_agree`: no cache node that is up has a copy which differs from the database.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CopiesAgree {
     rows: BTreeMap<Key, Row>,
     copies: BTreeMap<NodeId, Vec<(Key, Row)>>,
@@ -201,8 +197,8 @@ impl Goal<Cache> for CopiesAgree {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self.stale().map(|(node, key, row)| format!("{node} has {key:?} = {row:?}"));
-        told.collect::<Vec<_>>().join("; ")
+        let mut told = self.stale().map(|(node, key, row)| format!("{node} has {key:?} = {row:?}"));
+        told.join("; ")
     }
 }
 

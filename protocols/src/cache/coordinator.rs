@@ -1,13 +1,10 @@
 //! The coordinator: it reads from a majority of the replicas or from the database, and tells the replicas what is new.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::prelude::*;
 
 use super::{CacheNode, Cx, DATABASE, Lease, Leases, Level, Message, Row};
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::{Command, Key, Output};
 
 /// The copy of a replica, or a lease if it has none.
 pub(super) type Copied = Result<Row, Lease>;

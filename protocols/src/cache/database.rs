@@ -1,13 +1,10 @@
 //! The database: it has every key on disk, and gives each write its version.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::{Cx, Message, Record, Row};
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::sessions::Sessions;
 
 /// The node that has every key on disk.
 #[derive(Clone, Default, Debug)]

@@ -1,9 +1,8 @@
 //! The entries of a cache node, which are filled under leases.
 
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::{CacheNode, Cx, Lease, Row, Timer};
-use sim_protocol_parts::kv::Key;
 
 /// The place for the copy of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

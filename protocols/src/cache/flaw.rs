@@ -1,6 +1,6 @@
 //! The flaws that a cache can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: forgets_to_invalidate }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

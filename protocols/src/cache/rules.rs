@@ -1,15 +1,12 @@
 //! The rules on which the cache rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use std::collections::BTreeMap;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::place;
 
 use super::coordinator::Copied;
 use super::flaw::Flaw;
 use super::{CacheNode, Cx, DATABASE, Entry, Lease, Level, Message, Record, Row};
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::ring::place;
 
 /// All nodes hash alike, and so agree on the replicas of a key. A process of Python has a salt of its own.
 pub(super) fn salt(me: NodeId, flaw: Option<Flaw>) -> NodeId {

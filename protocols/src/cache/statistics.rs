@@ -1,13 +1,8 @@
 //! The statistics of the cache nodes, since each of them was started.
 
-use std::collections::BTreeMap;
-
-use sim_core::id::Seat;
-use sim_core::subject::{Gauge, Quantity, RunOf};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::{Cache, CacheNode, DistributedCache};
-use sim_protocol_parts::kv::Key;
 
 /// The counters of a cache node.
 #[derive(Clone, Copy, Default, Debug)]
@@ -79,7 +74,7 @@ pub(super) const QUANTITIES: &[Quantity<DistributedCache>] = &[
 ];
 
 fn nodes(run: &RunOf<DistributedCache>) -> impl Iterator<Item = &CacheNode> {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     nodes.filter_map(|node| match node {
         Cache::Node(node) => Some(node),
         Cache::Database(_) => None,

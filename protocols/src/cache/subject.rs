@@ -1,9 +1,7 @@
 //! The cache as a subject of scenarios.
 
-use sim_core::client::OneReply;
-use sim_core::subject::{
-    self, Check, Operations, OperationsOf, Point, Property, Quantity, Subject,
-};
+use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -13,8 +11,6 @@ use super::{
     Cache, CopiesAgree, InvalidationIsFinal, LeasesAreNew, OnItsReplicas, ServedInTime,
     ServedIsCommitted,
 };
-use sim_protocol_parts::kv::{self, Kv};
-use sim_protocol_parts::tables::point;
 
 /// A cache on a ring, before a database.
 #[derive(Clone, Copy, Debug)]
@@ -50,34 +46,17 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<DistributedCache>] = &[
-    Property::always::<ServedInTime>(
-        "served_in_time",
-        "no copy is served later than its time to live after the database sent it last",
-    ),
-    Property::always::<ServedIsCommitted>(
-        "served_is_committed",
-        "each copy that is served came from the database",
-    ),
-    Property::always::<InvalidationIsFinal>(
-        "invalidation_is_final",
-        "after a cache node has acknowledged an invalidation, it serves no older version",
-    ),
-    Property::always::<LeasesAreNew>(
-        "leases_are_new",
-        "a cache node gives no lease twice, not even after a restart",
-    ),
-    Property {
-        name: "on_its_replicas",
-        about: "a key is on the nodes that follow its place on the ring, and on no others",
-        check: Check::Invariant(|cluster| Box::new(OnItsReplicas::new(cluster))),
-    },
+    Property::invariant::<ServedInTime>(),
+    Property::invariant::<ServedIsCommitted>(),
+    Property::invariant::<InvalidationIsFinal>(),
+    Property::invariant::<LeasesAreNew>(),
+    Property::of::<OnItsReplicas>(Check::Invariant(|cluster| {
+        Box::new(OnItsReplicas::new(cluster))
+    })),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",
         Kv::linearizable,
     ),
-    Property::eventually::<CopiesAgree>(
-        "copies_agree",
-        "no cache node that is up has a copy which differs from the database",
-    ),
+    Property::goal::<CopiesAgree>(),
 ];

@@ -1,14 +1,9 @@
 //! Messages, and records on disk.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
 
 use super::Entry;
-use sim_protocol_parts::kv::{Command, Key};
 
 /// The value of a key, and the version that the database gave it.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]

@@ -1,13 +1,9 @@
 //! The invariants of causal order, checked on the writes that nodes put on their disks.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use sim_causal_store::{Dot, VersionVector};
-use sim_core::check::{Invariant, Step};
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::{CausalMemory, Siblings, Write};
-use sim_protocol_parts::kv::Key;
 
 /// The writes that a node applies in a step.
 fn writes<'a>(step: &Step<'a, CausalMemory>) -> impl Iterator<Item = &'a Write> + use<'a> {
@@ -39,7 +35,7 @@ impl Applied {
 ///
 /// It costs a comparison of two vectors for each write, and names the node and the moment, where the judge of `causal`
 /// sees only what clients noticed. But it relies on what a write says of its causes.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CausesFirst {
     applied: Applied,
 }
@@ -104,8 +100,8 @@ impl ByTheRule {
     }
 }
 
-/// `nothing_unseen_is_lost`: a node drops a value only if a client that had read it has written the key.
-#[derive(Clone, Default, Hash, Debug)]
+/// `nothing_unseen_is_lost`: a value is replaced only by a client that had read it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     rule: ByTheRule,
 }
@@ -121,9 +117,11 @@ impl Invariant<CausalMemory> for NothingUnseenIsLost {
     }
 }
 
-/// `seen_is_replaced`: a value goes when a client that had read it writes the key. So all values of a key are concurrent,
-/// and there are no more of them than clients that write it.
-#[derive(Clone, Default, Hash, Debug)]
+/// `seen_is_replaced`: a client replaces the values that it has read, so that conflicts end.
+///
+/// A value goes when a client that had read it writes the key. So all values of a key are concurrent, and there are no
+/// more of them than clients that write it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SeenIsReplaced {
     rule: ByTheRule,
 }
@@ -140,7 +138,7 @@ impl Invariant<CausalMemory> for SeenIsReplaced {
 }
 
 /// `one_write_per_dot`: no two writes have the same dot.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneWritePerDot {
     requests: BTreeMap<Dot, RequestId>,
 }
@@ -159,7 +157,7 @@ impl Invariant<CausalMemory> for OneWritePerDot {
 }
 
 /// `written_once`: a retried write is not executed again.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WrittenOnce {
     requests: BTreeSet<RequestId>,
 }
@@ -176,7 +174,7 @@ impl Invariant<CausalMemory> for WrittenOnce {
 }
 
 /// `answered_is_kept`: after a crash a node still has all writes on which its replies were based.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     nodes: BTreeMap<NodeId, (u32, VersionVector)>,
 }
@@ -201,8 +199,8 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
     }
 }
 
-/// `handed_over`: when a node may be shut down, another one has all its writes, and may not be shut down.
-#[derive(Clone, Default, Hash, Debug)]
+/// `handed_over`: when a node may be shut down, another one, which stays, has all its writes.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HandedOver {
     applied: Applied,
     /// The nodes of which an administrator was told that they may be shut down.

@@ -4,15 +4,12 @@
 //! The checker knows registers. Where a key has several values, a read counts as one of the last write: to show that one
 //! alone would be causally consistent, because a write has a later stamp than those that led to it.
 
-use std::collections::BTreeMap;
-
 use sim_core::check::consistency::{Access, Fate, Finding, Keeps, Level, Transactions, Verdict};
-use sim_core::check::{Judge, Judgement};
-use sim_core::history::{History, Outcome};
-use sim_core::id::RequestId;
+use sim_core::history::Outcome;
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::prelude::*;
 
 use super::{Request, Told};
-use sim_protocol_parts::client::MayBeRead;
 
 /// Judges a history by a promise to sessions.
 pub(super) fn promises(level: Level) -> Box<dyn Judge<Request, Told>> {
@@ -58,12 +55,12 @@ impl Judge<Request, Told> for Promises {
 
 /// The anomaly, with the operations that prove it.
 fn explain(history: &History<Request, Told>, finding: &Finding) -> String {
-    let operations = finding.among.iter().map(|&place| {
+    let mut operations = finding.among.iter().map(|&place| {
         let operation = &history.operations()[place as usize];
         let (id, command) = (operation.id, operation.asked.command);
         format!("{id} {command:?}: {}", operation.outcome)
     });
-    format!("{}: {}", finding.anomaly, operations.collect::<Vec<_>>().join("; "))
+    format!("{}: {}", finding.anomaly, operations.join("; "))
 }
 
 #[cfg(test)]

@@ -1,11 +1,7 @@
 //! The quantities that a sweep can measure: the writes that a conflict hides.
 
-use std::collections::BTreeMap;
-
 use sim_causal_store::Dot;
-use sim_core::id::Seat;
-use sim_core::subject::{Gauge, Quantity, RunOf};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::{CausalMemory, CausallyConsistent, Resolve};
 
@@ -50,13 +46,9 @@ pub(super) const QUANTITIES: &[Quantity<CausallyConsistent>] = &[
 
 type Run = RunOf<CausallyConsistent>;
 
-fn nodes(run: &Run) -> impl Iterator<Item = &CausalMemory> {
-    (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)))
-}
-
 /// A count of all nodes, as a share of their writes.
 fn share(run: &Run, count: impl Fn(&CausalMemory) -> u64) -> (u64, u64) {
-    nodes(run).fold((0, 0), |(part, writes), node| {
+    run.processes().fold((0, 0), |(part, writes), node| {
         let made = node.known.latest(node.me) - u64::from(!node.takes_writes());
         (part + count(node), writes + made)
     })
@@ -69,7 +61,7 @@ fn loses(node: &CausalMemory) -> bool {
 
 fn lost_to_earlier(run: &Run, node: &CausalMemory) -> u64 {
     let made = |by: Dot| {
-        let node = nodes(run).find(|node| node.me == by.by)?;
+        let node = run.processes().find(|node| node.me == by.by)?;
         node.figures.made.get(&by.number)
     };
     let is_later = |(number, by): &&(u64, Dot)| {

@@ -1,6 +1,6 @@
 //! The result of concurrent writes.
 
-use serde::Deserialize;
+use sim_protocol_parts::prelude::*;
 
 use super::Siblings;
 

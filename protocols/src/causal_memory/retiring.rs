@@ -1,10 +1,7 @@
 //! A node that is to be shut down hands over its writes first.
 
-use std::rc::Rc;
-
 use sim_causal_store::{Dot, VersionVector};
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::CausalMemory;
 use super::wire::{Message, Record, Reply, Write};

@@ -1,8 +1,7 @@
 //! The rules on which the memory rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
 use sim_causal_store::VersionVector;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::siblings::Siblings;
 use super::{CausalMemory, Config, Flaw, Write};

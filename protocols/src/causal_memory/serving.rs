@@ -1,17 +1,13 @@
 //! The requests of clients. A node serves them on its own, as soon as it has the writes that the client knows.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
 use sim_causal_store::Dot;
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::Accountable;
 
 use super::wire::{Command, Message, Record, Reply, Request, Write};
 use super::{CausalMemory, Resolve, rules};
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::{self, Key};
-use sim_protocol_parts::replies::Accountable;
 
 impl CausalMemory {
     /// Executes a request, unless it is a retry of a write.

@@ -1,16 +1,11 @@
 //! The session of a client: the writes that it depends on, and the values that it has read. It moves with the client from
 //! node to node.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
-use std::hash::{Hash, Hasher};
-
 use sim_causal_store::{Dot, VersionVector};
-use sim_core::id::RequestId;
+use sim_protocol_parts::client::Session;
+use sim_protocol_parts::prelude::*;
 
 use super::{CausalMemory, Command, Reply, Request};
-use sim_protocol_parts::client::Session;
-use sim_protocol_parts::kv::Key;
 
 /// All that led a client to its next request.
 #[derive(Clone, Default, Hash, Debug)]
@@ -38,7 +33,8 @@ impl Session<CausalMemory, Command> for Past {
 }
 
 /// The reply that a client got. Scripts express only its values, so replies with the same values are equal.
-#[derive(Clone)]
+#[derive(Clone, CustomDebug)]
+#[debug("{values:?}")]
 pub struct Told {
     /// The values of the key.
     pub values: sim_causal_store::Told,
@@ -57,12 +53,5 @@ impl Eq for Told {}
 impl Hash for Told {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.values.hash(state);
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Told {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.values.fmt(f)
     }
 }

@@ -1,10 +1,7 @@
 //! The copy of a key: the writes that no later one has replaced.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
 use sim_causal_store::Dot;
+use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, Write, rules};
 
@@ -56,10 +53,10 @@ impl Siblings {
 /// `5 (2/n0), deleted (1/n2)`: each value with the dot of its write.
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let writes = self.iter().map(|write| match write.value {
+        let mut writes = self.iter().map(|write| match write.value {
             Some(value) => format!("{value} ({:?})", write.dot),
             None => format!("deleted ({:?})", write.dot),
         });
-        f.write_str(&writes.collect::<Vec<_>>().join(", "))
+        f.write_str(&writes.join(", "))
     }
 }

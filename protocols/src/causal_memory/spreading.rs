@@ -1,10 +1,7 @@
 //! Writes of other nodes: each waits until all writes that led to it are there.
 
-use std::rc::Rc;
-
 use sim_causal_store::VersionVector;
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Timer, Write};
 use super::{CausalMemory, rules};

@@ -2,11 +2,12 @@
 
 use sim_causal_store::CausalKv;
 use sim_core::check::consistency::Level;
-use sim_core::explore::Exploration;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{
-    self, ExploreOf, NodeByName, Operations, OperationsOf, Point, Property, Quantity, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::client::{MayBeRead as _, StaysWithIt};
+use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::kv::{self, Output};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::ReplyFits;
 
 use super::consistency::promises;
 use super::flaw::Flaw;
@@ -16,11 +17,6 @@ use super::{
     AnsweredIsKept, CausalMemory, CausesFirst, Command, Config, HandedOver, NothingUnseenIsLost,
     OneWritePerDot, Past, Request, SeenIsReplaced, Told, WrittenOnce,
 };
-use sim_protocol_parts::client::{MayBeRead as _, StaysWithIt};
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::kv::{self, Output};
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// A store that is causally consistent across keys.
 #[derive(Clone, Copy, Debug)]
@@ -89,28 +85,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<CausallyConsistent>] = &[
-    Property::always::<CausesFirst>(
-        "causes_first",
-        "a node shows a write only after all writes that led to it",
-    ),
-    Property::always::<NothingUnseenIsLost>(
-        "nothing_unseen_is_lost",
-        "a value is replaced only by a client that had read it",
-    ),
-    Property::always::<SeenIsReplaced>(
-        "seen_is_replaced",
-        "a client replaces the values that it has read, so that conflicts end",
-    ),
-    Property::always::<OneWritePerDot>("one_write_per_dot", "no two writes have the same dot"),
-    Property::always::<WrittenOnce>("written_once", "a retried write is not executed again"),
-    Property::always::<AnsweredIsKept>(
-        "answered_is_kept",
-        "after a crash a node still has all writes on which its replies were based",
-    ),
-    Property::always::<HandedOver>(
-        "handed_over",
-        "when a node may be shut down, another one, which stays, has all its writes",
-    ),
+    Property::invariant::<CausesFirst>(),
+    Property::invariant::<NothingUnseenIsLost>(),
+    Property::invariant::<SeenIsReplaced>(),
+    Property::invariant::<OneWritePerDot>(),
+    Property::invariant::<WrittenOnce>(),
+    Property::invariant::<AnsweredIsKept>(),
+    Property::invariant::<HandedOver>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
         "each reply is what the writes of the key come to: all values, their sum, or the last one",

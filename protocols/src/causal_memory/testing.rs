@@ -1,16 +1,12 @@
 //! Helpers for the unit tests.
 
-use sim_core::Context;
-use sim_core::context::Effect;
-use sim_core::id::{ClientId, RequestId};
+use sim_causal_store::Dot;
 use sim_core::protocol::Protocol as _;
+use sim_protocol_parts::client::Session as _;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::{CausalMemory, Command, Config, Flaw, Past, Request, Write};
-use sim_causal_store::Dot;
-use sim_core::id::NodeId;
-use sim_protocol_parts::client::Session as _;
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<CausalMemory>;
 

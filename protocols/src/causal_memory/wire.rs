@@ -1,22 +1,18 @@
 //! Requests and replies, messages between nodes, and records on disk.
 
-use std::collections::BTreeSet;
-use std::fmt;
-use std::rc::Rc;
-
 use sim_causal_store::{Dot, VersionVector};
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-
 use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::{self, Key};
+use sim_protocol_parts::kv;
+use sim_protocol_parts::prelude::*;
 
 /// An operation of a client or an administrator.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// An operation on the store.
+    #[debug("{_0:?}")]
     Store(kv::Command),
     /// The node is to be shut down: it takes no more writes, and replies when another node has all that it has.
+    #[debug("retire")]
     Retire,
 }
 
@@ -101,11 +97,13 @@ impl Write {
 }
 
 /// A record on disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// A write that the node has applied.
+    #[debug("{_0:?}")]
     Write(Rc<Write>),
     /// The node takes no more writes. Now a [`Write`] says so to the other nodes too, and no node stores this record.
+    #[debug("retires")]
     Retires,
 }
 
@@ -121,13 +119,15 @@ impl Record {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// Writes that are new, or that the receiver lacks.
+    #[debug("Writes({:?})", _0.iter().format(", "))]
     Writes(Rc<[Rc<Write>]>),
     /// The writes that the sender has. A receiver that has others replies.
     Known(VersionVector),
     /// The reply: what the receiver lacks, and which writes the sender has.
+    #[debug("Missing({:?}; of {known:?})", writes.iter().format(", "))]
     Missing {
         /// The writes that the receiver lacks.
         writes: Rc<[Rc<Write>]>,
@@ -141,16 +141,6 @@ pub enum Message {
 pub enum Timer {
     /// The next comparison with another node is due.
     AntiEntropy,
-}
-
-/// The format of scripts.
-impl fmt::Debug for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Store(command) => command.fmt(f),
-            Self::Retire => f.write_str("retire"),
-        }
-    }
 }
 
 /// `put x 5 after 1/n0`: the command, with the writes that its client depends on.
@@ -180,29 +170,6 @@ impl fmt::Debug for Write {
     }
 }
 
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Write(write) => write.fmt(f),
-            Self::Retires => f.write_str("retires"),
-        }
-    }
-}
-
 fn after(f: &mut fmt::Formatter<'_>, past: &VersionVector) -> fmt::Result {
     if past.is_empty() { Ok(()) } else { write!(f, " after {past:?}") }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        let list = |writes: &[Rc<Write>]| {
-            writes.iter().map(|write| format!("{write:?}")).collect::<Vec<_>>().join(", ")
-        };
-        match self {
-            Self::Writes(writes) => write!(f, "{name}({})", list(writes)),
-            Self::Known(known) => write!(f, "{name}({known:?})"),
-            Self::Missing { writes, known } => write!(f, "{name}({}; of {known:?})", list(writes)),
-        }
-    }
 }

@@ -1,16 +1,11 @@
 //! Anti-entropy: two nodes find their differences by hashes, and exchange the keys that differ
 //! (Demers et al. 1987; DeCandia et al. 2007, §4.7).
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::tree::has_one_key;
 use super::wire::{Message, Record, Timer};
 use super::{Branch, CausalStore, Siblings};
-use sim_protocol_parts::kv::Key;
 
 impl CausalStore {
     /// Starts a comparison with a random node.

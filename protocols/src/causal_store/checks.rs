@@ -1,19 +1,14 @@
 //! The invariants of siblings, checked on the records that nodes write to disk; and the session
 //! guarantees, judged on the history.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Invariant, Judge, Judgement, Step};
-use sim_core::history::{History, Outcome};
-use sim_core::id::{NodeId, RequestId};
+use sim_core::history::Outcome;
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Dot, Record, Request, Siblings, Told, VersionVector, Write};
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::Key;
 
-/// `nothing_unseen_is_lost`: a node drops a value only if a client that had seen it has overwritten
-/// it.
-#[derive(Clone, Default, Hash, Debug)]
+/// `nothing_unseen_is_lost`: a value is replaced only by a client that had seen it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     keys: BTreeMap<Key, KeyHistory>,
     incarnations: BTreeMap<NodeId, u32>,
@@ -72,7 +67,7 @@ impl Invariant<CausalStore> for NothingUnseenIsLost {
 }
 
 /// `overwritten_stays_away`: a value that a node has dropped does not return to it.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OverwrittenStaysAway {
     nodes: BTreeMap<NodeId, (u32, BTreeMap<Key, Siblings>)>,
 }
@@ -104,7 +99,7 @@ impl Invariant<CausalStore> for OverwrittenStaysAway {
 }
 
 /// `one_value_per_dot`: no two writes of a key have the same dot.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerDot {
     values: BTreeMap<(Key, Dot), u64>,
 }
@@ -128,7 +123,7 @@ impl Invariant<CausalStore> for OneValuePerDot {
 }
 
 /// `written_once`: a retried write is not executed again.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WrittenOnce {
     written: BTreeSet<RequestId>,
 }
@@ -145,7 +140,7 @@ impl Invariant<CausalStore> for WrittenOnce {
 }
 
 /// `answered_is_kept`: after a crash a node still knows all writes that it has acknowledged.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     nodes: BTreeMap<NodeId, (u32, BTreeMap<Key, VersionVector>)>,
 }

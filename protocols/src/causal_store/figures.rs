@@ -1,7 +1,6 @@
 //! The quantities that a sweep can measure: the cost of comparisons.
 
-use sim_core::id::Seat;
-use sim_core::subject::{Gauge, Quantity, RunOf};
+use sim_protocol_parts::prelude::*;
 
 use super::{CausalKv, CausalStore};
 
@@ -81,6 +80,6 @@ pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
 
 /// The sums of two counts over all nodes.
 fn share(run: &RunOf<CausalKv>, counts: fn(&CausalStore) -> [u64; 2]) -> (u64, u64) {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     nodes.map(counts).fold((0, 0), |(part, whole), [more, of]| (part + more, whole + of))
 }

@@ -69,17 +69,12 @@ mod testing;
 mod tree;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::prelude::*;
 
 use self::figures::Figures;
 use self::tree::Tree;
-use sim_protocol_parts::copies::HasCopy;
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::measured::Measured;
 
 pub use self::checks::{
     AnsweredIsKept, NothingUnseenIsLost, OneValuePerDot, OverwrittenStaysAway, ShowsWhatWasSeen,
@@ -96,12 +91,7 @@ pub use self::subject::CausalKv as SideBySide;
 pub use self::tree::Branch;
 pub use self::wire::{Message, Record, Request, Timer, Write};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<CausalKv>()
-}
+sim_protocol_parts::engine!(CausalKv);
 
 /// A node: it has a replica of every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,13 +1,10 @@
 //! The rules on which the store rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::hash::content;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::Record;
 use super::{CausalStore, Siblings, VersionVector};
-use sim_protocol_parts::kv::Key;
 
 /// Clients.
 impl CausalStore {
@@ -58,7 +55,7 @@ impl CausalStore {
     }
 
     /// The hash of a copy covers its values: nodes with the same keys may differ in them.
-    pub(super) fn hash(&self, key: Key, siblings: &Siblings) -> u64 {
+    pub(super) fn hash_of_copy(&self, key: Key, siblings: &Siblings) -> u64 {
         let is_key_alone = self.flaw == Some(Flaw::HashesTheKeys);
         if is_key_alone { content(&key) } else { content(&(key, siblings)) }
     }

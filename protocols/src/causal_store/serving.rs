@@ -1,14 +1,10 @@
 //! The requests of clients, which a node serves on its own.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Request, Write};
 use super::{CausalStore, Siblings, VersionVector};
-use sim_protocol_parts::kv::{Command, Key};
 
 impl CausalStore {
     /// The copy of a key.

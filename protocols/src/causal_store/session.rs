@@ -1,13 +1,11 @@
 //! The session of a client: it ensures that reads never go back, and that a write replaces only
 //! values that the client has seen (Terry et al. 1994).
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::hash::{Hash, Hasher};
+use sim_protocol_parts::client::Session;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Request, Siblings, VersionVector};
-use sim_protocol_parts::client::Session;
-use sim_protocol_parts::kv::{Command, Key};
 
 /// For each key, the writes that a client has seen.
 #[derive(Clone, Default, Hash, Debug)]
@@ -57,7 +55,7 @@ impl fmt::Debug for Told {
         if self.values.is_empty() {
             return f.write_str("nothing");
         }
-        let values = self.values.iter().map(ToString::to_string);
-        f.write_str(&values.collect::<Vec<_>>().join(" and "))
+        let mut values = self.values.iter().map(ToString::to_string);
+        f.write_str(&values.join(" and "))
     }
 }

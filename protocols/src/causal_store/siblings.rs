@@ -1,13 +1,11 @@
 //! The values of a key, with the writes that they cover: *dotted version vectors* (Preguiça et al.
 //! 2012).
 
-use std::collections::BTreeMap;
-use std::fmt;
-
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 /// The identity of a write of a key.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{number}/{by}")]
 pub struct Dot {
     /// Its number among the writes of its node, from one.
     pub number: u64,
@@ -16,7 +14,8 @@ pub struct Dot {
 }
 
 /// A set of writes: of each node, the first so many.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{:?}", self.iter().format(" "))]
 pub struct VersionVector(BTreeMap<NodeId, u64>);
 
 impl VersionVector {
@@ -108,20 +107,6 @@ impl Siblings {
     }
 }
 
-impl fmt::Debug for Dot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.number, self.by)
-    }
-}
-
-/// `2/n0 1/n2`: the last write of each node.
-impl fmt::Debug for VersionVector {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let dots = self.iter().map(|dot| format!("{dot:?}"));
-        f.write_str(&dots.collect::<Vec<_>>().join(" "))
-    }
-}
-
 /// `5 (2/n0), 7 (1/n2)`: each value with the dot of its write.
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -132,8 +117,8 @@ impl fmt::Debug for Siblings {
                 false => write!(f, "nothing after {:?}", self.seen),
             };
         }
-        let values = self.values.iter().map(|(dot, value)| format!("{value} ({dot:?})"));
-        f.write_str(&values.collect::<Vec<_>>().join(", "))
+        let mut values = self.values.iter().map(|(dot, value)| format!("{value} ({dot:?})"));
+        f.write_str(&values.join(", "))
     }
 }
 

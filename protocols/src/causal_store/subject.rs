@@ -1,11 +1,10 @@
 //! The causal store as a subject of scenarios.
 
-use sim_core::explore::Exploration;
 use sim_core::history::{Reading, Value};
-use sim_core::protocol::Cluster;
-use sim_core::subject::{
-    self, ExploreOf, Operations, OperationsOf, Point, Property, Quantity, Subject,
-};
+use sim_protocol_parts::client::{MayBeRead, StaysWithIt};
+use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::kv::{self, Command};
+use sim_protocol_parts::prelude::*;
 
 use super::figures::QUANTITIES;
 use super::flaw::Flaw;
@@ -15,10 +14,6 @@ use super::{
     AnsweredIsKept, CausalStore, Config, HasSeen, NothingUnseenIsLost, OneValuePerDot,
     OverwrittenStaysAway, ShowsWhatWasSeen, Told, VersionVector, WrittenOnce,
 };
-use sim_protocol_parts::client::{MayBeRead, StaysWithIt};
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::kv::{self, Command};
-use sim_protocol_parts::tables::point;
 
 /// A store that keeps concurrent writes as siblings.
 #[derive(Clone, Copy, Debug)]
@@ -96,23 +91,11 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<CausalKv>] = &[
-    Property::always::<NothingUnseenIsLost>(
-        "nothing_unseen_is_lost",
-        "a value is replaced only by a client that had seen it",
-    ),
-    Property::always::<OverwrittenStaysAway>(
-        "overwritten_stays_away",
-        "a value that a node has dropped does not return to it",
-    ),
-    Property::always::<OneValuePerDot>(
-        "one_value_per_dot",
-        "no two writes of a key have the same dot",
-    ),
-    Property::always::<WrittenOnce>("written_once", "a retried write is not executed again"),
-    Property::always::<AnsweredIsKept>(
-        "answered_is_kept",
-        "after a crash a node still knows all writes that it has acknowledged",
-    ),
+    Property::invariant::<NothingUnseenIsLost>(),
+    Property::invariant::<OverwrittenStaysAway>(),
+    Property::invariant::<OneValuePerDot>(),
+    Property::invariant::<WrittenOnce>(),
+    Property::invariant::<AnsweredIsKept>(),
     Property::of_the_history(
         "shows_what_was_seen",
         "a read covers all writes that its client has made or read before, at any node",

@@ -1,9 +1,11 @@
 //! Helpers for the tests of the causal store.
 
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
+
 use super::flaw::Flaw;
 use super::{CausalStore, Config, Request, VersionVector};
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<CausalStore>;
 

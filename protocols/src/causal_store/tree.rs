@@ -1,14 +1,11 @@
 //! A tree of hashes over the copies of a node (Merkle 1987): two nodes compare only the branches
 //! that differ.
 
-use std::collections::BTreeMap;
-use std::fmt;
 use std::ops::RangeInclusive;
 
-use sim_core::hash::content;
+use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Siblings};
-use sim_protocol_parts::kv::Key;
 
 /// A part of the key space: the keys whose hash begins with these digits. The root has all keys.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -98,7 +95,7 @@ impl CausalStore {
 
     /// Feeds the tree with the present copy of a key.
     pub(super) fn feed(&mut self, key: Key) {
-        let hash = self.copies.get(&key).map(|siblings| self.hash(key, siblings));
+        let hash = self.copies.get(&key).map(|siblings| self.hash_of_copy(key, siblings));
         self.tree.set(key, hash);
     }
 }

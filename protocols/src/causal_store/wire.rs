@@ -1,14 +1,9 @@
 //! Requests of clients, messages, and records on disk.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::RequestId;
-use sim_core::subject::Named;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
 
 use super::{Branch, Dot, Siblings, VersionVector};
-use sim_protocol_parts::kv::{Command, Key};
 
 /// A request of a client.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -79,9 +74,9 @@ impl fmt::Debug for Message {
         match self {
             Self::Copies(copies) => write!(f, "{name}({copies:?})"),
             Self::Hashes(hashes) => {
-                let branches =
+                let mut branches =
                     hashes.iter().map(|(branch, hash)| format!("{branch:?} {hash:016x}"));
-                write!(f, "{name}({})", branches.collect::<Vec<_>>().join(", "))
+                write!(f, "{name}({})", branches.join(", "))
             }
             Self::Leaf { branch, copies } => write!(f, "{name}({branch:?}, {copies:?})"),
         }

@@ -1,7 +1,6 @@
 //! The circuit breaker: the results of recent calls decide whether another one is made.
 
-use sim_core::Context;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{Config, Shielded};

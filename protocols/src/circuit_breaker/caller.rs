@@ -1,17 +1,13 @@
 //! A caller: calls the service for clients, through a circuit breaker.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::breaker::{Breaker, Permit};
 use super::flaw::Flaw;
 use super::wire::{Attempt, Message, Outcome, Timer};
 use super::{Config, SERVICE, Shielded};
-use sim_protocol_parts::measured::Measured;
-use sim_protocol_parts::sessions::Sessions;
 
 /// A caller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

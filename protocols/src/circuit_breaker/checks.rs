@@ -1,11 +1,6 @@
 //! The invariants and the liveness goal of circuit breakers, checked against calls and answers.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Attempt, Message, Outcome, Record, Timer};
 use super::{Caller, Circuit, SERVICE, Shielded};
@@ -27,7 +22,7 @@ fn call(step: &Step<'_, Shielded>) -> Option<Attempt> {
 }
 
 /// `paid_once`: no confirmed payment is made again.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PaidOnce {
     confirmed: BTreeSet<RequestId>,
 }
@@ -88,7 +83,7 @@ impl OpenCircuits {
 }
 
 /// `left_alone`: while its circuit is not closed, a caller makes one call per rest.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeftAlone {
     callers: OpenCircuits,
 }
@@ -113,7 +108,7 @@ impl Invariant<Shielded> for LeftAlone {
 }
 
 /// `closes_when_answered`: a circuit closes only when the call that probes the service is answered.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ClosesWhenAnswered {
     callers: OpenCircuits,
     answered: BTreeSet<Attempt>,
@@ -146,7 +141,7 @@ impl Invariant<Shielded> for ClosesWhenAnswered {
 }
 
 /// `opens_for_a_reason`: a circuit opens only after the configured number of failed calls in a row.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OpensForAReason {
     /// For each caller its last seen incarnation, and the failed calls since one was answered in
     /// time.
@@ -182,7 +177,7 @@ impl Invariant<Shielded> for OpensForAReason {
 }
 
 /// `backs_off`: a failed call is repeated after a random pause, whose limit doubles with each attempt.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BacksOff {
     /// The latest call of each caller for each request.
     called: BTreeMap<(NodeId, RequestId), u32>,
@@ -215,8 +210,9 @@ impl Invariant<Shielded> for BacksOff {
     }
 }
 
-/// `outcome_is_true`: a client is told that its payment is made if it is, and that it was turned away if no call was made.
-#[derive(Clone, Default, Hash, Debug)]
+/// `outcome_is_true`: a client is told that its payment is made if it is, and that it was turned away if no call was
+/// made.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OutcomeIsTrue {
     /// The payments that the service has confirmed.
     made: BTreeSet<RequestId>,
@@ -248,7 +244,7 @@ impl Invariant<Shielded> for OutcomeIsTrue {
 }
 
 /// `recovers`: at some moment every caller may call, and the service answers in time.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Recovers {
     callers: OpenCircuits,
     is_overloaded: bool,

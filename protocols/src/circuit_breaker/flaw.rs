@@ -1,6 +1,6 @@
 //! The flaws that circuit breakers can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: tries_once }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

@@ -52,12 +52,7 @@ mod subject;
 mod testing;
 mod wire;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::chance::Delay;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 pub use self::breaker::{Breaker, Circuit};
 pub use self::caller::Caller;
@@ -69,12 +64,7 @@ pub use self::service::Service;
 pub use self::subject::Payments;
 pub use self::wire::{Attempt, Message, Outcome, Pay, Record, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<Payments>()
-}
+sim_protocol_parts::engine!(Payments);
 
 /// The service: the first node. All others are callers.
 pub const SERVICE: NodeId = NodeId(0);

@@ -1,10 +1,7 @@
 //! The rules on which the circuit breaker rests. Each begins with its reason and the correct line; the flaws that break it
 //! follow.
 
-use sim_core::Context;
-use sim_core::chance::Delay;
-use sim_core::id::RequestId;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::breaker::{Breaker, Permit};
 use super::flaw::Flaw;

@@ -1,10 +1,6 @@
 //! The service: makes one payment after another, and each takes time.
 
-use std::collections::{BTreeSet, VecDeque};
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Attempt, Message, Timer};

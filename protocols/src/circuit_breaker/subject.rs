@@ -1,11 +1,6 @@
 //! Circuit breakers as a subject of scenarios: payments at a service that can be overloaded.
 
-use sim_core::client::OneReply;
-use sim_core::id::Seat;
-use sim_core::subject::{
-    self, Gauge, Operations, OperationsOf, Point, Property, Quantity, RunOf, Subject,
-};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -14,7 +9,6 @@ use super::{
     BacksOff, ClosesWhenAnswered, LeftAlone, OpensForAReason, OutcomeIsTrue, PaidOnce, Recovers,
     Shielded,
 };
-use sim_protocol_parts::tables::point;
 
 /// Payments at a service that can be overloaded.
 #[derive(Clone, Copy, Debug)]
@@ -47,7 +41,7 @@ const QUANTITIES: &[Quantity<Payments>] = &[Quantity {
 }];
 
 fn pauses(run: &RunOf<Payments>) -> Vec<Duration> {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     let callers = nodes.filter_map(|node| match node {
         Shielded::Caller(caller) => Some(caller),
         Shielded::Service(_) => None,
@@ -82,31 +76,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<Payments>] = &[
-    Property::always::<PaidOnce>("paid_once", "no confirmed payment is made again"),
-    Property::always::<LeftAlone>(
-        "left_alone",
-        "while its circuit is not closed, a caller makes one call per rest",
-    ),
-    Property::always::<OpensForAReason>(
-        "opens_for_a_reason",
-        "a circuit opens only after the configured number of failed calls in a row",
-    ),
-    Property::always::<ClosesWhenAnswered>(
-        "closes_when_answered",
-        "a circuit closes only when the call that probes the service is answered",
-    ),
-    Property::always::<BacksOff>(
-        "backs_off",
-        "a failed call is repeated after a random pause, whose limit doubles with each attempt",
-    ),
-    Property::always::<OutcomeIsTrue>(
-        "outcome_is_true",
-        "a client is told that its payment is made if it is, and that it was turned away if no call was made",
-    ),
-    Property::eventually::<Recovers>(
-        "recovers",
-        "at some moment every caller may call, and the service answers in time",
-    ),
+    Property::invariant::<PaidOnce>(),
+    Property::invariant::<LeftAlone>(),
+    Property::invariant::<OpensForAReason>(),
+    Property::invariant::<ClosesWhenAnswered>(),
+    Property::invariant::<BacksOff>(),
+    Property::invariant::<OutcomeIsTrue>(),
+    Property::goal::<Recovers>(),
 ];
 
 #[cfg(test)]

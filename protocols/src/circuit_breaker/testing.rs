@@ -1,10 +1,10 @@
 //! Helpers for the unit tests.
 
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
 use super::{Config, Shielded};
-use sim_protocol_parts::testing::{Alone, request};
 
 pub(super) const ID: RequestId = request(1);
 

@@ -1,29 +1,31 @@
 //! Requests, messages, timers and records. A payment is identified by the request that asked for
 //! it.
 
-use std::fmt;
-
-use sim_core::id::RequestId;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// A client's request: a payment.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("pay")]
 pub struct Pay;
 
 /// The reply to a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Outcome {
     /// The payment is made.
+    #[debug("paid")]
     Paid,
     /// The request was rejected without a call, because the circuit is open or the request is invalid. Another caller, or this
     /// one before a crash, may have called the service for it.
+    #[debug("turned_away")]
     TurnedAway,
     /// The payment may have been made, or may still be made.
+    #[debug("unanswered")]
     Unanswered,
 }
 
 /// One call for a payment.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{id}, {number}")]
 pub struct Attempt {
     /// The client's request.
     pub id: RequestId,
@@ -32,7 +34,7 @@ pub struct Attempt {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A caller requests a payment.
     Pay(Attempt),
@@ -56,38 +58,6 @@ pub enum Timer {
 pub enum Record {
     /// The service has made a payment.
     Paid(RequestId),
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Pay {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("pay")
-    }
-}
-
-/// The syntax of expected replies in scripts.
-impl fmt::Debug for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Paid => "paid",
-            Self::TurnedAway => "turned_away",
-            Self::Unanswered => "unanswered",
-        })
-    }
-}
-
-impl fmt::Debug for Attempt {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}, {}", self.id, self.number)
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        let (Self::Pay(attempt) | Self::Paid(attempt)) = self;
-        write!(f, "{name}({attempt:?})")
-    }
 }
 
 impl fmt::Debug for Record {

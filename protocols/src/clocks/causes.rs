@@ -1,12 +1,7 @@
 //! The true order of causes, as the checks follow it from the steps of the nodes. They believe no
 //! stamp.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::check::Step;
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::Clocks;
 use super::wire::{Event, EventId, Input, Message};

@@ -1,11 +1,6 @@
 //! The promises of the clocks, judged by the true order of causes.
 
-use std::collections::BTreeMap;
-use std::fmt;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::NodeId;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::causes::Causes;
 use super::{Clocks, Input, Stamp};
@@ -28,9 +23,10 @@ fn grows<T: Copy + PartialOrd + fmt::Debug>(
     })
 }
 
-/// `lamport_order`: an event has a higher Lamport time than each of its causes (Lamport 1978, the
-/// clock condition).
-#[derive(Clone, Default, Hash, Debug)]
+/// `lamport_order`: an event has a higher Lamport time than each of its causes.
+///
+/// See Lamport 1978, the clock condition.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LamportOrder(Causes<()>);
 
 impl Invariant<Clocks> for LamportOrder {
@@ -43,10 +39,11 @@ impl Invariant<Clocks> for LamportOrder {
     }
 }
 
-/// `vector_order`: one vector time is below another one exactly if its event is a cause of the
-/// other. That is so if each entry counts the causes on its node, the event included (Mattern 1989,
-/// theorem 10), which this check counts itself.
-#[derive(Clone, Default, Hash, Debug)]
+/// `vector_order`: a vector time is below another exactly if its event is a cause of the other.
+///
+/// That is so if each entry counts the causes on its node, the event included (Mattern 1989, theorem 10), which this
+/// check counts itself.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VectorOrder(Causes<Vec<u64>>);
 
 impl Invariant<Clocks> for VectorOrder {
@@ -76,9 +73,10 @@ impl Invariant<Clocks> for VectorOrder {
     }
 }
 
-/// `hybrid_order`: an event has a higher hybrid time than each of its causes. So the times of a node
-/// grow, also across restarts (Kulkarni et al. 2014, theorem 1).
-#[derive(Clone, Default, Hash, Debug)]
+/// `hybrid_order`: an event has a higher hybrid time than each of its causes, also across restarts.
+///
+/// See Kulkarni et al. 2014, theorem 1.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HybridOrder(Causes<()>);
 
 impl Invariant<Clocks> for HybridOrder {
@@ -91,10 +89,11 @@ impl Invariant<Clocks> for HybridOrder {
     }
 }
 
-/// `hybrid_is_latest_reading`: a hybrid time is the latest reading of a wall clock among the event
-/// and its causes, and its counter at most the length of the chain of causes since that reading
-/// (Kulkarni et al. 2014, theorems 2 to 4).
-#[derive(Clone, Default, Hash, Debug)]
+/// `hybrid_is_latest_reading`: a hybrid time is the latest wall-clock reading among the event and its causes.
+///
+/// A hybrid time is the latest reading of a wall clock among the event and its causes, and its counter at most the
+/// length of the chain of causes since that reading (Kulkarni et al. 2014, theorems 2 to 4).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HybridIsLatestReading(Causes<Reading>);
 
 /// The latest reading among an event and its causes, and the number of events in the longest chain
@@ -132,9 +131,8 @@ impl Invariant<Clocks> for HybridIsLatestReading {
     }
 }
 
-/// `hybrid_near_wall`: no hybrid time is behind the node's wall clock, or further ahead of the latest
-/// reading of that clock than `max_offset`.
-#[derive(Clone, Default, Hash, Debug)]
+/// `hybrid_near_wall`: no hybrid time is behind its wall clock, or more than `max_offset` ahead of its latest reading.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HybridNearWall {
     causes: Causes<()>,
     nodes: BTreeMap<NodeId, Bound>,
@@ -172,8 +170,8 @@ impl Invariant<Clocks> for HybridNearWall {
     }
 }
 
-/// `final_stamps`: the stamp of an event never changes: a client gets that of its own event, as other nodes got it.
-#[derive(Clone, Default, Hash, Debug)]
+/// `final_stamps`: a client gets the stamp of its own event, which never changes.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FinalStamps(Causes<()>);
 
 impl Invariant<Clocks> for FinalStamps {

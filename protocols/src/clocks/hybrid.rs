@@ -1,8 +1,6 @@
 //! Hybrid logical clocks (Kulkarni et al. 2014).
 
-use std::fmt;
-
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 /// The time of a hybrid logical clock: the latest reading of a wall clock among the event and its
 /// causes, and a counter for the causes that share this reading.
@@ -18,7 +16,8 @@ use sim_core::time::{Duration, Time};
 /// assert_eq!(at(10, 5).next(Time::from_nanos(11)), at(11, 0));
 /// assert_eq!(at(10, 5).next(Time::from_nanos(9)), at(10, 6));
 /// ```
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{time}+{counter}")]
 pub struct Hybrid {
     /// The reading: `l` in the paper.
     pub time: Time,
@@ -43,13 +42,6 @@ impl Hybrid {
     #[must_use]
     pub const fn ahead_of(self, wall: Time) -> Duration {
         self.time.since(wall)
-    }
-}
-
-/// `12.5ms+3`: a reading and the counter.
-impl fmt::Debug for Hybrid {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}+{}", self.time, self.counter)
     }
 }
 

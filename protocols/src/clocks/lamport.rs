@@ -1,6 +1,6 @@
 //! Lamport clocks (Lamport 1978).
 
-use std::fmt;
+use sim_protocol_parts::prelude::*;
 
 /// The time of a Lamport clock: a number that is higher than those of all causes of the event.
 ///
@@ -13,7 +13,8 @@ use std::fmt;
 /// let (latest, received) = (Lamport(3), Lamport(7));
 /// assert_eq!(latest.max(received).next(), Lamport(8));
 /// ```
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{_0:?}")]
 pub struct Lamport(pub u64);
 
 impl Lamport {
@@ -22,11 +23,5 @@ impl Lamport {
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0 + 1)
-    }
-}
-
-impl fmt::Debug for Lamport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
     }
 }

@@ -2,12 +2,8 @@
 
 #![expect(clippy::float_arithmetic, reason = "this is a law about probabilities")]
 
-use sim_core::chance::Delay;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::Law;
-use sim_core::time::{Duration, Time};
 use sim_core::world::World;
+use sim_protocol_parts::prelude::*;
 
 use super::{Config, LogicalClocks};
 

@@ -70,14 +70,7 @@ mod subject;
 mod vector;
 mod wire;
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Never, Protocol, Recovered};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
     FinalStamps, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder, VectorOrder,
@@ -89,12 +82,7 @@ pub use self::subject::LogicalClocks;
 pub use self::vector::Vector;
 pub use self::wire::{Event, EventId, Input, Message, Request, Stamp};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<LogicalClocks>()
-}
+sim_protocol_parts::engine!(LogicalClocks);
 
 /// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
@@ -144,10 +132,7 @@ impl Protocol for Clocks {
         for event in found.records() {
             self.keep(event);
         }
-        if self.has_flaw(Flaw::RestartsFromWallClock) {
-            // Flawed: the wall clock may be behind the last event.
-            self.clocks.hybrid = Hybrid::default();
-        }
+        self.clocks.hybrid = rules::restored(self.config.flaw, self.clocks.hybrid);
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
@@ -160,18 +145,7 @@ impl Protocol for Clocks {
             }
         }
         let event = self.next_event(cx, Input::Request(id), None);
-        let tell = |cx: &mut Context<Self>| match request {
-            Request::Send(to) => cx.send(to, Message(event.clone())),
-            Request::Work => {}
-        };
-        if self.has_flaw(Flaw::TellsBeforeItWrites) {
-            // Flawed: after a crash, another event gets the same stamp.
-            tell(cx);
-            cx.persist(event.clone());
-        } else {
-            cx.persist(event.clone());
-            tell(cx);
-        }
+        rules::persist_and_send(self.config.flaw, cx, &event, request);
         cx.reply(id, (*event).clone());
     }
 
@@ -179,8 +153,7 @@ impl Protocol for Clocks {
         let is_too_far_ahead = sent.stamp.hybrid.ahead_of(cx.wall()) > self.config.max_offset;
         if is_too_far_ahead {
             cx.reached("too_far_ahead");
-            // Flawed: one wall clock that is far ahead takes all hybrid clocks with it.
-            if !self.has_flaw(Flaw::AcceptsAnyTime) {
+            if rules::refuses_times_far_ahead(self.config.flaw) {
                 return;
             }
         }
@@ -220,12 +193,7 @@ impl Clocks {
     /// Answers the latest request of a client once more, with the same event.
     fn answer_again(&self, cx: &mut Context<Self>, id: RequestId) {
         cx.reached("asked_again");
-        let mut event = (*self.answered[&id.client]).clone();
-        if self.has_flaw(Flaw::TellsTheLiveClock) {
-            // Flawed: the clocks have gone on since the event.
-            event.stamp = self.clocks.clone();
-        }
-        cx.reply(id, event);
+        cx.reply(id, rules::repeated(self.config.flaw, &self.answered[&id.client], &self.clocks));
     }
 
     /// Notes the coverage points of an event.
@@ -253,10 +221,6 @@ impl Clocks {
         if latest.hybrid.time > received.hybrid.time.max(wall) {
             cx.reached("own_time_later");
         }
-    }
-
-    fn has_flaw(&self, flaw: Flaw) -> bool {
-        self.config.flaw == Some(flaw)
     }
 }
 

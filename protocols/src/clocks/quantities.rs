@@ -1,10 +1,6 @@
 //! Quantities of the journals that a run leaves behind.
 
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, Seat};
-use sim_core::subject::{Gauge, Quantity, RunOf};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::{Clocks, Event, EventId, Input, LogicalClocks};
 

@@ -1,8 +1,7 @@
 //! The subject `clocks`.
 
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, Law, Operations, OperationsOf, Point, Property, Quantity, Subject};
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::laws::LAWS;
@@ -12,8 +11,6 @@ use super::{
     Clocks, Config, FinalStamps, HybridIsLatestReading, HybridNearWall, HybridOrder, LamportOrder,
     VectorOrder,
 };
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::tables::point;
 
 /// Lamport, vector and hybrid logical clocks.
 #[derive(Clone, Copy, Debug)]
@@ -75,28 +72,10 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<LogicalClocks>] = &[
-    Property::always::<LamportOrder>(
-        "lamport_order",
-        "an event has a higher Lamport time than each of its causes",
-    ),
-    Property::always::<VectorOrder>(
-        "vector_order",
-        "a vector time is below another exactly if its event is a cause of the other",
-    ),
-    Property::always::<HybridOrder>(
-        "hybrid_order",
-        "an event has a higher hybrid time than each of its causes, also across restarts",
-    ),
-    Property::always::<HybridNearWall>(
-        "hybrid_near_wall",
-        "no hybrid time is behind its wall clock, or more than `max_offset` ahead of its latest reading",
-    ),
-    Property::always::<HybridIsLatestReading>(
-        "hybrid_is_latest_reading",
-        "a hybrid time is the latest wall-clock reading among the event and its causes",
-    ),
-    Property::always::<FinalStamps>(
-        "final_stamps",
-        "a client gets the stamp of its own event, which never changes",
-    ),
+    Property::invariant::<LamportOrder>(),
+    Property::invariant::<VectorOrder>(),
+    Property::invariant::<HybridOrder>(),
+    Property::invariant::<HybridNearWall>(),
+    Property::invariant::<HybridIsLatestReading>(),
+    Property::invariant::<FinalStamps>(),
 ];

@@ -1,9 +1,8 @@
 //! Vector clocks (Fidge 1988; Mattern 1989).
 
 use std::cmp::Ordering;
-use std::fmt;
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 /// The time of a vector clock: for each node, the number of its events that the event may depend
 /// on, itself included.

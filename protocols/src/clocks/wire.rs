@@ -1,18 +1,13 @@
 //! Events and their stamps, messages and requests.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-use sim_core::time::Time;
-
 use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::prelude::*;
 
 use super::{Hybrid, Lamport, Vector};
 
 /// The name of an event.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{node}#{number}")]
 pub struct EventId {
     /// Its node.
     pub node: NodeId,
@@ -21,8 +16,9 @@ pub struct EventId {
 }
 
 /// An event of a node. It never changes: the clocks go on, and the stamp stays.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
+#[debug("{id:?}({input:?}: {stamp:?})")]
 pub struct Event {
     /// Its name.
     pub id: EventId,
@@ -43,18 +39,21 @@ impl Event {
 }
 
 /// The input that made an event.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Input {
     /// A client's request: the node works, or sends a message.
+    #[debug("{_0}")]
     Request(RequestId),
     /// The receipt of a message, which another event sent.
+    #[debug("message of {_0:?}")]
     Message(EventId),
 }
 
 /// The time of an event by each clock.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
+#[debug("wall {wall}, Lamport {lamport:?}, vector {vector:?}, hybrid {hybrid:?}")]
 pub struct Stamp {
     /// The reading of the node's wall clock.
     pub wall: Time,
@@ -67,64 +66,24 @@ pub struct Stamp {
 }
 
 /// A message to another node: the event that sent it, with its stamp.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
+#[debug("Message({:?}: {:?})", self.0.id, self.0.stamp)]
 pub struct Message(pub Rc<Event>);
 
 /// A client's request. The reply is the event, with its stamp.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
     /// Something happens at the node.
+    #[debug("work")]
     Work,
     /// The node sends a message to this one.
+    #[debug("send {_0}")]
     Send(NodeId),
 }
 
 impl MayBeRead for Request {
     fn is_read(&self) -> bool {
         false
-    }
-}
-
-impl fmt::Debug for EventId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}#{}", self.node, self.number)
-    }
-}
-
-impl fmt::Debug for Input {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Request(id) => write!(f, "{id}"),
-            Self::Message(id) => write!(f, "message of {id:?}"),
-        }
-    }
-}
-
-impl fmt::Debug for Stamp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { wall, lamport, vector, hybrid } = self;
-        write!(f, "wall {wall}, Lamport {lamport:?}, vector {vector:?}, hybrid {hybrid:?}")
-    }
-}
-
-impl fmt::Debug for Event {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}({:?}: {:?})", self.id, self.input, self.stamp)
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Message({:?}: {:?})", self.0.id, self.0.stamp)
-    }
-}
-
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Work => f.write_str("work"),
-            Self::Send(to) => write!(f, "send {to}"),
-        }
     }
 }

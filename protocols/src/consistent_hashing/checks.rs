@@ -1,15 +1,11 @@
 //! The invariants of consistent hashing, checked on the sample of keys whenever the ring changes.
 
-use std::collections::BTreeSet;
-use std::rc::Rc;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::Accountable;
 
 use super::ring::Ring;
 use super::wire::{Record, Reply, Request};
 use super::{KEEPER, Keeper};
-use sim_protocol_parts::replies::Accountable;
 
 /// The keeper's ring after this step, unless it is the one seen last.
 fn changed(step: &Step<'_, Keeper>, last: Option<&Rc<Ring>>) -> Option<Rc<Ring>> {
@@ -18,7 +14,7 @@ fn changed(step: &Step<'_, Keeper>, last: Option<&Rc<Ring>>) -> Option<Rc<Ring>>
 }
 
 /// `replicas_differ`: each key has as many different servers as there are to be replicas, or all servers.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ReplicasDiffer(Option<Rc<Ring>>);
 
 impl Invariant<Keeper> for ReplicasDiffer {
@@ -39,7 +35,7 @@ impl Invariant<Keeper> for ReplicasDiffer {
 }
 
 /// `moves_little`: when a server is added or removed, no copy moves between two others.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MovesLittle(Option<Rc<Ring>>);
 
 impl Invariant<Keeper> for MovesLittle {
@@ -57,8 +53,8 @@ impl Invariant<Keeper> for MovesLittle {
     }
 }
 
-/// `counts_the_affected`: the reply to a change has the number of keys whose set of servers is another one now.
-#[derive(Clone, Default, Hash, Debug)]
+/// `counts_the_affected`: the reply to a change has the number of keys with other servers than before.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsTheAffected(Option<Rc<Ring>>);
 
 impl Invariant<Keeper> for CountsTheAffected {
@@ -79,7 +75,7 @@ impl Invariant<Keeper> for CountsTheAffected {
 }
 
 /// `changes_once`: a change is executed once, however often and however late its request arrives.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ChangesOnce(BTreeSet<RequestId>);
 
 impl Invariant<Keeper> for ChangesOnce {
@@ -92,8 +88,10 @@ impl Invariant<Keeper> for ChangesOnce {
     }
 }
 
-/// `changes_are_kept`: a restarted keeper has the servers that it had, but for a change that the crash interrupted.
-#[derive(Clone, Default, Hash, Debug)]
+/// `changes_are_kept`: a change that was answered survives a restart of the keeper.
+///
+/// A change that the crash interrupted may be lost.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ChangesAreKept {
     ring: Option<Rc<Ring>>,
     incarnation: u32,

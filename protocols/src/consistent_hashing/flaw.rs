@@ -1,7 +1,6 @@
 //! The flaws of consistent hashing that a scenario can configure.
 
-use serde::Deserialize;
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: hashes_modulo }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]

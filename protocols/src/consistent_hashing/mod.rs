@@ -36,12 +36,8 @@ mod subject;
 mod wire;
 
 use std::num::{NonZeroU16, NonZeroUsize};
-use std::rc::Rc;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Never, Protocol, Recovered};
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
     ChangesAreKept, ChangesOnce, CountsTheAffected, MovesLittle, ReplicasDiffer,
@@ -52,12 +48,7 @@ pub use self::subject::ConsistentHashing;
 pub use self::wire::{Record, Reply, Request, Weight};
 use sim_protocol_parts::sessions::Sessions;
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ConsistentHashing>()
-}
+sim_protocol_parts::engine!(ConsistentHashing);
 
 /// The node that keeps the ring: the first one. All others redirect to it.
 pub const KEEPER: NodeId = NodeId(0);

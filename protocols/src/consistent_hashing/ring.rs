@@ -1,8 +1,6 @@
 //! The ring, and the servers of each key of the sample.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
+use sim_protocol_parts::prelude::*;
 
 use super::Config;
 use super::wire::{Reply, Weight};
@@ -11,7 +9,8 @@ use super::wire::{Reply, Weight};
 pub(super) type Server = Rc<str>;
 
 /// A ring. A change makes a new one.
-#[derive(PartialEq, Eq, Hash)]
+#[derive(PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{servers:?}")]
 pub(super) struct Ring {
     pub(super) config: Config,
     servers: BTreeMap<Server, Weight>,
@@ -97,12 +96,6 @@ impl Ring {
     /// The number of keys of the sample that have other servers on the next ring.
     pub(super) fn affected_by(&self, next: &Self) -> usize {
         self.placement.iter().zip(&next.placement).filter(|(was, is)| self.differ(was, is)).count()
-    }
-}
-
-impl fmt::Debug for Ring {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.servers.fmt(f)
     }
 }
 

@@ -1,7 +1,6 @@
 //! The rules on which the ring rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::ring::{Ring, Server};
 use super::{Flaw, Keeper, Record};

@@ -1,16 +1,12 @@
 //! The subject `consistent_hashing`: a ring that clients change and ask.
 
-use sim_core::client::OneReply;
-use sim_core::id::RequestId;
-use sim_core::rng::Draw;
-use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Scope, Subject};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::ReplyFits;
 
 use super::wire::{Request, Weight};
 use super::{
     ChangesAreKept, ChangesOnce, CountsTheAffected, Flaw, Keeper, MovesLittle, ReplicasDiffer,
 };
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// A ring with virtual nodes, weights and MD5.
 #[derive(Clone, Copy, Debug)]
@@ -54,25 +50,10 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Reques
 }
 
 const PROPERTIES: &[Property<ConsistentHashing>] = &[
-    Property::always::<ReplicasDiffer>(
-        "replicas_differ",
-        "each key has as many different servers as there are to be replicas, or all servers",
-    ),
-    Property::always::<MovesLittle>(
-        "moves_little",
-        "when a server is added or removed, no copy moves between two others",
-    ),
-    Property::always::<CountsTheAffected>(
-        "counts_the_affected",
-        "the reply to a change has the number of keys with other servers than before",
-    ),
-    Property::always::<ChangesOnce>(
-        "changes_once",
-        "a change is executed once, however often and however late its request arrives",
-    ),
-    Property::always::<ChangesAreKept>(
-        "changes_are_kept",
-        "a change that was answered survives a restart of the keeper",
-    ),
+    Property::invariant::<ReplicasDiffer>(),
+    Property::invariant::<MovesLittle>(),
+    Property::invariant::<CountsTheAffected>(),
+    Property::invariant::<ChangesOnce>(),
+    Property::invariant::<ChangesAreKept>(),
     Property::always::<ReplyFits<Request>>("reply_fits", "each reply is what the ring says"),
 ];

@@ -1,9 +1,8 @@
 //! Requests, replies and records, and their notation in scripts.
 
-use std::fmt;
 use std::str::FromStr;
 
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 /// A client's request.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -138,8 +137,8 @@ impl fmt::Debug for Reply {
             Self::Empty => f.write_str("empty"),
             Self::Replicas(servers) => write!(f, "on {}", servers.join(", ")),
             Self::Distribution(shares) => {
-                let shares = shares.iter().map(|(server, keys)| format!("{server} has {keys}"));
-                f.write_str(&shares.collect::<Vec<_>>().join(", "))
+                let mut shares = shares.iter().map(|(server, keys)| format!("{server} has {keys}"));
+                f.write_str(&shares.join(", "))
             }
         }
     }

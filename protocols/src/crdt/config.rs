@@ -1,8 +1,6 @@
 //! The settings of a replica.
 
-use serde::Deserialize;
-use sim_core::chance::Delay;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::{Command, Flaw};
 

@@ -1,9 +1,6 @@
 //! Counters: a grow-only counter (G-counter), and two of them as one that can fall too (PN-counter).
 
-use std::collections::BTreeMap;
-use std::fmt;
-
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
@@ -17,7 +14,8 @@ pub struct Tally {
 }
 
 /// A tally for each node. Its value is the sum of all.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{}", tallies.iter().map(|(node, tally)| format!("{node}{tally:?}")).join(" "))]
 pub struct Counter {
     tallies: BTreeMap<NodeId, Tally>,
     value: i64,
@@ -93,15 +91,6 @@ impl fmt::Debug for Tally {
             Self { up: 0, down } => write!(f, "-{down}"),
             Self { up, down } => write!(f, "+{up}-{down}"),
         }
-    }
-}
-
-/// `n0+5 n1+3-1`.
-impl fmt::Debug for Counter {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let all: Vec<String> =
-            self.tallies.iter().map(|(node, tally)| format!("{node}{tally:?}")).collect();
-        f.write_str(&all.join(" "))
     }
 }
 

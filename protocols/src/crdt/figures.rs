@@ -2,14 +2,10 @@
 
 #![expect(clippy::float_arithmetic, reason = "a law says how long something takes on average")]
 
-use sim_core::chance::Delay;
-use sim_core::id::Seat;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{Gauge, Law, Quantity, RunOf};
-use sim_core::time::{Duration, Time};
 use sim_core::world::World;
+use sim_protocol_parts::prelude::*;
 
-use super::{Config, Replica, ReplicatedData};
+use super::{Config, ReplicatedData};
 
 /// Measurements of a replica for the quantities of a sweep.
 #[derive(Clone, Default, Debug)]
@@ -53,8 +49,8 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedData>] = &[
     Quantity {
         name: "deltas",
         about: "how many deltas the replicas keep for each other at the end",
-        gauge: Gauge::Lengths(|run| {
-            let kept = replicas(run).map(|replica| replica.changes.deltas.len() as u64);
+        gauge: Gauge::Lengths(|run: &Run| {
+            let kept = run.processes().map(|replica| replica.changes.deltas.len() as u64);
             vec![Duration::from_secs(kept.sum())]
         }),
     },
@@ -64,12 +60,8 @@ pub(super) const NUMBERS: &[&str] = &["deltas"];
 
 type Run = RunOf<ReplicatedData>;
 
-fn replicas(run: &Run) -> impl Iterator<Item = &Replica> {
-    (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)))
-}
-
 fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
-    replicas(run).map(|replica| &*replica.figures)
+    run.processes().map(|replica| &*replica.figures)
 }
 
 fn redundant(run: &Run) -> (u64, u64) {
@@ -95,7 +87,7 @@ pub(super) const LAWS: &[Law<ReplicatedData>] =
 fn epidemic(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     let link = &world.network.link;
     let is_ideal = link.latency == Delay::NONE && link.loss.is_never() && world.faults.is_empty();
-    let Delay::Exponential { mean, max } = cluster.config(sim_core::NodeId(0)).anti_entropy else {
+    let Delay::Exponential { mean, max } = cluster.config(NodeId(0)).anti_entropy else {
         return None;
     };
     // A draw that is cut down to `max` is rare enough beyond ten times the mean.

@@ -1,7 +1,6 @@
 //! The mistakes that a replica can be configured to make.
 
-use serde::Deserialize;
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A mistake to make: `config: { flaw: counts_retries }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]

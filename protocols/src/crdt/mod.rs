@@ -67,12 +67,8 @@ mod testing;
 mod updating;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
 use sim_protocol_parts::measured::Measured;
+use sim_protocol_parts::prelude::*;
 
 use self::figures::Figures;
 use self::spreading::Changes;
@@ -91,12 +87,7 @@ pub use self::subject::ReplicatedData;
 pub use self::wire::{Command, Message, Record, Reply, Timer, Update};
 pub use sim_protocol_parts::dots::{Dot, Dots};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ReplicatedData>()
-}
+sim_protocol_parts::engine!(ReplicatedData);
 
 /// One node with a copy of the data.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,9 +1,6 @@
 //! A register of which the last write wins (LWW-register).
 
-use std::fmt;
-
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
@@ -17,7 +14,8 @@ pub struct Stamp {
 }
 
 /// A value, and when it was written.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{value} @{}/{}", self.stamp.millis, self.stamp.by)]
 pub struct Write {
     /// When.
     pub stamp: Stamp,
@@ -50,13 +48,6 @@ impl Register {
         self.0.zip(other.0).is_some_and(|(ours, theirs)| {
             ours.stamp.millis == theirs.stamp.millis && ours.stamp.by != theirs.stamp.by
         })
-    }
-}
-
-/// `7 @1200/n1`.
-impl fmt::Debug for Write {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} @{}/{}", self.value, self.stamp.millis, self.stamp.by)
     }
 }
 

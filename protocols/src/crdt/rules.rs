@@ -1,11 +1,9 @@
 //! The rules on which the data types rest. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::register::Write;
 use super::{Dot, Dots, Flaw, Replica, State, Tally};
-use sim_protocol_parts::kv::Key;
 
 /// The tally that is kept of two: the higher of each number is the later one. So it does not matter in which order tallies
 /// arrive, nor how often.

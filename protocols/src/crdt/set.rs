@@ -1,10 +1,8 @@
 //! A set from which elements can be removed again (OR-set), without tombstones (Bieniusa et al. 2012).
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
+use sim_protocol_parts::prelude::*;
 
 use super::{Dot, Dots, Flaw, rules};
-use sim_protocol_parts::kv::Key;
 
 /// Elements, each with the additions that no known removal had seen.
 ///

@@ -1,6 +1,6 @@
 //! The replicated state: a counter, a set and a register, and the updates that are in them.
 
-use std::fmt;
+use sim_protocol_parts::prelude::*;
 
 use super::{Counter, Dots, Flaw, OrSet, Register};
 

@@ -1,13 +1,10 @@
 //! The replicated data types under their name.
 
-use sim_core::explore::Exploration;
 use sim_core::history::{Access, Reading, Value};
-use sim_core::id::RequestId;
-use sim_core::protocol::Cluster;
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, ExploreOf, Law, Operations, OperationsOf, Point, Property, Quantity, Scope, Subject,
-};
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::kv::{parse_key, value_of};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::ReplyFits;
 
 use super::checks::within_what_was_asked;
 use super::figures::{LAWS, NUMBERS, QUANTITIES};
@@ -17,10 +14,6 @@ use super::{
     AdditionsWin, Config, CountedOnce, CountsWhatItKnows, LastWriteWins, NothingIsForgotten,
     OneUpdatePerDot, Replica, SameState, SameUpdatesSameState, WritesTakeEffect,
 };
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::kv::{Key, parse_key, value_of};
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// A counter, a set and a register on every node.
 #[derive(Clone, Copy, Debug)]
@@ -168,45 +161,21 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ReplicatedData>] = &[
-    Property::always::<NothingIsForgotten>(
-        "nothing_is_forgotten",
-        "a replica that restarts knows every update that it knew before, so no acknowledged one is lost",
-    ),
-    Property::always::<OneUpdatePerDot>("one_update_per_dot", "no two updates have the same name"),
-    Property::always::<CountedOnce>(
-        "counted_once",
-        "a request updates the data once, however often its client sends it",
-    ),
-    Property::always::<CountsWhatItKnows>(
-        "counts_what_it_knows",
-        "a counter is the sum of the updates that its replica has heard of",
-    ),
-    Property::always::<AdditionsWin>(
-        "additions_win",
-        "an element is in the set as long as an addition is known that no known removal had seen",
-    ),
-    Property::always::<LastWriteWins>(
-        "last_write_wins",
-        "the register has the latest write that its replica has heard of",
-    ),
-    Property::always::<WritesTakeEffect>(
-        "writes_take_effect",
-        "a write takes the place of the value that its replica had",
-    ),
-    Property::always::<SameUpdatesSameState>(
-        "same_updates_same_state",
-        "replicas that have heard of the same updates show the same, in whatever order they came",
-    ),
+    Property::invariant::<NothingIsForgotten>(),
+    Property::invariant::<OneUpdatePerDot>(),
+    Property::invariant::<CountedOnce>(),
+    Property::invariant::<CountsWhatItKnows>(),
+    Property::invariant::<AdditionsWin>(),
+    Property::invariant::<LastWriteWins>(),
+    Property::invariant::<WritesTakeEffect>(),
+    Property::invariant::<SameUpdatesSameState>(),
     Property::always::<ReplyFits<Command>>("reply_fits", "each reply is what the replica has"),
     Property::of_the_history(
         "within_what_was_asked",
         "no client reads a counter beyond the increments and decrements asked for until then",
         within_what_was_asked,
     ),
-    Property::eventually::<SameState>(
-        "same_state",
-        "all replicas that are up have heard of the same updates, and show the same",
-    ),
+    Property::goal::<SameState>(),
 ];
 
 #[cfg(test)]

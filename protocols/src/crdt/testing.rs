@@ -1,15 +1,9 @@
 //! Helpers for the unit tests.
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::check::{Invariant, Step};
-use sim_core::id::NodeId;
-use sim_core::protocol::{Cluster, Protocol};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request, step};
 
 use super::{Command, Config, DataType, Flaw, Message, Replica};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::testing::{Alone, request, step};
 
 pub(super) type Node = Alone<Replica>;
 

@@ -1,53 +1,61 @@
 //! Requests and replies, the messages between replicas, and the records on disk.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::RequestId;
-use sim_core::subject::Named;
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::prelude::*;
 
 use super::{Dot, State};
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::Key;
 
 /// An operation that a client asks for.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// Adds to the counter.
+    #[debug("increment {_0}")]
     Increment(u32),
     /// Takes away from the counter.
+    #[debug("decrement {_0}")]
     Decrement(u32),
     /// Reads the counter.
+    #[debug("count")]
     Count,
     /// Puts an element into the set.
+    #[debug("add {_0:?}")]
     Add(Key),
     /// Takes an element out of the set.
+    #[debug("remove {_0:?}")]
     Remove(Key),
     /// Reads the set.
+    #[debug("members")]
     Members,
     /// Writes to the register.
+    #[debug("write {_0}")]
     Write(i64),
     /// Reads the register.
+    #[debug("read")]
     Read,
 }
 
 /// The reply to an operation.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
     /// The update is durable at this replica, and will reach the others.
+    #[debug("done")]
     Done,
     /// The value of the counter or of the register.
+    #[debug("{_0}")]
     Number(i64),
     /// The elements of the set.
+    #[debug("{:?}", _0.iter().format(" "))]
     Members(Vec<Key>),
     /// The set is empty, or the register has never been written.
+    #[debug("nothing")]
     Nothing,
 }
 
 /// A message between replicas.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// All that a replica has.
+    #[debug("State({state:?})")]
     State {
         /// This.
         state: Rc<State>,
@@ -55,6 +63,7 @@ pub enum Message {
         up_to: Option<u64>,
     },
     /// All that a replica has learned since the receiver last acknowledged something.
+    #[debug("Delta {up_to}({delta:?})")]
     Delta {
         /// This.
         delta: Rc<State>,
@@ -62,6 +71,7 @@ pub enum Message {
         up_to: u64,
     },
     /// A replica has on disk what it was sent.
+    #[debug("Acknowledged {up_to}")]
     Acknowledged {
         /// The number that came with it.
         up_to: u64,
@@ -110,48 +120,6 @@ impl Command {
 impl MayBeRead for Command {
     fn is_read(&self) -> bool {
         matches!(self, Self::Count | Self::Members | Self::Read)
-    }
-}
-
-/// As a script writes it.
-impl fmt::Debug for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Increment(amount) => write!(f, "increment {amount}"),
-            Self::Decrement(amount) => write!(f, "decrement {amount}"),
-            Self::Count => f.write_str("count"),
-            Self::Add(element) => write!(f, "add {element:?}"),
-            Self::Remove(element) => write!(f, "remove {element:?}"),
-            Self::Members => f.write_str("members"),
-            Self::Write(value) => write!(f, "write {value}"),
-            Self::Read => f.write_str("read"),
-        }
-    }
-}
-
-/// As a script writes it.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Done => f.write_str("done"),
-            Self::Number(value) => write!(f, "{value}"),
-            Self::Members(elements) => {
-                let elements: Vec<String> = elements.iter().map(|it| format!("{it:?}")).collect();
-                f.write_str(&elements.join(" "))
-            }
-            Self::Nothing => f.write_str("nothing"),
-        }
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::State { state, .. } => write!(f, "{name}({state:?})"),
-            Self::Delta { delta, up_to } => write!(f, "{name} {up_to}({delta:?})"),
-            Self::Acknowledged { up_to } => write!(f, "{name} {up_to}"),
-        }
     }
 }
 

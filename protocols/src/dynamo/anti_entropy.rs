@@ -1,18 +1,11 @@
 //! Anti-entropy: two nodes compare hashes of the keys that both should have, and send each other only the parts that differ
 //! (DeCandia et al. 2007, §4.7).
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::hash::content;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::place;
 
 use super::wire::{Copies, Message};
 use super::{Dynamo, Placement, Siblings};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::ring::place;
 
 /// The key space has so many parts, each with a hash of its own.
 const PARTS: usize = 64;

@@ -1,11 +1,10 @@
 //! The configuration of a node.
 
-use std::fmt;
 use std::num::NonZeroU32;
 
+use serde::Deserializer;
 use serde::de::Error;
-use serde::{Deserialize, Deserializer};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::{Flaw, rules};
 
@@ -63,7 +62,8 @@ impl Config {
 }
 
 /// The weight of a node, in thousandths: `weight: 0.5`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{}.{:03}", self.0 / 1_000, self.0 % 1_000)]
 pub struct Weight(u32);
 
 impl Weight {
@@ -79,12 +79,6 @@ impl<'de> Deserialize<'de> for Weight {
             return Err(D::Error::custom("a weight is a number from 0.001 to 1000, such as 0.5"));
         }
         Ok(Self(libm::round(thousandths) as u32))
-    }
-}
-
-impl fmt::Debug for Weight {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{:03}", self.0 / 1_000, self.0 % 1_000)
     }
 }
 

@@ -1,17 +1,13 @@
 //! The coordinator: it sends a request to the replicas, and replies when as many as the consistency level says have the
 //! result.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::dots::Dots;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
 
 use super::rules::merged;
 use super::wire::{Message, Record, Reply, Timer, Write};
 use super::{Dynamo, Level, Siblings};
-use sim_protocol_parts::dots::Dots;
-use sim_protocol_parts::kv::{Command, Key};
 
 /// A request that this node coordinates.
 #[derive(Clone, Debug)]

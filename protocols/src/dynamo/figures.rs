@@ -3,18 +3,13 @@
 
 #![expect(clippy::float_arithmetic, reason = "a law is an expected value")]
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::history::{History, Outcome};
-use sim_core::id::{NodeId, Seat};
-use sim_core::protocol::Cluster;
-use sim_core::subject::{Gauge, Law, Quantity, RunOf};
+use sim_core::history::Outcome;
 use sim_core::world::World;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::{Places, place};
 
 use super::{Ask, Config, Dynamo, Membership, Placement, ReplicatedRing, Request, Told};
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::ring::{Places, place};
 
 /// Measurements of a node for the quantities of a sweep. Nothing that it does depends on them.
 #[derive(Clone, Default, Debug)]
@@ -59,7 +54,7 @@ impl Dynamo {
 type Run = RunOf<ReplicatedRing>;
 
 fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     nodes.map(|node: &Dynamo| &node.figures)
 }
 
@@ -84,7 +79,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "lost_updates",
         about: "the share of the acknowledged writes that are lost if each stores one more than its client had read",
         gauge: Gauge::Share(|run| {
-            let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+            let nodes = run.processes();
             let copies = nodes.flat_map(|node: &Dynamo| &node.copies);
             let values =
                 copies.flat_map(|(key, copy)| copy.values().values().map(|value| (*key, *value)));
@@ -95,7 +90,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "still_open",
         about: "the share of the requests that their coordinators still keep at the end",
         gauge: Gauge::Share(|run| {
-            let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+            let nodes = run.processes();
             let open = nodes.map(|node: &Dynamo| node.open.len() as u64).sum();
             (open, run.history().operations().len() as u64)
         }),

@@ -1,7 +1,6 @@
 //! The flaws that a node can be configured with.
 
-use serde::Deserialize;
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: repeats_nodes }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]

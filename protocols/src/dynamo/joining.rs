@@ -3,16 +3,11 @@
 //! A new replica needs the keys of a majority of the old ones: each write that a quorum has acknowledged is on one of them.
 //! A single old replica is not enough, since it may have missed some.
 
-use std::collections::BTreeSet;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::place;
 
 use super::wire::{Copies, Message};
 use super::{Dynamo, Placement, rules};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::ring::place;
 
 /// The keys that a node still needs for the next ring.
 #[derive(Clone, Default, Debug)]

@@ -1,12 +1,6 @@
 //! The keeper: it decides on the members of the ring, and takes silent ones off it.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, NodeSet, RequestId};
-use sim_core::protocol::Cluster;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Ask, Message, Reply};
 use super::{Config, Dynamo, KEEPER, Membership, Placement};

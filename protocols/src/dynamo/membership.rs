@@ -1,9 +1,6 @@
 //! The members of the ring, as the keeper announces them.
 
-use std::collections::BTreeMap;
-use std::fmt;
-
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 /// The members of the ring, each with its number of places.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]

@@ -1,21 +1,15 @@
 //! The replicas of each key, and the number of them that a request needs.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
-use std::hash::{Hash, Hasher};
-use std::rc::Rc;
-
-use sim_core::hash::content;
-use sim_core::id::{NodeId, NodeSet};
 use sim_core::rng;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::{Places, place};
 
 use super::{Config, Flaw, Level, Membership, rules};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::ring::{Places, place};
 
 /// The replicas of each key in an epoch. It follows from the members, so all nodes compute the same. A simulation computes it
 /// once: the announcement of a ring carries it, and nodes with the same config take it over.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, CustomDebug)]
+#[debug("{membership:?}")]
 pub struct Placement {
     membership: Rc<Membership>,
     /// The present ring and, during a change, the next one.
@@ -160,12 +154,6 @@ impl Placement {
 impl Hash for Placement {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.epoch(), self.digest, &self.membership.absent).hash(state);
-    }
-}
-
-impl fmt::Debug for Placement {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.membership.fmt(f)
     }
 }
 

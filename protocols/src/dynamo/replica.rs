@@ -1,14 +1,10 @@
 //! The replica: it merges the copies that it is sent with its own, and refuses coordinators that know only an older ring.
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::rules::merged;
 use super::wire::{Message, Record};
 use super::{Dynamo, Siblings};
-use sim_protocol_parts::kv::Key;
 
 impl Dynamo {
     /// The copy of a key.

@@ -1,17 +1,11 @@
 //! The rules on which the ring rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::time::Duration;
+use sim_protocol_parts::dots::{Dot, Dots};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::Places;
 
 use super::wire::{Copies, Message, Reply};
 use super::{Config, Dynamo, Flaw, Level, Membership, Siblings};
-use sim_protocol_parts::dots::{Dot, Dots};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::ring::Places;
 
 /// The number of places of a node on the ring: at least one, so that every member has keys.
 pub(super) fn places_by_weight(thousandths: u64, flaw: Option<Flaw>) -> u64 {

@@ -1,13 +1,11 @@
 //! The session of a client: the writes that it has seen, which its next write replaces.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::hash::{Hash, Hasher};
-
-use super::{Ask, Dynamo, Reply, Request, Siblings};
 use sim_protocol_parts::client::Session;
 use sim_protocol_parts::dots::{Dot, Dots};
-use sim_protocol_parts::kv::{Command, Key, Output};
+use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::prelude::*;
+
+use super::{Ask, Dynamo, Reply, Request, Siblings};
 
 /// For each key, the writes that a client has seen.
 #[derive(Clone, Default, Hash, Debug)]
@@ -85,7 +83,7 @@ impl Told {
             values => {
                 for (value, number) in values.split(" and ").zip(1..) {
                     let value = value.trim().parse().map_err(|_| HELP)?;
-                    let dot = Dot { by: sim_core::NodeId(0), number };
+                    let dot = Dot { by: NodeId(0), number };
                     copy.merge(&Siblings::written(dot, &Dots::default(), Some(value)));
                 }
             }

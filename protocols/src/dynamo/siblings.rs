@@ -3,10 +3,8 @@
 //! A coordinator that is no replica may not know its own earlier writes of a key. So the known writes are a set of dots
 //! with gaps, and not, as in `causal_store`, a vector.
 
-use std::collections::BTreeMap;
-use std::fmt;
-
 use sim_protocol_parts::dots::{Dot, Dots};
+use sim_protocol_parts::prelude::*;
 
 /// The values of a key; more than one after concurrent writes.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
@@ -59,8 +57,8 @@ impl fmt::Debug for Siblings {
         if self.values.is_empty() {
             return f.write_str("nothing");
         }
-        let values = self.values.iter().map(|(dot, value)| format!("{value} ({dot:?})"));
-        f.write_str(&values.collect::<Vec<_>>().join(", "))
+        let mut values = self.values.iter().map(|(dot, value)| format!("{value} ({dot:?})"));
+        f.write_str(&values.join(", "))
     }
 }
 

@@ -1,11 +1,9 @@
 //! The replicated ring as a subject of scenarios.
 
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::Cluster;
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, Law, NodeByName, Operations, OperationsOf, Point, Property, Quantity, Scope, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::kv;
+use sim_protocol_parts::prelude::*;
 
 use super::figures::{LAWS, QUANTITIES};
 use super::flaw::Flaw;
@@ -15,9 +13,6 @@ use super::{
     NothingUnseenIsLost, OneVersionPerWrite, PlacesByWeight, RefusedHasNoEffect, Replicated,
     SameRing, Told, UpToDate,
 };
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::kv;
-use sim_protocol_parts::tables::point;
 
 /// A replicated ring with a consistency level for each request.
 #[derive(Clone, Copy, Debug)]
@@ -142,38 +137,14 @@ const PROPERTIES: &[Property<ReplicatedRing>] = &[
         "the value of a refused write is never read",
         || Box::new(RefusedHasNoEffect),
     ),
-    Property::always::<AcknowledgedIsHeld>(
-        "acknowledged_is_held",
-        "an acknowledged write is on the disks of as many replicas as its level says, until others have it",
-    ),
-    Property::always::<NothingIsForgotten>(
-        "nothing_is_forgotten",
-        "no replica replaces its copy of a key by one that knows less",
-    ),
-    Property::always::<NothingUnseenIsLost>(
-        "nothing_unseen_is_lost",
-        "a value disappears only if a client that had seen it has replaced it",
-    ),
-    Property::always::<OneVersionPerWrite>(
-        "one_version_per_write",
-        "no two writes of a key have the same version, and a retried write gets no second one",
-    ),
-    Property::always::<SameRing>(
-        "same_ring",
-        "nodes in the same epoch place each key on the same nodes",
-    ),
-    Property::always::<PlacesByWeight>(
-        "places_by_weight",
-        "each member has as many places on the ring as its weight says, and at least one",
-    ),
-    Property::eventually::<Replicated>(
-        "replicated",
-        "all replicas of a key that are up have the same copy, and no other node has one",
-    ),
-    Property::eventually::<MembersAreUp>(
-        "members_are_up",
-        "no member of the ring is down, so each key has all of its replicas",
-    ),
+    Property::invariant::<AcknowledgedIsHeld>(),
+    Property::invariant::<NothingIsForgotten>(),
+    Property::invariant::<NothingUnseenIsLost>(),
+    Property::invariant::<OneVersionPerWrite>(),
+    Property::invariant::<SameRing>(),
+    Property::invariant::<PlacesByWeight>(),
+    Property::goal::<Replicated>(),
+    Property::goal::<MembersAreUp>(),
 ];
 
 #[cfg(test)]

@@ -1,14 +1,11 @@
 //! Helpers for the tests.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
+use sim_protocol_parts::dots::Dots;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::{Ask, Config, Dynamo, Flaw, Level, Membership, Message, Placement, Request};
-use sim_protocol_parts::dots::Dots;
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<Dynamo>;
 

@@ -1,24 +1,20 @@
 //! Requests of clients, messages, and records on disk.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-
-use super::{Level, Placement, Siblings};
 use sim_protocol_parts::client::MayBeRead;
 use sim_protocol_parts::dots::{Dot, Dots};
-use sim_protocol_parts::kv::{Command, Key};
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+
+use super::{Level, Placement, Siblings};
 
 /// The copies of some keys.
 pub type Copies = BTreeMap<Key, Rc<Siblings>>;
 
 /// An operation of a client or an administrator.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Ask {
     /// A command of the store.
+    #[debug("{command:?} at {}", level.name())]
     Command {
         /// The command.
         command: Command,
@@ -26,8 +22,10 @@ pub enum Ask {
         level: Level,
     },
     /// Adds a node to the ring.
+    #[debug("add {_0}")]
     Add(NodeId),
     /// Removes a node from the ring.
+    #[debug("remove {_0}")]
     Remove(NodeId),
 }
 
@@ -41,13 +39,16 @@ pub struct Request {
 }
 
 /// A reply.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
     /// The write has this version.
+    #[debug("done ({_0:?})")]
     Written(Dot),
     /// The values that were read.
+    #[debug("{_0:?}")]
     Values(Rc<Siblings>),
     /// The order is carried out.
+    #[debug("done")]
     Done,
 }
 
@@ -65,11 +66,12 @@ pub struct Write {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// The members of the ring: a heartbeat of the keeper, or news for a node that is behind.
     Ring(Rc<Placement>),
     /// The reply to a heartbeat.
+    #[debug("Alive({epoch}, {})", if *settled { "settled" } else { "not settled" })]
     Alive {
         /// The epoch of the node.
         epoch: u64,
@@ -77,6 +79,7 @@ pub enum Message {
         settled: bool,
     },
     /// A node passes on the order of an administrator.
+    #[debug("Order({id}, {order:?})")]
     Order {
         /// The request.
         id: RequestId,
@@ -84,6 +87,7 @@ pub enum Message {
         order: Ask,
     },
     /// A coordinator asks for the copy of a key.
+    #[debug("Read({id}, {epoch}, {key:?})")]
     Read {
         /// The request.
         id: RequestId,
@@ -93,6 +97,7 @@ pub enum Message {
         key: Key,
     },
     /// A node reports its copy.
+    #[debug("Value({id}, {epoch}, {copy:?})")]
     Value {
         /// The request.
         id: RequestId,
@@ -102,6 +107,7 @@ pub enum Message {
         copy: Rc<Siblings>,
     },
     /// A coordinator sends a copy to merge and store.
+    #[debug("Write({id}, {epoch}, {key:?} = {copy:?})")]
     Write {
         /// The request.
         id: RequestId,
@@ -113,6 +119,7 @@ pub enum Message {
         copy: Rc<Siblings>,
     },
     /// A node has that copy on disk.
+    #[debug("Written({id}, {epoch})")]
     Written {
         /// The request.
         id: RequestId,
@@ -120,11 +127,13 @@ pub enum Message {
         epoch: u64,
     },
     /// A node asks an old replica for the keys that the change gives it.
+    #[debug("Fetch({epoch})")]
     Fetch {
         /// The epoch of the change.
         epoch: u64,
     },
     /// All of those keys.
+    #[debug("Keys({epoch}, {copies:?})")]
     Keys {
         /// The epoch of the change.
         epoch: u64,
@@ -136,6 +145,7 @@ pub enum Message {
     /// The receiver's own copies of these keys, after it has merged them.
     Have(Rc<Copies>),
     /// Hashes of the copies that sender and receiver both should have.
+    #[debug("Hashes({epoch}, {:016x})", content(hashes))]
     Hashes {
         /// The epoch of the sender.
         epoch: u64,
@@ -186,57 +196,11 @@ impl MayBeRead for Ask {
     }
 }
 
-/// The format of scripts.
-impl fmt::Debug for Ask {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Command { command, level } => write!(f, "{command:?} at {}", level.name()),
-            Self::Add(node) => write!(f, "add {node}"),
-            Self::Remove(node) => write!(f, "remove {node}"),
-        }
-    }
-}
-
 /// `put x 5 at one`, followed by the writes that its client had seen, if any.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.ask)?;
         if self.seen.is_empty() { Ok(()) } else { write!(f, " (seen {:?})", self.seen) }
-    }
-}
-
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Written(dot) => write!(f, "done ({dot:?})"),
-            Self::Values(copy) => copy.fmt(f),
-            Self::Done => f.write_str("done"),
-        }
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Ring(placement) => write!(f, "{name}({placement:?})"),
-            Self::Alive { epoch, settled } => {
-                write!(f, "{name}({epoch}, {})", if *settled { "settled" } else { "not settled" })
-            }
-            Self::Order { id, order } => write!(f, "{name}({id}, {order:?})"),
-            Self::Read { id, epoch, key } => write!(f, "{name}({id}, {epoch}, {key:?})"),
-            Self::Value { id, epoch, copy } => write!(f, "{name}({id}, {epoch}, {copy:?})"),
-            Self::Write { id, epoch, key, copy } => {
-                write!(f, "{name}({id}, {epoch}, {key:?} = {copy:?})")
-            }
-            Self::Written { id, epoch } => write!(f, "{name}({id}, {epoch})"),
-            Self::Fetch { epoch } => write!(f, "{name}({epoch})"),
-            Self::Keys { epoch, copies } => write!(f, "{name}({epoch}, {copies:?})"),
-            Self::Copies(copies) | Self::Have(copies) => write!(f, "{name}({copies:?})"),
-            Self::Hashes { epoch, hashes } => {
-                write!(f, "{name}({epoch}, {:016x})", sim_core::hash::content(hashes))
-            }
-        }
     }
 }
 

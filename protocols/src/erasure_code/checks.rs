@@ -1,15 +1,11 @@
 //! The invariant of the object store. Linearizability is judged by the history.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::{Node, Record, Version};
-use sim_protocol_parts::kv::Key;
 
 /// `restorable`: the disks have enough shards of the newest version that a client knows, or of a later one.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Restorable {
     objects: BTreeMap<Key, Known>,
     incarnations: BTreeMap<NodeId, u32>,

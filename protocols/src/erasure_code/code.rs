@@ -4,18 +4,12 @@
 //! of the disk with number `n` is its value at `n`, so the first `k` disks have the data itself, and the others
 //! parity.
 
-use std::fmt;
+use sim_protocol_parts::prelude::*;
 
 /// One shard of a value: `8 / k` bytes, rounded up.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{_0:x}")]
 pub struct Shard(pub u64);
-
-/// Its bytes, the first one on the right.
-impl fmt::Debug for Shard {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:x}", self.0)
-    }
-}
 
 /// The powers of 2 in the field of 256 elements, twice in a row, and their logarithms.
 const TABLES: ([u8; 510], [u8; 256]) = {

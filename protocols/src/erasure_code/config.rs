@@ -1,7 +1,6 @@
 //! The configuration, and the quorums that follow from it.
 
-use serde::Deserialize;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::released::Flaw;
 

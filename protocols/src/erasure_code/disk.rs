@@ -1,9 +1,8 @@
 //! A disk: it keeps its shards of a version until a later one is complete.
 
-use std::rc::Rc;
+use sim_protocol_parts::prelude::*;
 
 use super::{Cx, Message, Node, Record, Shard, Task, Timer, Version};
-use sim_protocol_parts::kv::Key;
 
 impl Node {
     /// Stores a shard durably, unless a later version is complete.

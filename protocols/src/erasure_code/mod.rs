@@ -56,15 +56,11 @@ mod subject;
 mod testing;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::prelude::*;
 
 use self::coordinator::Operation;
-use sim_protocol_parts::copies::HasCopy;
-use sim_protocol_parts::kv::{Command, Key, Output};
 
 pub use self::checks::Restorable;
 pub use self::code::Shard;
@@ -73,12 +69,7 @@ pub use self::released::Flaw;
 pub use self::subject::ErasureCode;
 pub use self::wire::{Message, Object, Record, Task, Timer, Version};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ErasureCode>()
-}
+sim_protocol_parts::engine!(ErasureCode);
 
 type Cx = Context<Node>;
 

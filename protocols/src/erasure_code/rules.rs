@@ -1,10 +1,11 @@
 //! The rules on which the object store rests. Each begins with its reason and the correct line; the flaws that break it
 //! follow.
 
+use sim_protocol_parts::prelude::*;
+
 use super::config::{Config, Quorums};
 use super::flaw::Flaw;
 use super::{Cx, Node, Object, Record, Shard, Version};
-use sim_protocol_parts::kv::Key;
 
 /// A write quorum has as many disks as there are data shards, or more than half: any two share a disk.
 pub(super) fn quorums(config: &Config, disks: usize, flaw: Option<Flaw>) -> Quorums {

@@ -1,17 +1,14 @@
 //! The object store as a subject of scenarios.
 
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::kv::{self, Command, Kv};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{Config, Node, Restorable};
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::kv::{self, Command, Kv};
-use sim_protocol_parts::tables::point;
 
 /// An object store on erasure-coded disks.
 #[derive(Clone, Copy, Debug)]
@@ -47,10 +44,7 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ErasureCode>] = &[
-    Property::always::<Restorable>(
-        "restorable",
-        "the disks have enough shards of the newest version that a client knows, or of a later one",
-    ),
+    Property::invariant::<Restorable>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",

@@ -1,10 +1,11 @@
 //! Helpers for the tests of the object store.
 
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
+
 use super::flaw::Flaw;
 use super::{Config, Node, Version};
-use sim_core::id::NodeId;
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) const X: Key = Key(0);
 pub(super) const GET: Command = Command::Get { key: X };

@@ -1,17 +1,12 @@
 //! Messages, and records on disk.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 use super::Shard;
-use sim_protocol_parts::kv::Key;
 
 /// The version of an object: a number, and the node that gave it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{number}/{by:?}")]
 pub struct Version {
     /// Above the numbers of all versions that were complete when the write began; 0 if there is no object.
     pub number: u64,
@@ -23,13 +18,6 @@ pub struct Version {
 impl Default for Version {
     fn default() -> Self {
         Self { number: 0, by: NodeId(0) }
-    }
-}
-
-/// `3/n1`
-impl fmt::Debug for Version {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{:?}", self.number, self.by)
     }
 }
 

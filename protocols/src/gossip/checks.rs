@@ -1,20 +1,15 @@
 //! The invariants and goals of gossip, checked on the records and messages of nodes.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::{Destination, Effect};
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::peers::names;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::Gossip;
 use super::wire::{Item, Message, Stored, Version};
-use sim_protocol_parts::peers::names;
-use sim_protocol_parts::waiting::Waiting;
 
-/// `versions_never_regress`: no node puts something older in the place of something newer. So what was deleted does not
-/// come back either.
-#[derive(Clone, Default, Hash, Debug)]
+/// `versions_never_regress`: no node puts something older in the place of something newer, nor brings back what was
+/// deleted.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VersionsNeverRegress {
     latest: BTreeMap<(NodeId, Item), Stored>,
 }
@@ -33,8 +28,8 @@ impl Invariant<Gossip> for VersionsNeverRegress {
     }
 }
 
-/// `one_value_per_version`: a version of an item means the same value on every node.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_value_per_version`: a version means the same value on every node.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerVersion {
     values: BTreeMap<(Item, Version), Option<u64>>,
 }
@@ -54,7 +49,7 @@ impl Invariant<Gossip> for OneValuePerVersion {
 }
 
 /// `written_once`: a client that asks again for a write gets no second one.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WrittenOnce {
     written: BTreeSet<RequestId>,
 }
@@ -70,8 +65,8 @@ impl Invariant<Gossip> for WrittenOnce {
     }
 }
 
-/// `answered_is_kept`: a restarted node still has what it told its clients, or something newer.
-#[derive(Clone, Default, Hash, Debug)]
+/// `answered_is_kept`: a restarted node still has all writes that it has answered, or newer ones.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     nodes: BTreeMap<NodeId, (u32, BTreeMap<Item, Version>)>,
 }
@@ -108,7 +103,7 @@ impl Invariant<Gossip> for AnsweredIsKept {
 }
 
 /// `gossips_with_others`: no node gossips with itself.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct GossipsWithOthers;
 
 impl Invariant<Gossip> for GossipsWithOthers {
@@ -124,8 +119,10 @@ impl Invariant<Gossip> for GossipsWithOthers {
     }
 }
 
-/// `same_copies`: all nodes that are up have the same values. A step costs the same with any number of nodes.
-#[derive(Clone, Default, Hash, Debug)]
+/// `same_copies`: all nodes that are up have the same values.
+///
+/// A step costs the same with any number of nodes.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameCopies {
     /// The checksum of each node that is up.
     nodes: Vec<Option<u64>>,
@@ -188,7 +185,7 @@ impl Goal<Gossip> for SameCopies {
 }
 
 /// `rumours_end`: no node tells a rumour any more.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RumoursEnd {
     telling: Waiting<()>,
 }

@@ -1,9 +1,6 @@
 //! Anti-entropy: two nodes compare digests, and only what one of them lacks travels (Demers et al. 1987, §1.3).
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::Gossip;
 use super::wire::{Copies, Digest, Item, Message};

@@ -2,12 +2,8 @@
 
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
-use sim_core::chance::Delay;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::Law;
-use sim_core::time::Duration;
 use sim_core::world::World;
+use sim_protocol_parts::prelude::*;
 
 use super::{Config, GossipMap, Spread, Stop};
 

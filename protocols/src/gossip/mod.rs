@@ -63,15 +63,10 @@ mod subject;
 mod testing;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::Time;
+use sim_protocol_parts::kv::Output;
+use sim_protocol_parts::prelude::*;
 
 use self::copies::Map;
-use sim_protocol_parts::kv::Output;
 
 pub use self::checks::{
     AnsweredIsKept, GossipsWithOthers, OneValuePerVersion, RumoursEnd, SameCopies,
@@ -83,12 +78,7 @@ pub use self::flaw::Flaw;
 pub use self::subject::GossipMap;
 pub use self::wire::{Copies, Digest, Item, Message, Record, Request, Stored, Timer, Version};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<GossipMap>()
-}
+sim_protocol_parts::engine!(GossipMap);
 
 /// One node, with all keys.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

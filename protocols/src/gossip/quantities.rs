@@ -1,12 +1,7 @@
 //! The quantities of gossip that a sweep can measure: how long a write takes to reach all nodes, how many it misses, and
 //! what that costs.
 
-use std::collections::BTreeMap;
-
-use sim_core::chance::Delay;
-use sim_core::id::Seat;
-use sim_core::subject::{Gauge, Quantity, RunOf};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Item, Message, Version};
 use super::{Gossip, GossipMap};
@@ -51,13 +46,9 @@ struct Reach {
     last: Time,
 }
 
-fn nodes(run: &Run) -> impl Iterator<Item = &Gossip> {
-    (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)))
-}
-
 fn reaches(run: &Run) -> BTreeMap<Item, Reach> {
     let mut reaches: BTreeMap<Item, Reach> = BTreeMap::new();
-    for (&item, copy) in nodes(run).flat_map(Gossip::copies) {
+    for (&item, copy) in run.processes().flat_map(Gossip::copies) {
         let (version, since) = (copy.stored.version, copy.since);
         let one = || Reach { version, nodes: 0, first: since, last: since };
         let reach = reaches.entry(item).or_insert_with(one);
@@ -74,7 +65,7 @@ fn reaches(run: &Run) -> BTreeMap<Item, Reach> {
 
 /// When the first node had each write that all nodes have, and when the last.
 fn complete(run: &Run) -> impl Iterator<Item = (Time, Time)> {
-    let all = nodes(run).count() as u64;
+    let all = run.processes().count() as u64;
     let reaches = reaches(run).into_values().filter(move |reach| reach.nodes == all);
     reaches.map(|reach| (reach.first, reach.last))
 }
@@ -85,7 +76,7 @@ fn time_to_all(run: &Run) -> Vec<Duration> {
 
 /// Where all nodes began together, the rounds that began before a time are as many as go into it.
 fn rounds_to_all(run: &Run) -> Vec<Duration> {
-    let config = nodes(run).next().map(|node| node.config);
+    let config = run.processes().next().map(|node| node.config);
     let Some(Delay::Fixed(round)) = config.map(|config| config.round) else { return Vec::new() };
     let round = round.as_nanos().max(1);
     let begun = |time: Time| time.as_nanos() / round;
@@ -94,7 +85,7 @@ fn rounds_to_all(run: &Run) -> Vec<Duration> {
 }
 
 fn residue(run: &Run) -> (u64, u64) {
-    let (all, reaches) = (nodes(run).count() as u64, reaches(run));
+    let (all, reaches) = (run.processes().count() as u64, reaches(run));
     let whole = all * reaches.len() as u64;
     (whole - reaches.values().map(|reach| reach.nodes).sum::<u64>(), whole)
 }
@@ -106,12 +97,12 @@ fn sent(run: &Run, like: &Message) -> u64 {
 fn traffic(run: &Run) -> (u64, u64) {
     let values = [Message::Delta([].into()), Message::Rumours([].into())];
     let sent = values.iter().map(|like| sent(run, like)).sum();
-    (sent, nodes(run).count() as u64 * reaches(run).len() as u64)
+    (sent, run.processes().count() as u64 * reaches(run).len() as u64)
 }
 
 /// Digests are sent at the same rate all the time, so as many of them count as fall into the time of the write.
 fn messages_to_all(run: &Run) -> (u64, u64) {
-    let digest = Message::Digest { pull: true, push: true, digest: std::rc::Rc::default() };
+    let digest = Message::Digest { pull: true, push: true, digest: Rc::default() };
     let digests = sent(run, &digest);
     let length = u128::from(run.now().as_nanos().max(1));
     let mut count = run.counters().sent - digests;
@@ -121,5 +112,5 @@ fn messages_to_all(run: &Run) -> (u64, u64) {
         count += u64::try_from(share).unwrap_or(u64::MAX);
         writes += 1;
     }
-    if writes == 0 { (0, 0) } else { (count, nodes(run).count() as u64 * writes) }
+    if writes == 0 { (0, 0) } else { (count, run.processes().count() as u64 * writes) }
 }

@@ -1,11 +1,10 @@
 //! The rules on which the gossip rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::peers::sample_without;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Stored, Timer, Version};
 use super::{Flaw, Gossip, Spread, Stop};
-use sim_protocol_parts::peers::sample_without;
 
 impl Gossip {
     fn has(&self, flaw: Flaw) -> bool {

@@ -1,9 +1,6 @@
 //! Rumour mongering: a node tells what is new to it to others, until too many of them know it (Demers et al. 1987, §1.4).
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Copies, Item, Message, Version};
 use super::{Gossip, Spread};

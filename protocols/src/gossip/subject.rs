@@ -1,11 +1,10 @@
 //! Gossip under its name.
 
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::Cluster;
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, Law, NodeByName, Operations, OperationsOf, Point, Property, Quantity, Scope, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::kv;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::ReplyFits;
 
 use super::flaw::Flaw;
 use super::laws::LAWS;
@@ -15,10 +14,6 @@ use super::{
     AnsweredIsKept, Config, Gossip, GossipsWithOthers, OneValuePerVersion, Request, RumoursEnd,
     SameCopies, VersionsNeverRegress, WrittenOnce,
 };
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::kv;
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// A replicated map that spreads by gossip.
 #[derive(Clone, Copy, Debug)]
@@ -90,29 +85,17 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<GossipMap>] = &[
-    Property::always::<VersionsNeverRegress>(
-        "versions_never_regress",
-        "no node puts something older in the place of something newer, nor brings back what was deleted",
-    ),
-    Property::always::<OneValuePerVersion>(
-        "one_value_per_version",
-        "a version means the same value on every node",
-    ),
-    Property::always::<WrittenOnce>(
-        "written_once",
-        "a client that asks again for a write gets no second one",
-    ),
-    Property::always::<AnsweredIsKept>(
-        "answered_is_kept",
-        "a restarted node still has all writes that it has answered, or newer ones",
-    ),
+    Property::invariant::<VersionsNeverRegress>(),
+    Property::invariant::<OneValuePerVersion>(),
+    Property::invariant::<WrittenOnce>(),
+    Property::invariant::<AnsweredIsKept>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
         "each reply is what the node has on the key",
     ),
-    Property::always::<GossipsWithOthers>("gossips_with_others", "no node gossips with itself"),
-    Property::eventually::<SameCopies>("same_copies", "all nodes that are up have the same values"),
-    Property::eventually::<RumoursEnd>("rumours_end", "no node tells a rumour any more"),
+    Property::invariant::<GossipsWithOthers>(),
+    Property::goal::<SameCopies>(),
+    Property::goal::<RumoursEnd>(),
 ];
 
 #[cfg(test)]

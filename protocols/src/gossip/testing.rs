@@ -1,11 +1,11 @@
 //! Helpers for the unit tests.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::wire::{Copies, Item, Request, Stored, Version};
 use super::{Config, Flaw, Gossip};
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<Gossip>;
 

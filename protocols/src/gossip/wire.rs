@@ -1,24 +1,20 @@
 //! Requests, messages, timers and records.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::hash::{Hash, Hasher};
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-
 use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::{Command, Key};
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
 
 /// A request of a client or an administrator.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
     /// An operation on the map.
+    #[debug("{_0:?}")]
     Command(Command),
     /// Makes a node a member: others gossip with it.
+    #[debug("add {_0}")]
     Add(NodeId),
     /// Removes a node from the members: others no longer gossip with it.
+    #[debug("remove {_0}")]
     Remove(NodeId),
 }
 
@@ -29,16 +25,19 @@ impl MayBeRead for Request {
 }
 
 /// The name of an entry of the map. The list of members spreads as all other entries do.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 pub enum Item {
     /// The value of a key.
+    #[debug("{_0:?}")]
     Key(Key),
     /// Whether a node is a member: 1 or 0.
+    #[debug("member {_0}")]
     Member(NodeId),
 }
 
 /// Which write of an item it is. The higher one wins, and no two writes have the same.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{counter}/{by}")]
 pub struct Version {
     /// Higher than every counter that its node knew (Lamport 1978).
     pub counter: u64,
@@ -123,32 +122,6 @@ impl From<Key> for Item {
     }
 }
 
-/// As a script writes it.
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Command(command) => command.fmt(f),
-            Self::Add(node) => write!(f, "add {node}"),
-            Self::Remove(node) => write!(f, "remove {node}"),
-        }
-    }
-}
-
-impl fmt::Debug for Item {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Key(key) => key.fmt(f),
-            Self::Member(node) => write!(f, "member {node}"),
-        }
-    }
-}
-
-impl fmt::Debug for Version {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.counter, self.by)
-    }
-}
-
 /// `7 (3/n1)`: a value, and its version.
 impl fmt::Debug for Stored {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -184,7 +157,7 @@ impl fmt::Debug for Message {
 }
 
 fn list(f: &mut fmt::Formatter<'_>, parts: impl Iterator<Item = String>) -> fmt::Result {
-    f.write_str(&parts.collect::<Vec<_>>().join(", "))
+    write!(f, "{}", parts.format(", "))
 }
 
 impl fmt::Debug for Record {

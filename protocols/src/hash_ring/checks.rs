@@ -1,15 +1,10 @@
 //! The invariants and the goal of a ring with changing members.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::wire::Record;
 use super::{HashRing, KEEPER, Place};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::waiting::Waiting;
 
 /// The keys that a node serves, if it is a server.
 fn place(state: &HashRing) -> Option<&Place> {
@@ -20,7 +15,7 @@ fn place(state: &HashRing) -> Option<&Place> {
 }
 
 /// `one_at_a_time`: no two nodes serve the same key.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneAtATime {
     /// The keys that were written.
     keys: BTreeSet<Key>,
@@ -73,9 +68,10 @@ impl Invariant<HashRing> for OneAtATime {
     }
 }
 
-/// `moves_little`: a key moves only to a node that joins, or from a node that leaves
-/// (*monotonicity*, Karger et al. 1997).
-#[derive(Clone, Copy, Default, Hash, Debug)]
+/// `moves_little`: a key moves only to a node that joins, or from one that leaves.
+///
+/// This is *monotonicity* (Karger et al. 1997).
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct MovesLittle;
 
 /// The number of keys that are compared, whether they were written or not.
@@ -109,7 +105,7 @@ impl Invariant<HashRing> for MovesLittle {
 }
 
 /// `settled`: each node has the keys that it owns, and no others.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Settled(Waiting<NodeSet>);
 
 impl Goal<HashRing> for Settled {
@@ -129,7 +125,8 @@ impl Goal<HashRing> for Settled {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self.0.nodes().map(|(node, awaited)| format!("{node} waits for {awaited:?}"));
-        told.collect::<Vec<_>>().join("; ")
+        let mut told =
+            self.0.nodes().map(|(node, awaited)| format!("{node} waits for {awaited:?}"));
+        told.join("; ")
     }
 }

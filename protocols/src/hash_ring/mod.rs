@@ -59,15 +59,8 @@ mod subject;
 mod testing;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::Duration;
-
-use sim_protocol_parts::kv::{Command, Key, Output};
+use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{MovesLittle, OneAtATime, Settled};
 pub use self::keeper::Keeper;
@@ -77,12 +70,7 @@ pub use self::ring::{Change, Ring};
 pub use self::subject::ShardedKv;
 pub use self::wire::{Entry, Message, Record, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ShardedKv>()
-}
+sim_protocol_parts::engine!(ShardedKv);
 
 pub use sim_protocol_parts::request::{Order, Reply, Request};
 

@@ -1,14 +1,9 @@
 //! The transfer of keys to their new owners after a change of the ring.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Entry, Message, Record, Timer};
 use super::{Change, HashRing, KEEPER, Server};
-use sim_protocol_parts::kv::Key;
 
 impl Server {
     pub(super) fn restore(&mut self, record: Record) {

@@ -1,13 +1,10 @@
 //! The keys that a node serves, while the ring changes.
 
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::Places;
 
 use super::flaw::Flaw;
 use super::{Change, Record, Ring};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::ring::Places;
 
 /// A node's view of the ring: the owner of each key, and the transfers that are not complete.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,8 +1,6 @@
 //! The ring: it determines the owner of each key.
 
-use sim_core::id::{NodeId, NodeSet};
-
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{Places, place};
 
 /// The members of the ring, and their positions.
@@ -18,7 +16,8 @@ pub struct Ring {
 
 /// A change of the ring; or, if both rings have one number, the news that members of this ring are
 /// gone for good.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{}: {:?}", self.now.number, self.now.members)]
 pub struct Change {
     /// The old ring.
     pub before: Ring,

@@ -1,14 +1,12 @@
 //! The rules on which the ring rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::ring::{Places, place};
 
 use super::flaw::Flaw;
 use super::place::Place;
 use super::wire::{Entry, Record};
 use super::{HashRing, Keeper, Ring, Server};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::ring::{Places, place};
 
 impl Keeper {
     /// One change at a time: the next one would look for keys where the last one has not brought them yet.

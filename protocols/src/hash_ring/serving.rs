@@ -1,13 +1,11 @@
 //! The requests of clients: a server executes commands on its keys, and redirects others to their
 //! owner.
 
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Entry, Record};
 use super::{HashRing, Reply, Server};
-use sim_protocol_parts::kv::{Command, Output};
-use sim_protocol_parts::machine::Machine;
 
 impl Server {
     pub(super) fn serve(&mut self, cx: &mut Context<HashRing>, id: RequestId, command: &Command) {

@@ -1,20 +1,14 @@
 //! The hash ring as a subject of scenarios, with a key-value store.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, ExploreOf, NodeByName, Operations, OperationsOf, Point, Property, Scope, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::kv::{self, Command};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::request::{self, Store};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{HashRing, MovesLittle, OneAtATime, Order, Request, Settled};
-use sim_protocol_parts::kv::{self, Command};
-use sim_protocol_parts::request::{self, Store};
-use sim_protocol_parts::tables::point;
 
 /// A sharded key-value store: each key is on one node.
 #[derive(Clone, Copy, Debug)]
@@ -76,20 +70,14 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ShardedKv>] = &[
-    Property::always::<OneAtATime>("one_at_a_time", "no two nodes serve the same key"),
-    Property::always::<MovesLittle>(
-        "moves_little",
-        "a key moves only to a node that joins, or from one that leaves",
-    ),
+    Property::invariant::<OneAtATime>(),
+    Property::invariant::<MovesLittle>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",
         Store::linearizable,
     ),
-    Property::eventually::<Settled>(
-        "settled",
-        "each node has the keys that it owns, and no others",
-    ),
+    Property::goal::<Settled>(),
 ];
 
 #[cfg(test)]

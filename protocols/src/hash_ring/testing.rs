@@ -1,11 +1,11 @@
 //! Helpers for the tests of the hash ring.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
 use super::{Change, Config, HashRing, Request, Ring};
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::testing::Alone;
 
 /// The keeper (node 0), or one of three servers.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<HashRing> {

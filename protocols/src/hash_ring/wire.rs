@@ -1,15 +1,10 @@
 //! Messages, and records on disk.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
-use sim_core::subject::Named;
+use sim_protocol_parts::kv::{Kv, Output};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::Change;
-use sim_protocol_parts::kv::{Key, Kv, Output};
-use sim_protocol_parts::sessions::Sessions;
 
 /// A key with its value and client sessions, as it moves between nodes.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
@@ -21,11 +16,12 @@ pub struct Entry {
 }
 
 /// A message between nodes. All but the first name the ring that they belong to.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// The keeper announces a change of the ring.
     Ring(Change),
     /// A node sends another one the keys that it owns now.
+    #[debug("Parcel({ring}, {entries:?})")]
     Parcel {
         /// The number of the ring.
         ring: u64,
@@ -33,11 +29,13 @@ pub enum Message {
         entries: Rc<BTreeMap<Key, Entry>>,
     },
     /// A node has a parcel on disk.
+    #[debug("Received({ring})")]
     Received {
         /// The number of the ring.
         ring: u64,
     },
     /// A node has all keys that it owns, and no others.
+    #[debug("Settled({ring})")]
     Settled {
         /// The number of the ring.
         ring: u64,
@@ -52,11 +50,12 @@ pub enum Timer {
 }
 
 /// A record on the disk of a node.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// A change of the ring.
     Ring(Change),
     /// A key was written.
+    #[debug("Entry({key:?} = {entry:?})")]
     Entry {
         /// The key.
         key: Key,
@@ -64,6 +63,7 @@ pub enum Record {
         entry: Entry,
     },
     /// A parcel arrived.
+    #[debug("Parcel({from}, {entries:?})")]
     Parcel {
         /// The sender.
         from: NodeId,
@@ -71,13 +71,8 @@ pub enum Record {
         entries: Rc<BTreeMap<Key, Entry>>,
     },
     /// This node has acknowledged its parcel, so its keys are deleted here.
+    #[debug("Received({_0})")]
     Received(NodeId),
-}
-
-impl fmt::Debug for Change {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {:?}", self.now.number, self.now.members)
-    }
 }
 
 impl fmt::Debug for Entry {
@@ -85,28 +80,6 @@ impl fmt::Debug for Entry {
         match self.kv.iter().next() {
             Some((_, value)) => write!(f, "{value}"),
             None => f.write_str("nothing"),
-        }
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Ring(change) => write!(f, "{name}({change:?})"),
-            Self::Parcel { ring, entries } => write!(f, "{name}({ring}, {entries:?})"),
-            Self::Received { ring } | Self::Settled { ring } => write!(f, "{name}({ring})"),
-        }
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Ring(change) => write!(f, "Ring({change:?})"),
-            Self::Entry { key, entry } => write!(f, "Entry({key:?} = {entry:?})"),
-            Self::Parcel { from, entries } => write!(f, "Parcel({from}, {entries:?})"),
-            Self::Received(by) => write!(f, "Received({by})"),
         }
     }
 }

@@ -1,12 +1,7 @@
 //! The invariants and the goals of the hash table.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Judge, Judgement, Step};
-use sim_core::context::{Destination, Effect};
-use sim_core::history::{History, Outcome};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::time::{Duration, Time};
+use sim_core::history::Outcome;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{
@@ -14,8 +9,9 @@ use super::{
     Reply, Request, Seen, Timer,
 };
 
-/// `buckets_in_order`: no bucket has more than `k` contacts, or the node itself, and the least recently seen is the first.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+/// `buckets_in_order`: no bucket has more than k contacts, or the node itself, and the least recently seen is the
+/// first.
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct BucketsInOrder;
 
 impl Invariant<Kademlia> for BucketsInOrder {
@@ -29,9 +25,10 @@ impl Invariant<Kademlia> for BucketsInOrder {
         };
         match node.table.buckets().iter().find(is_wrong) {
             Some(Bucket { contacts, .. }) => {
-                let list =
-                    contacts.iter().map(|seen| format!("{} at {}", seen.contact.node, seen.at));
-                let list = list.collect::<Vec<_>>().join(", ");
+                let list = contacts
+                    .iter()
+                    .map(|seen| format!("{} at {}", seen.contact.node, seen.at))
+                    .join(", ");
                 Err(format!("{} has a bucket with the contacts {list}", step.node))
             }
             None => Ok(()),
@@ -40,7 +37,7 @@ impl Invariant<Kademlia> for BucketsInOrder {
 }
 
 /// `live_are_kept`: a contact leaves its bucket only if it has left a request unanswered.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct LiveAreKept;
 
 impl Invariant<Kademlia> for LiveAreKept {
@@ -61,9 +58,11 @@ fn bucket(node: &Kademlia, contact: Contact) -> &[Seen] {
     place.map_or(&[], |place| &node.table.buckets()[usize::from(place)].contacts)
 }
 
-/// `silent_are_replaced`: a contact that left a lookup unanswered may be replaced, and one that left a ping unanswered is,
-/// by the newcomer for which it was pinged (§2.2).
-#[derive(Clone, Default, Hash, Debug)]
+/// `silent_are_replaced`: a contact that does not answer gives way to a newcomer.
+///
+/// A contact that left a lookup unanswered may be replaced, and one that left a ping unanswered is, by the newcomer for
+/// which it was pinged (§2.2).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct SilentAreReplaced {
     /// The newcomer and the pinged contact, by node, incarnation and bucket.
     pings: BTreeMap<(NodeId, u32, u8), (Contact, Seen)>,
@@ -130,9 +129,12 @@ impl Invariant<Kademlia> for SilentAreReplaced {
     }
 }
 
-/// `lookups_are_served`: a node that is asked names the `k` closest of its other live contacts (§2.3). The asking node is the
-/// last one in its bucket then, unless that is full of live ones and `k` others are closer (§2.2, §2.4).
-#[derive(Clone, Default, Hash, Debug)]
+/// `lookups_are_served`: a node that is asked names its k closest live contacts, and keeps the asking node if it has a
+/// place.
+///
+/// A node that is asked names the `k` closest of its other live contacts (§2.3). The asking node is the last one in its
+/// bucket then, unless that is full of live ones and `k` others are closer (§2.2, §2.4).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct LookupsAreServed {
     /// The target of each lookup; `None` for a number that a node with a stopped clock has used again.
     targets: BTreeMap<(NodeId, Number), Option<Id>>,
@@ -194,8 +196,8 @@ fn by_distance(lookup: &Lookup) -> Vec<&Heard> {
     heard
 }
 
-/// `closest_are_asked`: a lookup ends when the `k` closest nodes that it has heard of have answered or were silent.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+/// `closest_are_asked`: a lookup ends when the k closest nodes that it has heard of have answered or were silent.
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct ClosestAreAsked;
 
 impl Invariant<Kademlia> for ClosestAreAsked {
@@ -212,8 +214,8 @@ impl Invariant<Kademlia> for ClosestAreAsked {
     }
 }
 
-/// `stored_at_closest`: a document is stored on the `k` closest nodes that have answered.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+/// `stored_at_closest`: a document is stored on the k closest nodes that have answered.
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct StoredAtClosest;
 
 impl Invariant<Kademlia> for StoredAtClosest {
@@ -316,8 +318,8 @@ impl Network {
     }
 }
 
-/// `replicated`: each document that some node has is on the `k` nodes that are closest to it.
-#[derive(Clone, Default, Debug)]
+/// `replicated`: each document that some node has is on the k nodes that are closest to it.
+#[derive(Clone, Default, Debug, Described)]
 pub struct Replicated {
     network: Network,
     k: usize,
@@ -366,12 +368,12 @@ impl Goal<Kademlia> for Replicated {
 
     fn waiting_for(&self) -> String {
         let told = self.lacking.iter().map(|(document, node)| format!("{node} lacks {document:?}"));
-        told.take(10).collect::<Vec<_>>().join("; ")
+        told.take(10).join("; ")
     }
 }
 
-/// `found`: no client that asks for a document is told that there is none, if it was stored before and some node has it.
-#[derive(Clone, Default, Debug)]
+/// `found`: no client is told that there is no such document if it was stored before and some node has it.
+#[derive(Clone, Default, Debug, Described)]
 pub struct Found {
     network: Network,
     /// When a client was first told that a document is stored, if it was not lost since then.

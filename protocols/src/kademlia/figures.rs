@@ -2,13 +2,8 @@
 
 #![expect(clippy::float_arithmetic, reason = "a law is an expected value")]
 
-use std::collections::BTreeMap;
-
-use sim_core::id::{NodeId, Seat};
-use sim_core::protocol::Cluster;
-use sim_core::subject::{Gauge, Law, Quantity, RunOf};
-use sim_core::time::Duration;
 use sim_core::world::World;
+use sim_protocol_parts::prelude::*;
 
 use super::{Config, DistributedHashTable, Document, Id};
 
@@ -28,14 +23,14 @@ pub(super) const QUANTITIES: &[Quantity<DistributedHashTable>] = &[
 pub(super) const NUMBERS: &[&str] = &["hops", "copies"];
 
 fn copies(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     let mut copies = BTreeMap::new();
     nodes.flat_map(|node| node.copies.keys()).for_each(|it| *copies.entry(it).or_default() += 1);
     copies.into_values().map(Duration::from_secs).collect()
 }
 
 fn hops(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     let hops = nodes.flat_map(|node| node.hops.iter());
     hops.map(|hops| Duration::from_secs(u64::from(*hops))).collect()
 }

@@ -1,6 +1,6 @@
 //! The flaws that a hash table can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: replaces_the_oldest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

@@ -1,9 +1,6 @@
 //! Lookups: a node asks ever closer nodes, until the closest ones have answered.
 
-use std::collections::BTreeMap;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::rules::distance;

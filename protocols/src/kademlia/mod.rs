@@ -59,12 +59,7 @@ mod table;
 mod testing;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Never, Protocol};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use self::documents::{Copies, Storing};
 use self::table::Seeing;
@@ -80,12 +75,7 @@ pub use self::subject::DistributedHashTable;
 pub use self::table::{Bucket, Seen, Table};
 pub use self::wire::{Contact, Document, Id, Message, Number, Reply, Request, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<DistributedHashTable>()
-}
+sim_protocol_parts::engine!(DistributedHashTable);
 
 type Cx = Context<Kademlia>;
 

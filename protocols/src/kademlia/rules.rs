@@ -1,7 +1,7 @@
 //! The rules on which the hash table rests. Each begins with its reason and the correct line; the flaws that break it
 //! follow.
 
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::lookup::{Heard, Lookup, Progress, Purpose};

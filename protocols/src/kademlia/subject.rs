@@ -1,11 +1,7 @@
 //! The hash table as a subject of scenarios.
 
-use sim_core::client::OneReply;
-use sim_core::id::RequestId;
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, Law, NodeByName, Operations, OperationsOf, Point, Property, Quantity, Scope, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::prelude::*;
 
 use super::checks::{LookupsAreServed, ReturnedWasStored, SilentAreReplaced};
 use super::figures::{LAWS, NUMBERS, QUANTITIES};
@@ -16,7 +12,6 @@ use super::{
     BucketsInOrder, ClosestAreAsked, Document, Found, Kademlia, LiveAreKept, Replicated, Reply,
     Request, StoredAtClosest,
 };
-use sim_protocol_parts::tables::point;
 
 /// A distributed hash table.
 #[derive(Clone, Copy, Debug)]
@@ -87,43 +82,19 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<DistributedHashTable>] = &[
-    Property::always::<BucketsInOrder>(
-        "buckets_in_order",
-        "no bucket has more than k contacts, or the node itself, and the least recently seen is the first",
-    ),
-    Property::always::<LiveAreKept>(
-        "live_are_kept",
-        "a contact leaves its bucket only if it has left a request unanswered",
-    ),
-    Property::always::<ClosestAreAsked>(
-        "closest_are_asked",
-        "a lookup ends when the k closest nodes that it has heard of have answered or were silent",
-    ),
-    Property::always::<StoredAtClosest>(
-        "stored_at_closest",
-        "a document is stored on the k closest nodes that have answered",
-    ),
-    Property::always::<SilentAreReplaced>(
-        "silent_are_replaced",
-        "a contact that does not answer gives way to a newcomer",
-    ),
-    Property::always::<LookupsAreServed>(
-        "lookups_are_served",
-        "a node that is asked names its k closest live contacts, and keeps the asking node if it has a place",
-    ),
+    Property::invariant::<BucketsInOrder>(),
+    Property::invariant::<LiveAreKept>(),
+    Property::invariant::<ClosestAreAsked>(),
+    Property::invariant::<StoredAtClosest>(),
+    Property::invariant::<SilentAreReplaced>(),
+    Property::invariant::<LookupsAreServed>(),
     Property::of_the_history(
         "returned_was_stored",
         "a client gets the document that it asked for, and none that no client had stored",
         || Box::new(ReturnedWasStored),
     ),
-    Property::eventually::<Replicated>(
-        "replicated",
-        "each document that some node has is on the k nodes that are closest to it",
-    ),
-    Property::eventually::<Found>(
-        "found",
-        "no client is told that there is no such document if it was stored before and some node has it",
-    ),
+    Property::goal::<Replicated>(),
+    Property::goal::<Found>(),
 ];
 
 #[cfg(test)]

@@ -1,8 +1,6 @@
 //! The routing table: contacts in *k-buckets*, by their distance.
 
-use sim_core::hash::content;
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::rules::{move_to_end, replaceable};

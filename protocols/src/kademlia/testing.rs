@@ -2,12 +2,11 @@
 
 use std::num::NonZeroU32;
 
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
 use super::{Config, Contact, Id, Kademlia, Message, Number, Purpose, Table};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<Kademlia>;
 

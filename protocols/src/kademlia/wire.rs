@@ -1,24 +1,15 @@
 //! Identifiers and messages.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::hash::content;
-use sim_core::id::NodeId;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// A document. Its hash is the key under which it is stored.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{_0}")]
 pub struct Document(pub u64);
 
-impl fmt::Debug for Document {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.0)
-    }
-}
-
 /// The identifier of a node or a document.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{:04x}…", self.0 >> 48)]
 pub struct Id(pub u64);
 
 impl Id {
@@ -41,15 +32,9 @@ impl From<Document> for Id {
     }
 }
 
-/// The first 16 of 64 bits: `5a0f…`.
-impl fmt::Debug for Id {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:04x}…", self.0 >> 48)
-    }
-}
-
 /// A node with its identifier.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{node}")]
 pub struct Contact {
     /// The node.
     pub node: NodeId,
@@ -63,21 +48,10 @@ impl From<NodeId> for Contact {
     }
 }
 
-impl fmt::Debug for Contact {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.node)
-    }
-}
-
 /// The number of a lookup, or of the requests that store one document. No node uses one twice.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("#{_0}")]
 pub struct Number(pub u64);
-
-impl fmt::Debug for Number {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "#{}", self.0)
-    }
-}
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
@@ -118,40 +92,26 @@ pub enum Timer {
 }
 
 /// A request of a client: `store 7`, `find 7`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
     /// Stores a document.
+    #[debug("store {_0:?}")]
     Store(Document),
     /// Asks for it.
+    #[debug("find {_0:?}")]
     Find(Document),
 }
 
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Store(document) => write!(f, "store {document:?}"),
-            Self::Find(document) => write!(f, "find {document:?}"),
-        }
-    }
-}
-
 /// The reply to a client: `stored 7`, `7` or `nothing`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
     /// The document has replicas.
+    #[debug("stored {_0:?}")]
     Stored(Document),
     /// The document that was asked for.
+    #[debug("{_0:?}")]
     Found(Document),
     /// The closest nodes do not have it.
+    #[debug("nothing")]
     Nothing,
-}
-
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Stored(document) => write!(f, "stored {document:?}"),
-            Self::Found(document) => write!(f, "{document:?}"),
-            Self::Nothing => f.write_str("nothing"),
-        }
-    }
 }

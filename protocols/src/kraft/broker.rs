@@ -1,15 +1,14 @@
 //! A broker: that of the replicated log, which has a replica only while the metadata says so.
 
-use sim_core::Context;
-use sim_core::context::{Destination, Effect, Lift};
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Found, Protocol, Recovered};
+use sim_core::context::Lift;
+use sim_core::protocol::Found;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::Replica;
 use sim_replicated_log::{CONTROLLER, LeaderAndIsr, ReplicatedLog, Stored};
 
 use super::metadata::Partition;
 use super::wire::{Message, Record, Reply, Timer};
 use super::{Config, Kraft};
-use sim_protocol_parts::replica::Replica;
 
 /// A broker.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,16 +1,13 @@
 //! The checks of the replicated log, applied to the brokers here, and the goal of the controllers.
 
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::{NodeSet, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::{Held, Replica};
+use sim_protocol_parts::replies::Accountable;
 use sim_replicated_log::{Epoch, ReplicatedLog};
 
 use super::Kraft;
 use super::metadata::Partition;
 use super::wire::{Reply, Request};
-use sim_protocol_parts::replica::{Held, Replica};
-use sim_protocol_parts::replies::Accountable;
 
 /// An invariant of the replicated log, which sees the logs of the brokers and their replies.
 #[derive(Clone, Default, Hash, Debug)]
@@ -30,8 +27,10 @@ impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
     }
 }
 
-/// `only_replicas_store`: a broker that knows that it has no replica has no records.
-#[derive(Clone, Default, Hash, Debug)]
+/// `only_replicas_store`: a broker that is no replica has deleted its log.
+///
+/// A broker is judged once it knows that it is no replica.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct OnlyReplicasStore;
 
 impl Invariant<Kraft> for OnlyReplicasStore {
@@ -102,8 +101,10 @@ impl Kraft {
     }
 }
 
-/// `in_sync`: no reassignment is under way, and all replicas are in sync; and that remains so.
-#[derive(Clone, Default, Hash, Debug)]
+/// `in_sync`: no reassignment is under way, and all replicas are in sync.
+///
+/// That must remain so.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InSync {
     /// The latest committed metadata.
     partition: Partition,

@@ -1,13 +1,10 @@
 //! The state machine of the controllers: the partition, and its reassignments.
 
-use std::fmt;
-
-use sim_core::id::{NodeSet, RequestId};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 use sim_replicated_log::LeaderAndIsr;
 
 use super::wire::Reply;
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::sessions::Sessions;
 
 /// The brokers of the partition, and their parts.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]

@@ -1,7 +1,6 @@
 //! The rules on which the controllers rest. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::NodeSet;
+use sim_protocol_parts::prelude::*;
 
 use super::metadata::Partition;
 use super::wire::Message;

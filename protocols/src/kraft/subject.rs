@@ -1,11 +1,9 @@
 //! The subject `kraft`: a partition, its brokers and its controllers.
 
-use sim_core::client::OneReply;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, NodeByName, Operations, OperationsOf, Point, Property, Scope, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::{SameLog, StableLeader};
+use sim_protocol_parts::replies::ReplyFits;
 use sim_replicated_log::{
     AcknowledgedIsKept, AppendedOnce, Epoch, OneLeaderPerEpoch, PartitionLog, ReadIsKept,
     SameBelowHighWatermark,
@@ -14,9 +12,6 @@ use sim_replicated_log::{
 use super::checks::OnlyReplicasStore;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{Config, Flaw, InSync, Kraft, OfBrokers};
-use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// A partition under a quorum of controllers.
 #[derive(Clone, Copy, Debug)]
@@ -114,10 +109,7 @@ const PROPERTIES: &[Property<ControlledPartition>] = &[
         "appended_once",
         "no request has two committed records",
     ),
-    Property::always::<OnlyReplicasStore>(
-        "only_replicas_store",
-        "a broker that is no replica has deleted its log",
-    ),
+    Property::invariant::<OnlyReplicasStore>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
         "each reply is what the log of the leader, or the metadata, has",
@@ -127,10 +119,7 @@ const PROPERTIES: &[Property<ControlledPartition>] = &[
         "same_log",
         "all replicas that are up have the same log and the same high watermark",
     ),
-    Property::eventually::<InSync>(
-        "in_sync",
-        "no reassignment is under way, and all replicas are in sync",
-    ),
+    Property::goal::<InSync>(),
 ];
 
 #[cfg(test)]

@@ -1,33 +1,36 @@
 //! Requests, replies, messages, timers and records.
 
-use std::fmt;
-
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 use super::metadata::{Metadata, Partition};
 
 /// A request of a client or an administrator.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
     /// Produces or consumes a record.
+    #[debug("{_0:?}")]
     Log(sim_replicated_log::Request),
     /// Moves the partition to these brokers.
+    #[debug("reassign {}", _0.iter().format(","))]
     Reassign(NodeSet),
 }
 
 /// The reply to a request.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
     /// The reply to a producer or a consumer.
+    #[debug("{_0:?}")]
     Log(sim_replicated_log::Reply),
     /// The partition is on the requested brokers, and on no others.
+    #[debug("moved")]
     Moved,
     /// A later reassignment has taken the place of this one.
+    #[debug("superseded")]
     Superseded,
     /// The reassignment names a controller, or fewer brokers than must be in sync.
+    #[debug("invalid")]
     Invalid,
 }
 
@@ -65,29 +68,4 @@ pub enum Record {
     Broker(sim_replicated_log::Stored),
     /// The latest metadata that a broker knows. If the broker is no replica in it, its log is deleted.
     Partition(Partition),
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Log(request) => request.fmt(f),
-            Self::Reassign(brokers) => {
-                let names: Vec<String> = brokers.iter().map(|broker| broker.to_string()).collect();
-                write!(f, "reassign {}", names.join(","))
-            }
-        }
-    }
-}
-
-/// The syntax of expected replies in scripts.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Log(reply) => reply.fmt(f),
-            Self::Moved => f.write_str("moved"),
-            Self::Superseded => f.write_str("superseded"),
-            Self::Invalid => f.write_str("invalid"),
-        }
-    }
 }

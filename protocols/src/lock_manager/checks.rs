@@ -1,15 +1,12 @@
 //! The invariants and the goal of the lock manager. Whether transactions are serializable is judged
 //! by their history.
 
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::queues::InOrder;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::wire::{Owner, Record, Token};
 use super::{LockManager, Manager};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::queues::InOrder;
-use sim_protocol_parts::waiting::Waiting;
 
 /// The manager's state after a step, if it is the manager's.
 fn manager<'a>(step: &Step<'a, LockManager>) -> Option<&'a Manager> {
@@ -30,7 +27,7 @@ fn granted_locks<'a>(
 }
 
 /// `tokens_grow`: each granted lock has a higher token than all before it.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TokensGrow {
     latest: Token,
 }
@@ -65,7 +62,7 @@ impl Queues {
 }
 
 /// `first_come_first_served`: each lock is granted in the order of the requests.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
     waiting: InOrder<Key, Owner>,
     queues: Queues,
@@ -94,8 +91,8 @@ impl Invariant<LockManager> for FirstComeFirstServed {
     }
 }
 
-/// `no_circle`: no owners wait for each other in a cycle.
-#[derive(Clone, Default, Hash, Debug)]
+/// `no_circle`: no workers wait for each other in a cycle.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoCircle;
 
 impl Invariant<LockManager> for NoCircle {
@@ -111,7 +108,7 @@ impl Invariant<LockManager> for NoCircle {
 }
 
 /// `unlocked`: at some moment no lock is held.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Unlocked {
     waiting: Waiting<(Key, Owner)>,
 }

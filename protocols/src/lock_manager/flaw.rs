@@ -1,6 +1,6 @@
 //! The flaws of the lock manager that a scenario can configure.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: no_fencing }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

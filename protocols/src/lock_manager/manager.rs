@@ -1,14 +1,12 @@
 //! The lock manager.
 
-use std::collections::VecDeque;
 use std::collections::btree_map::{BTreeMap, Entry};
 
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Locks, Message, Owner, Record, Timer, Token};
 use super::{Config, LockManager};
-use sim_protocol_parts::kv::Key;
 
 /// The manager.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

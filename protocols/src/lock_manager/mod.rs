@@ -64,12 +64,7 @@ mod testing;
 mod wire;
 mod worker;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::Duration;
-
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{Found, Transaction};
 
 pub use self::checks::{FirstComeFirstServed, NoCircle, TokensGrow, Unlocked};
@@ -80,12 +75,7 @@ pub use self::subject::LockedStore;
 pub use self::wire::{Locks, Message, Owner, Record, Timer, Token};
 pub use self::worker::Worker;
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<LockedStore>()
-}
+sim_protocol_parts::engine!(LockedStore);
 
 /// The lock manager: the first node.
 pub const MANAGER: NodeId = NodeId(0);

@@ -1,9 +1,6 @@
 //! The rules on which the locks rest. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use std::collections::VecDeque;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Locks, Owner, Record, Timer};

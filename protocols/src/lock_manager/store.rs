@@ -1,16 +1,12 @@
 //! The store. It rejects stale fencing tokens.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
+use sim_protocol_parts::transactions::{Found, List};
 
 use super::LockManager;
 use super::flaw::Flaw;
 use super::wire::{Locks, Message, Record, Token};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::sessions::Sessions;
-use sim_protocol_parts::transactions::{Found, List};
 
 /// The store.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,17 +1,13 @@
 //! The subject `lock_manager`: leased locks, with a store of lists.
 
 use sim_core::check::isolation::Level;
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, ExploreOf, Operations, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::{self, isolated};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{Config, FirstComeFirstServed, LockManager, NoCircle, TokensGrow, Unlocked};
-use sim_protocol_parts::tables::point;
-use sim_protocol_parts::transactions::{self, isolated};
 
 /// Lists under keys, which are locked to be read or appended to.
 #[derive(Clone, Copy, Debug)]
@@ -59,19 +55,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<LockedStore>] = &[
-    Property::always::<TokensGrow>(
-        "tokens_grow",
-        "each granted lock has a higher token than all before it",
-    ),
-    Property::always::<FirstComeFirstServed>(
-        "first_come_first_served",
-        "each lock is granted in the order of the requests",
-    ),
-    Property::always::<NoCircle>("no_circle", "no workers wait for each other in a cycle"),
+    Property::invariant::<TokensGrow>(),
+    Property::invariant::<FirstComeFirstServed>(),
+    Property::invariant::<NoCircle>(),
     Property::of_the_history(
         "serializable",
         "transactions take effect one after another, each between its request and its answer",
         || isolated(Level::StrictSerializable),
     ),
-    Property::eventually::<Unlocked>("unlocked", "at some moment no lock is held"),
+    Property::goal::<Unlocked>(),
 ];

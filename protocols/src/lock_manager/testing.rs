@@ -1,12 +1,11 @@
 //! Nodes and owners for the tests.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
 use super::wire::Owner;
 use super::{Config, LockManager};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::testing::{Alone, request};
 
 pub(super) type Node = Alone<LockManager>;
 

@@ -1,19 +1,16 @@
 //! Messages between nodes, and records on disk.
 
-use std::fmt;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::Found;
 
 /// A fencing token: the number of a granted lock, in the order of all of them.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("#{_0}")]
 pub struct Token(pub u64);
 
 /// The owner of a lock, or of a request for one: a worker, for a transaction.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{id} on {worker}")]
 pub struct Owner {
     /// The worker.
     pub worker: NodeId,
@@ -106,9 +103,10 @@ pub enum Timer {
 }
 
 /// A record on a node's disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// The manager granted a lock.
+    #[debug("Granted({key:?} {token:?}, {owner:?})")]
     Granted {
         /// The key.
         key: Key,
@@ -120,8 +118,10 @@ pub enum Record {
     /// An owner has no locks any more.
     Freed(Owner),
     /// The store has seen these tokens.
+    #[debug("Fenced({})", Held(_0))]
     Fenced(Locks),
     /// The store executed a transaction.
+    #[debug("Written({id}, {values:?})")]
     Written {
         /// The transaction.
         id: RequestId,
@@ -130,19 +130,6 @@ pub enum Record {
         /// The lists that it read, for the reply to its client.
         found: Found,
     },
-}
-
-impl fmt::Debug for Token {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "#{}", self.0)
-    }
-}
-
-/// `c1#7 on n2`
-impl fmt::Debug for Owner {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} on {}", self.id, self.worker)
-    }
 }
 
 impl fmt::Debug for Message {
@@ -165,19 +152,6 @@ impl fmt::Debug for Message {
             Self::Write { id, locks, values, .. } => {
                 write!(f, "{name}({id}, {}: {values:?})", Held(locks))
             }
-        }
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Granted { key, owner, token } => {
-                write!(f, "Granted({key:?} {token:?}, {owner:?})")
-            }
-            Self::Freed(owner) => write!(f, "Freed({owner:?})"),
-            Self::Fenced(locks) => write!(f, "Fenced({})", Held(locks)),
-            Self::Written { id, values, .. } => write!(f, "Written({id}, {values:?})"),
         }
     }
 }

@@ -1,15 +1,10 @@
 //! The workers, which execute the transactions of clients.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::{Found, Transaction};
 
 use super::wire::{Locks, Message, Timer, Token};
 use super::{Config, LockManager, MANAGER, STORE};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::transactions::{Found, Transaction};
 
 /// A worker. It has nothing on disk: after a crash, its clients ask another one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

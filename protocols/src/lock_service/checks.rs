@@ -1,16 +1,11 @@
 //! The invariants and the goal of the lock service.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Goal, Invariant, Judge, Judgement, Step};
-use sim_core::history::{History, Outcome};
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::time::Time;
+use sim_core::history::Outcome;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::Seen;
 
 use super::wire::{Record, Reply, Request, Token};
 use super::{LockService, Manager, Operation};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::replica::Seen;
 
 /// A manager after a step, with the number of entries that it has applied.
 fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
@@ -21,7 +16,7 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
 }
 
 /// `one_table`: managers that have applied as many entries have the same locks.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneTable {
     /// The digest of the log up to each entry.
     digests: BTreeMap<u64, u64>,
@@ -46,8 +41,10 @@ impl Invariant<LockService> for OneTable {
     }
 }
 
-/// `one_holder`: each token is told to one client, so that no two clients hold a lock at once.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_holder`: no two clients get a lock with the same token.
+///
+/// Each token is told to one client, so that no two clients hold a lock at once.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneHolder {
     holders: BTreeMap<Token, RequestId>,
 }
@@ -66,7 +63,7 @@ impl Invariant<LockService> for OneHolder {
 }
 
 /// `tokens_grow`: each granted lock has a higher token than all before it.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TokensGrow {
     /// The greatest number of applied entries, and the latest token then.
     latest: (u64, Token),
@@ -89,7 +86,7 @@ impl Invariant<LockService> for TokensGrow {
 }
 
 /// `newest_token`: the store accepts no write with an older token than it has seen for that key.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NewestToken {
     latest: BTreeMap<Key, Token>,
     /// The write that arrived last.
@@ -126,7 +123,7 @@ impl Invariant<LockService> for NewestToken {
 }
 
 /// `wanted`: a lock passes to a client that still waits for it.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Wanted;
 
 impl Invariant<LockService> for Wanted {
@@ -184,8 +181,10 @@ impl Judge<Operation, Reply> for Counted {
     }
 }
 
-/// `unlocked`: no lock is held, and that remains so: all leases are over.
-#[derive(Clone, Default, Hash, Debug)]
+/// `unlocked`: in the end no lock is held, because all leases are over.
+///
+/// That must remain so.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Unlocked {
     /// The greatest number of applied entries.
     applied: u64,

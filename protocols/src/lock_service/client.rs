@@ -1,18 +1,12 @@
 //! The client: it knows the tokens of its locks, and shows them to the store.
 
-use std::collections::BTreeMap;
-use std::fmt;
-
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::rng::Draw;
-use sim_core::subject::{Operations, Scope};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::kv::parse_key;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Reply, Request, Token, WORDS};
 use super::{LockService, STORE};
-use sim_protocol_parts::kv::{Key, parse_key};
 
 /// An operation of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -1,7 +1,6 @@
 //! The flaws of the lock service that a scenario can configure.
 
-use serde::Deserialize;
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: grants_before_commit }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]

@@ -1,18 +1,13 @@
 //! The rules on which the lock service rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use std::collections::VecDeque;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, RequestId};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
+use sim_raft::Index;
 
 use super::manager::Manager;
 use super::store::Store;
 use super::table::{Change, Command, Table};
 use super::wire::Token;
 use super::{Flaw, LockService};
-use sim_protocol_parts::machine::Machine;
-use sim_raft::Index;
 
 impl Manager {
     fn has(&self, flaw: Flaw) -> bool {

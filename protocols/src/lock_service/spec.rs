@@ -1,20 +1,15 @@
 //! The specification of the locks: what each request gets, and in which order, by the committed log.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Judge, Judgement, Step};
-use sim_core::history::{History, Outcome};
-use sim_core::id::{ClientId, RequestId};
-use sim_core::time::Duration;
+use sim_core::history::Outcome;
+use sim_protocol_parts::machine::Machine as _;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::queues::InOrder;
+use sim_protocol_parts::replies::Accountable;
 use sim_raft::{Action, Index};
 
 use super::table::{Change, Command, Table};
 use super::wire::{Reply, Request, Token};
 use super::{LockService, Operation};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::machine::Machine as _;
-use sim_protocol_parts::queues::InOrder;
-use sim_protocol_parts::replies::Accountable;
 
 /// The table after the committed entries, applied one by one: a step may commit several.
 #[derive(Clone, Default, Hash, Debug)]
@@ -71,9 +66,10 @@ fn due(table: &Table, id: RequestId, change: Change) -> Option<Reply> {
     }
 }
 
-/// `by_the_rules`: a request gets or releases a lock as its state allows, and is refused only if its client would wait for
-/// itself.
-#[derive(Clone, Default, Hash, Debug)]
+/// `by_the_rules`: a client waits for a lock of another one, and is refused only if it would wait for itself.
+///
+/// A request gets or releases a lock as its state allows, and is refused only if its client would wait for itself.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ByTheRules(Committed);
 
 impl Invariant<LockService> for ByTheRules {
@@ -101,7 +97,7 @@ impl Invariant<LockService> for ByTheRules {
 }
 
 /// `first_come_first_served`: each lock passes to the client that has waited for it longest.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
     committed: Committed,
     waiting: InOrder<Key, RequestId>,

@@ -1,13 +1,9 @@
 //! The store, which the locks protect. It accepts no write with a token older than one that it has seen.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Record, Reply, Token};
 use super::{Config, LockService};
-use sim_protocol_parts::kv::Key;
 
 /// The store.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

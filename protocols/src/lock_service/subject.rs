@@ -1,7 +1,8 @@
 //! The subject `lock_service`: replicated locks, and a store that checks their tokens.
 
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::ReplyFits;
+use sim_raft::RaftKv;
 
 use super::client::{Holder, OPERATIONS};
 use super::flaw::Flaw;
@@ -10,9 +11,6 @@ use super::{
     ByTheRules, Config, Counted, FirstComeFirstServed, LockService, NewestToken, OneHolder,
     OneTable, Request, TokensGrow, Unlocked, WaitsItsTime, Wanted,
 };
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
-use sim_raft::RaftKv;
 
 /// Locks that Raft replicates.
 #[derive(Clone, Copy, Debug)]
@@ -52,28 +50,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ReplicatedLocks>] = &[
-    Property::always::<OneTable>(
-        "one_table",
-        "managers that have applied as many entries have the same locks",
-    ),
-    Property::always::<OneHolder>("one_holder", "no two clients get a lock with the same token"),
-    Property::always::<TokensGrow>(
-        "tokens_grow",
-        "each granted lock has a higher token than all before it",
-    ),
-    Property::always::<NewestToken>(
-        "newest_token",
-        "the store accepts no write with an older token than it has seen for that key",
-    ),
-    Property::always::<Wanted>("wanted", "a lock passes to a client that still waits for it"),
-    Property::always::<FirstComeFirstServed>(
-        "first_come_first_served",
-        "each lock passes to the client that has waited for it longest",
-    ),
-    Property::always::<ByTheRules>(
-        "by_the_rules",
-        "a client waits for a lock of another one, and is refused only if it would wait for itself",
-    ),
+    Property::invariant::<OneTable>(),
+    Property::invariant::<OneHolder>(),
+    Property::invariant::<TokensGrow>(),
+    Property::invariant::<NewestToken>(),
+    Property::invariant::<Wanted>(),
+    Property::invariant::<FirstComeFirstServed>(),
+    Property::invariant::<ByTheRules>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
         "each reply is what the table of the locks, or the store, has for the request",
@@ -88,8 +71,5 @@ const PROPERTIES: &[Property<ReplicatedLocks>] = &[
         "a lock is held as often as its holder has acquired it, less its releases",
         || Box::new(Counted),
     ),
-    Property::eventually::<Unlocked>(
-        "unlocked",
-        "in the end no lock is held, because all leases are over",
-    ),
+    Property::goal::<Unlocked>(),
 ];

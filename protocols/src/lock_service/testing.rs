@@ -1,13 +1,11 @@
 //! The tests of the table and of the store.
 
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
+
 use super::table::{Change, Command, Table};
 use super::wire::{Record, Reply, Request, Token};
 use super::{Config, Flaw, LockService};
-use sim_core::id::{ClientId, RequestId};
-use sim_core::time::Duration;
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::testing::{Alone, request};
 
 const X: Key = Key(0);
 const Y: Key = Key(1);

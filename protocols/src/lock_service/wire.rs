@@ -1,15 +1,12 @@
 //! Requests, replies, timers and records. The messages between managers are those of Raft.
 
-use std::fmt;
-
-use sim_core::id::{ClientId, RequestId};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::table::Table;
-use sim_protocol_parts::kv::Key;
 
 /// A fencing token: the number of a granted lock, in the order of all of them.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("#{_0}")]
 pub struct Token(pub u64);
 
 /// A client's request.
@@ -73,13 +70,16 @@ pub(super) const WORDS: [(&str, Reply); 6] = [
 ];
 
 /// The timers of a manager.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 pub enum Timer {
     /// A timer of Raft.
+    #[debug("{_0:?}")]
     Raft(sim_raft::Timer),
     /// The lease of a client.
+    #[debug("Lease({_0})")]
     Lease(ClientId),
     /// The time limit of a client that waits for a lock.
+    #[debug("Limit({_0})")]
     Limit(RequestId),
 }
 
@@ -87,11 +87,13 @@ pub enum Timer {
 pub(super) const TIMERS: &[&str] = &["Election", "Heartbeat", "Quorum", "Lease", "Limit"];
 
 /// A record on a node's disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// A manager's record of Raft.
+    #[debug("{_0:?}")]
     Raft(sim_raft::Record<Table>),
     /// The store wrote a key.
+    #[debug("Written({key:?} by {id}, {token:?})")]
     Written {
         /// The key.
         key: Key,
@@ -100,12 +102,6 @@ pub enum Record {
         /// The request, which is also the new value.
         id: RequestId,
     },
-}
-
-impl fmt::Debug for Token {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "#{}", self.0)
-    }
 }
 
 impl fmt::Debug for Request {
@@ -129,24 +125,5 @@ impl fmt::Debug for Reply {
         }
         let word = WORDS.iter().find(|(_, reply)| reply == self);
         f.write_str(word.map_or("", |(word, _)| word))
-    }
-}
-
-impl fmt::Debug for Timer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Raft(timer) => timer.fmt(f),
-            Self::Lease(client) => write!(f, "Lease({client})"),
-            Self::Limit(id) => write!(f, "Limit({id})"),
-        }
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Raft(record) => record.fmt(f),
-            Self::Written { key, token, id } => write!(f, "Written({key:?} by {id}, {token:?})"),
-        }
     }
 }

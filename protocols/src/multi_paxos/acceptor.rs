@@ -1,13 +1,11 @@
 //! The acceptor: one promise covers all slots, and each slot has its accepted proposal (Paxos Made
 //! Simple §3).
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_paxos::Ballot;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Entry, Message, Proposal, Record, Slot, Timer};
 use super::{MultiPaxos, Role};
-use sim_paxos::Ballot;
-use sim_protocol_parts::machine::Machine;
 
 impl<M: Machine> MultiPaxos<M> {
     /// Promises a ballot, if it is higher than the last promise. A leader or candidate of a lower

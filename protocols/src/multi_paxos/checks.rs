@@ -1,17 +1,12 @@
 //! The invariants of Multi-Paxos. An entry counts as chosen by the acceptances of the whole run,
 //! not by the beliefs of nodes.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::protocol::Cluster;
+use sim_paxos::Ballot;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::Seen;
 
 use super::wire::{Message, Proposal, Record, Slot};
 use super::{Config, MultiPaxos, Role};
-use sim_paxos::Ballot;
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::replica::Seen;
 
 /// The proposals that a step writes to disk as accepted.
 fn accepted<'a, M: Machine>(
@@ -99,7 +94,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
 }
 
 /// `one_log`: no two nodes apply different entries in one slot.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLog {
     /// The digest of the log up to each slot, from the first node that applied it.
     digests: Vec<u64>,
@@ -153,7 +148,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
 /// `counts_its_own_ballot`: a leader counts only the answers that acceptors sent in its present ballot.
 ///
 /// An answer of an earlier ballot leads to two logs only after further faults. This invariant needs none.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsItsOwnBallot {
     /// For each acceptor that has answered in a ballot, the last slot that it has accepted there.
     answers: BTreeMap<(Ballot, NodeId), Slot>,
@@ -192,7 +187,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
 }
 
 /// `promises_are_kept`: a node stays bound by each ballot that it has promised or begun, also after a restart.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PromisesAreKept {
     /// The highest such ballot of each node.
     sent: BTreeMap<NodeId, Ballot>,

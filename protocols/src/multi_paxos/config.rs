@@ -2,9 +2,7 @@
 
 use std::num::NonZeroUsize;
 
-use serde::Deserialize;
-use sim_core::chance::Delay;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 

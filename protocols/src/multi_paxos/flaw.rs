@@ -1,6 +1,6 @@
 //! The flaws that Multi-Paxos can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: gap_skipped }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

@@ -1,16 +1,12 @@
 //! The rules on which the log rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_paxos::Ballot;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::wire::{Entry, Proposal, Slot};
 use super::{MultiPaxos, Role};
-use sim_paxos::Ballot;
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::sessions::Sessions;
 
 /// Elections.
 impl<M: Machine> MultiPaxos<M> {

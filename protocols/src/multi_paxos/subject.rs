@@ -1,8 +1,9 @@
 //! Multi-Paxos as a subject of scenarios, with a key-value store.
 
-use sim_core::client::OneReply;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, Check, OperationsOf, Point, Property, Subject};
+use sim_paxos::Ballot;
+use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::{SameLog, StableLeader};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -11,10 +12,6 @@ use super::{
     AcknowledgedIsChosen, Agreement, Config, CountsItsOwnBallot, MultiPaxos, OneLog,
     PromisesAreKept,
 };
-use sim_paxos::Ballot;
-use sim_protocol_parts::kv::{self, Kv};
-use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::tables::point;
 
 /// A key-value store replicated by Multi-Paxos.
 #[derive(Clone, Copy, Debug)]
@@ -59,20 +56,14 @@ const PROPERTIES: &[Property<MultiPaxosKv>] = &[
         about: "at most one entry is ever chosen in each slot",
         check: Check::Invariant(|cluster| Box::new(Agreement::among(cluster))),
     },
-    Property::always::<OneLog>("one_log", "no two nodes apply different entries in one slot"),
+    Property::invariant::<OneLog>(),
     Property {
         name: "acknowledged_is_chosen",
         about: "a client gets a reply only when its command is chosen",
         check: Check::Invariant(|cluster| Box::new(AcknowledgedIsChosen::among(cluster))),
     },
-    Property::always::<CountsItsOwnBallot>(
-        "counts_its_own_ballot",
-        "a leader counts only the answers that acceptors sent in its present ballot",
-    ),
-    Property::always::<PromisesAreKept>(
-        "promises_are_kept",
-        "a node stays bound by each ballot that it has promised or begun, also after a restart",
-    ),
+    Property::invariant::<CountsItsOwnBallot>(),
+    Property::invariant::<PromisesAreKept>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",

@@ -1,12 +1,12 @@
 //! Helpers for the tests of Multi-Paxos.
 
-use sim_core::id::NodeId;
+use sim_paxos::Ballot;
+use sim_protocol_parts::kv::{Command, Kv};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
 use super::{Config, Entry, Message, MultiPaxos, Proposal, Slot};
-use sim_paxos::Ballot;
-use sim_protocol_parts::kv::{Command, Key, Kv};
-use sim_protocol_parts::testing::{Alone, request};
 
 pub(super) type Node = Alone<MultiPaxos<Kv>>;
 

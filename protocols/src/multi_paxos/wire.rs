@@ -1,23 +1,22 @@
 //! Messages, and records on disk.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::RequestId;
-use sim_core::subject::Named;
-
 use sim_paxos::Ballot;
+use sim_protocol_parts::prelude::*;
 
 /// The index of a place in the log, from one. Paxos decides the entry of each.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[debug("{_0:?}")]
+#[display("{_0}")]
 pub struct Slot(pub u64);
 
 /// An entry of the log.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Entry<C> {
     /// No operation: it fills a gap.
+    #[debug("no-op")]
     Noop,
     /// The command of a client.
+    #[debug("{id} {command:?}")]
     Command {
         /// The request of the client.
         id: RequestId,
@@ -27,7 +26,8 @@ pub enum Entry<C> {
 }
 
 /// An entry, and the ballot in which it is proposed.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{entry:?} in ballot {ballot}")]
 pub struct Proposal<C> {
     /// The ballot.
     pub ballot: Ballot,
@@ -94,16 +94,20 @@ pub enum Message<C> {
 }
 
 /// A record on the disk of a node.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record<C> {
     /// It promised to accept nothing below this ballot.
+    #[debug("Promised({_0})")]
     Promised(Ballot),
     /// It accepted this proposal.
+    #[debug("Accepted(slot {_0}: {_1:?})")]
     Accepted(Slot, Proposal<C>),
     /// It fetched this proposal, which is chosen.
+    #[debug("Fetched(slot {_0}: {_1:?})")]
     Fetched(Slot, Proposal<C>),
     /// It has applied all slots up to this one. No handler waits until this is durable: a node that
     /// loses it learns from the leader again which slots are chosen.
+    #[debug("Chosen(up to slot {_0})")]
     Chosen(Slot),
 }
 
@@ -157,33 +161,6 @@ impl<C> Entry<C> {
     }
 }
 
-impl fmt::Debug for Slot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Display for Slot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for Entry<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Noop => f.write_str("no-op"),
-            Self::Command { id, command } => write!(f, "{id} {command:?}"),
-        }
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for Proposal<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} in ballot {}", self.entry, self.ballot)
-    }
-}
-
 /// Messages print the number of their entries: the requests and the records print their content.
 impl<C> fmt::Debug for Message<C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -220,17 +197,6 @@ impl fmt::Display for Slots {
             write!(f, "slot {from}")
         } else {
             write!(f, "slots {from} to {}", from.0 + count as u64 - 1)
-        }
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for Record<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Promised(ballot) => write!(f, "Promised({ballot})"),
-            Self::Accepted(slot, proposal) => write!(f, "Accepted(slot {slot}: {proposal:?})"),
-            Self::Fetched(slot, proposal) => write!(f, "Fetched(slot {slot}: {proposal:?})"),
-            Self::Chosen(slot) => write!(f, "Chosen(up to slot {slot})"),
         }
     }
 }

@@ -1,17 +1,12 @@
 //! The invariants and the goal of the transactions. They are judged by the log of the primary.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::Accountable;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::Mvcc;
 use super::versions::Past;
 use super::wire::{Commit, Reply, Request, Timestamp, Value};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::replies::Accountable;
-use sim_protocol_parts::waiting::Waiting;
 
 /// The commits that the primary has added to its log since the last step that was seen.
 fn news<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
@@ -23,7 +18,7 @@ fn news<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
 }
 
 /// `snapshot_reads`: each read returns the value of the last commit up to its time.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SnapshotReads {
     known: usize,
     keys: BTreeMap<Key, Vec<(Timestamp, Value)>>,
@@ -52,8 +47,8 @@ impl Invariant<Mvcc> for SnapshotReads {
     }
 }
 
-/// `first_committer_wins`: no transaction commits a write of a key that another one has written since its start.
-#[derive(Clone, Default, Hash, Debug)]
+/// `first_committer_wins`: no transaction writes a key that another one has written since its start.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstCommitterWins {
     known: usize,
     last: BTreeMap<Key, Timestamp>,
@@ -77,7 +72,7 @@ impl Invariant<Mvcc> for FirstCommitterWins {
 }
 
 /// `no_false_conflict`: a transaction is refused only for a key that another one has written since its start.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoFalseConflict {
     known: usize,
     /// The last two writes of each key: one of them may be that of the refused transaction.
@@ -105,9 +100,10 @@ impl Invariant<Mvcc> for NoFalseConflict {
     }
 }
 
-/// `open_snapshots_are_kept`: no version that an open transaction may read is collected. A transaction is open from the
-/// first reply to its `Begin` until it ends, the primary crashes, or `patience` is over.
-#[derive(Clone, Default, Hash, Debug)]
+/// `open_snapshots_are_kept`: no version that an open transaction may read is collected.
+///
+/// A transaction is open from the first reply to its `Begin` until it ends, the primary crashes, or `patience` is over.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OpenSnapshotsAreKept {
     incarnation: u32,
     horizon: Timestamp,
@@ -171,8 +167,10 @@ impl Accountable for Mvcc {
     }
 }
 
-/// `collected`: no node has versions or tombstones that no transaction needs, nor reads that it could answer, and that remains so.
-#[derive(Clone, Default, Hash, Debug)]
+/// `collected`: in the end no node has versions that no transaction needs.
+///
+/// No node has versions or tombstones that no transaction needs, nor reads that it could answer, and that remains so.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Collected {
     waiting: Waiting<()>,
     /// The incarnation, the last commit and the horizon of each node. While they stay, so do its versions.

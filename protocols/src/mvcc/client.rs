@@ -1,18 +1,12 @@
 //! The client: it has one transaction at a time, and keeps its writes until it commits.
 
-use std::collections::BTreeMap;
-use std::fmt;
-
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::rng::Draw;
-use sim_core::subject::{Operations, Scope};
-use sim_core::time::Time;
+use sim_protocol_parts::kv::{self, parse_key};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Reply, Request, Timestamp, Value};
 use super::{Mvcc, PRIMARY};
-use sim_protocol_parts::kv::{self, Key, parse_key};
 
 /// A step of a client. The first one begins a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -1,7 +1,6 @@
 //! The configuration of a node.
 
-use serde::Deserialize;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 

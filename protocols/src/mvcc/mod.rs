@@ -48,12 +48,9 @@ mod testing;
 mod versions;
 mod wire;
 
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::prelude::*;
 
 use self::versions::Past;
-use sim_protocol_parts::kv::Key;
 
 pub use self::checks::{
     Collected, FirstCommitterWins, NoFalseConflict, OpenSnapshotsAreKept, SnapshotReads,
@@ -67,12 +64,7 @@ pub use self::subject::MultiVersionStore;
 pub use self::versions::Versions;
 pub use self::wire::{Commit, Message, Reply, Request, Timer, Timestamp, Value};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<MultiVersionStore>()
-}
+sim_protocol_parts::engine!(MultiVersionStore);
 
 /// The primary: the first node.
 pub const PRIMARY: NodeId = NodeId(0);

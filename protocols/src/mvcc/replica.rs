@@ -1,15 +1,10 @@
 //! A replica: it installs the commits of the primary in their order, and serves reads.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::versions::Versions;
 use super::wire::{Commit, Message, Timer, Timestamp};
 use super::{Config, Mvcc, PRIMARY};
-use sim_protocol_parts::kv::Key;
 
 /// A replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,7 +1,6 @@
 //! The rules on which the store rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::{ClientId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::primary::Primary;
 use super::replica::Replica;

@@ -1,7 +1,7 @@
 //! The subject `mvcc`: transactions over versions.
 
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::ReplyFits;
 
 use super::client::{OPERATIONS, Session};
 use super::flaw::Flaw;
@@ -10,8 +10,6 @@ use super::{
     Collected, Config, FirstCommitterWins, Mvcc, NoFalseConflict, OpenSnapshotsAreKept, Request,
     SnapshotReads,
 };
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// A store that keeps versions.
 #[derive(Clone, Copy, Debug)]
@@ -51,28 +49,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<MultiVersionStore>] = &[
-    Property::always::<SnapshotReads>(
-        "snapshot_reads",
-        "each read returns the value of the last commit up to its time",
-    ),
-    Property::always::<FirstCommitterWins>(
-        "first_committer_wins",
-        "no transaction writes a key that another one has written since its start",
-    ),
-    Property::always::<NoFalseConflict>(
-        "no_false_conflict",
-        "a transaction is refused only for a key that another one has written since its start",
-    ),
-    Property::always::<OpenSnapshotsAreKept>(
-        "open_snapshots_are_kept",
-        "no version that an open transaction may read is collected",
-    ),
+    Property::invariant::<SnapshotReads>(),
+    Property::invariant::<FirstCommitterWins>(),
+    Property::invariant::<NoFalseConflict>(),
+    Property::invariant::<OpenSnapshotsAreKept>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
         "each reply is what the node has in that snapshot, or the outcome of the transaction",
     ),
-    Property::eventually::<Collected>(
-        "collected",
-        "in the end no node has versions that no transaction needs",
-    ),
+    Property::goal::<Collected>(),
 ];

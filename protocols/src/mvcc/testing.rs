@@ -1,9 +1,10 @@
 //! The tests of the primary and the replicas.
 
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
+
 use super::wire::{Commit, Message, Request, Timestamp, Value};
 use super::{Config, Flaw, Mvcc};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::testing::{Alone, request};
 
 const X: Key = Key(0);
 const Y: Key = Key(1);

@@ -1,10 +1,9 @@
 //! The versions of the keys, and their garbage collection.
 
-use std::collections::{BTreeMap, BTreeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Commit, Timestamp, Value};
 use super::{Config, rules};
-use sim_protocol_parts::kv::Key;
 
 /// The committed versions that a node has.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]

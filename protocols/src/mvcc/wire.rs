@@ -1,27 +1,23 @@
 //! Requests, replies, messages, timers and records.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{ClientId, RequestId};
-use sim_core::subject::Named;
-
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 
 /// A time: the number of a commit. The snapshot of a time has all commits up to it.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("@{_0}")]
 pub struct Timestamp(pub u64);
 
 /// The value of a key, if it has one.
 pub type Value = Option<u64>;
 
 /// A client's request to a node.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
     /// The present time, for a new transaction.
     Begin,
     /// The value of a key at a time.
+    #[debug("Read({key:?} {at:?})")]
     Read {
         /// The key.
         key: Key,
@@ -29,6 +25,7 @@ pub enum Request {
         at: Timestamp,
     },
     /// The commit of a transaction.
+    #[debug("Commit(since {start:?}: {})", listed(writes))]
     Commit {
         /// The time of its snapshot.
         start: Timestamp,
@@ -85,11 +82,13 @@ pub struct Commit {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A replica asks for the commits after this one.
+    #[debug("Pull(after {_0:?})")]
     Pull(Timestamp),
     /// The primary sends commits, in order.
+    #[debug("Push({commits:?}, horizon {horizon:?})")]
     Push {
         /// The commits.
         commits: Rc<[Commit]>,
@@ -99,47 +98,13 @@ pub enum Message {
 }
 
 /// The timers of a node.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Named)]
 pub enum Timer {
     /// A replica asks for the next commits.
     Pull,
     /// A transaction of this client has lasted too long.
+    #[debug("Age({_0})")]
     Age(ClientId),
-}
-
-impl fmt::Debug for Timestamp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "@{}", self.0)
-    }
-}
-
-/// `x 7, y deleted`
-struct Writes<'a>(&'a [(Key, Value)]);
-
-impl fmt::Display for Writes<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (nth, (key, value)) in self.0.iter().enumerate() {
-            let comma = if nth > 0 { ", " } else { "" };
-            match value {
-                Some(value) => write!(f, "{comma}{key:?} {value}")?,
-                None => write!(f, "{comma}{key:?} deleted")?,
-            }
-        }
-        Ok(())
-    }
-}
-
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Begin => f.write_str("Begin"),
-            Self::Read { key, at } => write!(f, "Read({key:?} {at:?})"),
-            Self::Commit { start, writes } => {
-                write!(f, "Commit(since {start:?}: {})", Writes(writes))
-            }
-            Self::Abort => f.write_str("Abort"),
-        }
-    }
 }
 
 impl fmt::Debug for Reply {
@@ -161,24 +126,15 @@ impl fmt::Debug for Reply {
 
 impl fmt::Debug for Commit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} {}: {}", self.at, self.id, Writes(&self.writes))
+        write!(f, "{:?} {}: {}", self.at, self.id, listed(&self.writes))
     }
 }
 
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Pull(after) => write!(f, "Pull(after {after:?})"),
-            Self::Push { commits, horizon } => write!(f, "Push({commits:?}, horizon {horizon:?})"),
-        }
-    }
-}
-
-impl fmt::Debug for Timer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Pull => f.write_str("Pull"),
-            Self::Age(client) => write!(f, "Age({client})"),
-        }
-    }
+/// `x 7, y deleted`
+fn listed(writes: &[(Key, Value)]) -> String {
+    let mut shown = writes.iter().map(|(key, value)| match value {
+        Some(value) => format!("{key:?} {value}"),
+        None => format!("{key:?} deleted"),
+    });
+    shown.join(", ")
 }

@@ -1,18 +1,17 @@
 //! Blocks, and the payments in them.
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
-
-use sim_core::hash::content;
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 /// A coin. It can be spent once.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
+#[display("coin {_0}")]
+#[debug("{self}")]
 pub struct Coin(pub u64);
 
 /// A payment of a coin to a node. Two payments of one coin conflict.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
+#[display("{coin} to {to}")]
+#[debug("{self}")]
 pub struct Payment {
     /// The coin.
     pub coin: Coin,
@@ -21,7 +20,8 @@ pub struct Payment {
 }
 
 /// The id of a block: the hash of its content.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{self}")]
 pub struct BlockId(u64);
 
 impl BlockId {
@@ -86,30 +86,6 @@ impl Hash for Block {
     }
 }
 
-impl fmt::Display for Coin {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "coin {}", self.0)
-    }
-}
-
-impl fmt::Debug for Coin {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl fmt::Display for Payment {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} to {}", self.coin, self.to)
-    }
-}
-
-impl fmt::Debug for Payment {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
 /// Five hexadecimal digits are enough to tell the blocks of a run apart.
 impl fmt::Display for BlockId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -117,12 +93,6 @@ impl fmt::Display for BlockId {
             Self::GENESIS => f.write_str("genesis"),
             Self(hash) => write!(f, "{:05x}", hash >> 44),
         }
-    }
-}
-
-impl fmt::Debug for BlockId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
     }
 }
 

@@ -1,13 +1,6 @@
 //! The invariants and the goal of proof of work. They judge honest nodes only.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId, Coin, Payment};
 use super::wire::{Record, Timer};
@@ -62,7 +55,7 @@ impl Work {
 }
 
 /// `most_work`: each node works on the chain with the most work that it knows.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MostWork {
     work: Work,
     /// The most work that each node knows of, and in which incarnation.
@@ -89,9 +82,10 @@ impl Invariant<Nakamoto> for MostWork {
     }
 }
 
-/// `first_seen_kept`: no node leaves its chain for one with the same work, unless its ties are
-/// random; not in a restart either.
-#[derive(Clone, Default, Hash, Debug)]
+/// `first_seen_kept`: no node leaves its chain for one with the same work.
+///
+/// That holds in a restart too, unless the node breaks ties at random.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstSeenKept {
     work: Work,
     tips: BTreeMap<NodeId, (u32, BlockId)>,
@@ -125,7 +119,7 @@ impl Invariant<Nakamoto> for FirstSeenKept {
 }
 
 /// `spent_once`: no coin is spent twice on one chain.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SpentOnce {
     /// Blocks on whose chains no coin is spent twice.
     clean: BTreeSet<BlockId>,
@@ -152,7 +146,7 @@ impl Invariant<Nakamoto> for SpentOnce {
 }
 
 /// `ships_when_confirmed`: nodes ship goods only for payments with enough confirmations.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ShipsWhenConfirmed;
 
 impl Invariant<Nakamoto> for ShipsWhenConfirmed {
@@ -173,8 +167,8 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
     }
 }
 
-/// `ships_once`: a payee ships the goods as soon as a payment has enough confirmations, and never again.
-#[derive(Clone, Default, Hash, Debug)]
+/// `ships_once`: a payee ships as soon as a payment has enough confirmations, and never again.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct ShipsOnce {
     /// The shipments that payees have written, and whether the record is durable for certain.
     shipped: BTreeMap<(NodeId, Coin), bool>,
@@ -208,8 +202,10 @@ impl Invariant<Nakamoto> for ShipsOnce {
     }
 }
 
-/// `work_is_done`: a block claims the work for which its miner has drawn the time to find it.
-#[derive(Clone, Default, Hash, Debug)]
+/// `work_is_done`: a block claims the work that its miner does.
+///
+/// A block claims the work for which its miner has drawn the time to find it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct WorkIsDone(BTreeMap<NodeId, u64>);
 
 impl Invariant<Nakamoto> for WorkIsDone {
@@ -230,7 +226,7 @@ impl Invariant<Nakamoto> for WorkIsDone {
 }
 
 /// `shipped_goods_stay_paid`: no payment is reversed after its goods were shipped.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ShippedGoodsStayPaid {
     shipped: BTreeSet<(NodeId, Coin)>,
     tips: BTreeMap<NodeId, BlockId>,
@@ -256,8 +252,8 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
     }
 }
 
-/// `fair_share`: no miner found a larger share of a long chain than its hash power, but by chance.
-#[derive(Clone, Hash, Debug)]
+/// `fair_share`: no miner finds a larger share of 500 blocks than its hash power, but by chance.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct FairShare {
     /// The hash power of each node, and the sum.
     powers: Vec<u64>,
@@ -310,8 +306,8 @@ impl Invariant<Nakamoto> for FairShare {
     }
 }
 
-/// `one_chain`: at some moment all nodes that are up work on the same chain.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_chain`: at some moment all nodes work on the same chain.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneChain {
     tips: BTreeMap<NodeId, BlockId>,
     since: Option<Time>,

@@ -1,7 +1,7 @@
 //! Double spending: a payment is reversed by a secret chain that does not include it (Nakamoto
 //! 2008, §11).
 
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::block::Payment;
 use super::secret::Secret;

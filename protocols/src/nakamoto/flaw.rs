@@ -1,6 +1,6 @@
 //! The flaws of proof of work that a scenario can configure.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: counts_blocks }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

@@ -1,9 +1,6 @@
 //! Gossip: a node that accepts a block forwards it, and requests missing parents.
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};

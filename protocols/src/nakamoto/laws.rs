@@ -7,12 +7,8 @@
 
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
-use sim_core::chance::Chance;
-use sim_core::id::{NodeId, Seat};
-use sim_core::protocol::Cluster;
-use sim_core::subject::Law;
-use sim_core::time::Duration;
 use sim_core::world::{Endpoint, World};
+use sim_protocol_parts::prelude::*;
 
 use super::{Config, ProofOfWork, Strategy, Ties};
 

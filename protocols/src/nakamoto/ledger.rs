@@ -1,8 +1,6 @@
 //! Reorganisation: a node switches to another chain, and its payments follow.
 
-use std::rc::Rc;
-
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::Nakamoto;
 use super::block::{Block, BlockId, Payment};

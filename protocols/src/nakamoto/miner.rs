@@ -1,10 +1,6 @@
 //! Mining: the work that makes a block hard to find, and a chain of blocks hard to replace.
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::chance::{Chance, Delay};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId, Header, Payment};
 use super::secret::Secret;

@@ -69,12 +69,7 @@ mod validation;
 mod wallet;
 mod wire;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::prelude::*;
 
 use self::double_spend::Attack;
 use self::secret::Secret;
@@ -91,12 +86,7 @@ pub use self::subject::ProofOfWork;
 pub use self::tree::Tree;
 pub use self::wire::{Message, Record, Reply, Request, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ProofOfWork>()
-}
+sim_protocol_parts::engine!(ProofOfWork);
 
 /// A node of the network.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,10 +1,6 @@
 //! Quantities of the final chain: that of the node that knows of the most work.
 
-use std::collections::BTreeSet;
-
-use sim_core::id::{NodeId, Seat};
-use sim_core::subject::{Gauge, Quantity, RunOf};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::{Block, Nakamoto, ProofOfWork, Strategy, Tree};
 
@@ -28,12 +24,8 @@ pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
 
 type Run = RunOf<ProofOfWork>;
 
-fn nodes(run: &Run) -> impl Iterator<Item = &Nakamoto> {
-    (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)))
-}
-
 fn best(run: &Run) -> Option<&Tree> {
-    nodes(run).map(Nakamoto::tree).max_by_key(|tree| tree.work(tree.tip()))
+    run.processes().map(Nakamoto::tree).max_by_key(|tree| tree.work(tree.tip()))
 }
 
 /// The blocks of the chain, the last one first.
@@ -42,7 +34,7 @@ fn chain(run: &Run) -> impl Iterator<Item = &Block> {
 }
 
 fn revenue(run: &Run) -> (u64, u64) {
-    let selfish = nodes(run).filter(|node| node.config.strategy == Strategy::Selfish);
+    let selfish = run.processes().filter(|node| node.config.strategy == Strategy::Selfish);
     let selfish: BTreeSet<NodeId> = selfish.map(|node| node.me).collect();
     let own = chain(run).filter(|block| selfish.contains(&block.header().miner));
     (own.count() as u64, chain(run).count() as u64)

@@ -1,9 +1,6 @@
 //! Secret chains: blocks that their miner withholds for a while.
 
-use std::collections::VecDeque;
-use std::rc::Rc;
-
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};

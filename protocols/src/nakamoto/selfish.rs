@@ -1,7 +1,7 @@
 //! Selfish mining (Eyal and Sirer 2014, Algorithm 1): the other miners waste more of their work
 //! than the selfish one.
 
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::Nakamoto;
 use super::secret::Secret;

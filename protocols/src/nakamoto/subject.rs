@@ -1,10 +1,6 @@
 //! The subject `nakamoto`: proof of work.
 
-use sim_core::client::OneReply;
-use sim_core::id::NodeId;
-use sim_core::subject::{
-    self, Check, Law, Operations, OperationsOf, Point, Property, Quantity, Subject,
-};
+use sim_protocol_parts::prelude::*;
 
 use super::checks::{ShipsOnce, WorkIsDone};
 use super::flaw::Flaw;
@@ -16,7 +12,6 @@ use super::{
     Coin, FairShare, FirstSeenKept, MostWork, Nakamoto, OneChain, Payment, ShippedGoodsStayPaid,
     ShipsWhenConfirmed, SpentOnce,
 };
-use sim_protocol_parts::tables::point;
 
 /// A ledger by proof of work.
 #[derive(Clone, Copy, Debug)]
@@ -87,37 +82,15 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ProofOfWork>] = &[
-    Property::always::<MostWork>(
-        "most_work",
-        "each node works on the chain with the most work that it knows",
-    ),
-    Property::always::<FirstSeenKept>(
-        "first_seen_kept",
-        "no node leaves its chain for one with the same work",
-    ),
-    Property::always::<SpentOnce>("spent_once", "no coin is spent twice on one chain"),
-    Property::always::<ShipsWhenConfirmed>(
-        "ships_when_confirmed",
-        "nodes ship goods only for payments with enough confirmations",
-    ),
-    Property::always::<ShipsOnce>(
-        "ships_once",
-        "a payee ships as soon as a payment has enough confirmations, and never again",
-    ),
-    Property::always::<WorkIsDone>("work_is_done", "a block claims the work that its miner does"),
-    Property::always::<ShippedGoodsStayPaid>(
-        "shipped_goods_stay_paid",
-        "no payment is reversed after its goods were shipped",
-    ),
-    Property {
-        name: "fair_share",
-        about: "no miner finds a larger share of 500 blocks than its hash power, but by chance",
-        check: Check::Invariant(|cluster| Box::new(FairShare::new(cluster))),
-    },
-    Property::eventually::<OneChain>(
-        "one_chain",
-        "at some moment all nodes work on the same chain",
-    ),
+    Property::invariant::<MostWork>(),
+    Property::invariant::<FirstSeenKept>(),
+    Property::invariant::<SpentOnce>(),
+    Property::invariant::<ShipsWhenConfirmed>(),
+    Property::invariant::<ShipsOnce>(),
+    Property::invariant::<WorkIsDone>(),
+    Property::invariant::<ShippedGoodsStayPaid>(),
+    Property::of::<FairShare>(Check::Invariant(|cluster| Box::new(FairShare::new(cluster)))),
+    Property::goal::<OneChain>(),
 ];
 
 #[cfg(test)]

@@ -1,12 +1,9 @@
 //! Nodes, blocks and payments for the tests.
 
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::{Block, BlockId, Coin, Config, Header, Message, Nakamoto, Payment};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<Nakamoto>;
 

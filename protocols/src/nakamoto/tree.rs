@@ -1,7 +1,6 @@
 //! The tree of accepted blocks, and the chain in it that the node works on.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
+use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId, Coin, Payment};
 

@@ -1,6 +1,6 @@
 //! Validation: which blocks a node accepts, and how much work they take.
 
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::Nakamoto;
 use super::block::{Block, BlockId, Coin};

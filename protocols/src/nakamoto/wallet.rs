@@ -1,9 +1,6 @@
 //! Payments, from a client's request until the goods are shipped.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::block::{Coin, Payment};
 use super::wire::{Message, Record, Reply};

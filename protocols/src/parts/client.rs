@@ -1,13 +1,11 @@
 //! A client that retries reads at any node, but a write only at the node that got it first.
 
 use std::fmt::Debug;
-use std::hash::Hash;
 
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::Protocol;
-use sim_core::time::Time;
+
+use crate::prelude::*;
 
 /// A request that may be read-only.
 pub trait MayBeRead: Clone + Hash + Debug + 'static {

@@ -1,12 +1,8 @@
 //! Goals of leaderless replication: all replicas converge.
 
-use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use sim_core::check::{Goal, Step};
-use sim_core::id::NodeId;
-use sim_core::protocol::Protocol;
-use sim_core::time::Time;
+use crate::prelude::*;
 
 /// A node that holds a replica which is to become equal to all others. It changes only in steps
 /// that write to the disk.
@@ -60,7 +56,7 @@ impl<P: HasCopy> Goal<P> for SameCopies<P::Copy> {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self.nodes.iter().map(|(node, copy)| format!("{node} has {copy:?}"));
-        told.collect::<Vec<_>>().join("; ")
+        let mut told = self.nodes.iter().map(|(node, copy)| format!("{node} has {copy:?}"));
+        told.join("; ")
     }
 }

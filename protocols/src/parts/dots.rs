@@ -1,12 +1,10 @@
 //! Names of updates, and sets of them.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
-
-use sim_core::id::NodeId;
+use crate::prelude::*;
 
 /// The name of an update: its number among those of its node. The literature calls it a *dot*.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{number}/{by}")]
 pub struct Dot {
     /// The node at which the update was asked for.
     pub by: NodeId,
@@ -113,13 +111,6 @@ impl FromIterator<Dot> for Dots {
         let mut set = Self::default();
         set.extend(dots);
         set
-    }
-}
-
-/// `3/n1`: the third update of that node.
-impl fmt::Debug for Dot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.number, self.by)
     }
 }
 

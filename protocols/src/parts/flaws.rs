@@ -1,7 +1,8 @@
 //! The shared parts of the flaws of several protocols.
 
-use sim_core::id::{NodeId, NodeSet};
 use sim_core::subject::Flaw;
+
+use crate::prelude::*;
 
 /// Takes the second message of a node for that of another one, which has sent none.
 pub fn count_silent(counted: &mut NodeSet, all: impl IntoIterator<Item = NodeId>) {

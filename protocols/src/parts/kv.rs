@@ -3,29 +3,25 @@
 //!
 //! Reads are commands too. Whether they may bypass the log is decided by the protocol.
 
-use std::collections::BTreeMap;
-use std::fmt;
-
-use sim_core::check::Judge;
 use sim_core::check::linearizable::Model;
+
+use crate::prelude::*;
+
 /// Judges whether histories of a store are linearizable, by a model such as [`Kv`].
 pub use sim_core::check::linearizable::judge as linearizable;
 use sim_core::history::{Access, Reading, Value};
-use sim_core::id::RequestId;
-use sim_core::rng::Draw;
-use sim_core::subject::{Operations, Scope};
 
 use crate::client::MayBeRead;
-use crate::machine::Machine;
 
 /// A key. Printed `x`, `y`, `z`, then `k3`, `k4` and so on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(pub u32);
 
 /// A command of the store.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// Stores a value.
+    #[debug("put {key:?} {value}")]
     Put {
         /// The key.
         key: Key,
@@ -33,16 +29,19 @@ pub enum Command {
         value: u64,
     },
     /// Reads a value.
+    #[debug("get {key:?}")]
     Get {
         /// The key.
         key: Key,
     },
     /// Deletes a value, if there is one.
+    #[debug("delete {key:?}")]
     Delete {
         /// The key.
         key: Key,
     },
     /// Stores a value if the key has an expected one.
+    #[debug("cas {key:?} {expected} {value}")]
     CompareAndSet {
         /// The key.
         key: Key,
@@ -54,15 +53,19 @@ pub enum Command {
 }
 
 /// The result of a command.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Output {
     /// The command was executed.
+    #[debug("done")]
     Done,
     /// The value that was read.
+    #[debug("{_0}")]
     Value(u64),
     /// The key has no value.
+    #[debug("absent")]
     Absent,
     /// The key has another value than expected, or none; it was not changed.
+    #[debug("differs")]
     Differs,
 }
 
@@ -312,32 +315,6 @@ impl fmt::Debug for Key {
             1 => f.write_str("y"),
             2 => f.write_str("z"),
             number => write!(f, "k{number}"),
-        }
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Put { key, value } => write!(f, "put {key:?} {value}"),
-            Self::Get { key } => write!(f, "get {key:?}"),
-            Self::Delete { key } => write!(f, "delete {key:?}"),
-            Self::CompareAndSet { key, expected, value } => {
-                write!(f, "cas {key:?} {expected} {value}")
-            }
-        }
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Output {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Done => f.write_str("done"),
-            Self::Value(value) => write!(f, "{value}"),
-            Self::Absent => f.write_str("absent"),
-            Self::Differs => f.write_str("differs"),
         }
     }
 }

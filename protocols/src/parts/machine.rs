@@ -1,7 +1,6 @@
 //! The state machine that a consensus protocol replicates.
 
-use std::fmt;
-use std::hash::Hash;
+use crate::prelude::*;
 
 /// A deterministic state machine: the same commands in the same order lead to the same state and
 /// the same outputs on every replica. It knows neither clients nor replicas.

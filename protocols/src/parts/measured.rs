@@ -1,12 +1,13 @@
 //! Measurements that a node makes for the quantities of a sweep.
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
+
+use crate::prelude::*;
 
 /// Measurements of a node. Nothing that the node does depends on them, so two nodes that differ in nothing else are
 /// equal, and have the same hash.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, CustomDebug)]
+#[debug("{_0:?}")]
 pub struct Measured<T>(pub T);
 
 impl<T> PartialEq for Measured<T> {
@@ -19,12 +20,6 @@ impl<T> Eq for Measured<T> {}
 
 impl<T> Hash for Measured<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
-}
-
-impl<T: fmt::Debug> fmt::Debug for Measured<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
 }
 
 impl<T> Deref for Measured<T> {

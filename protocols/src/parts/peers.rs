@@ -1,8 +1,6 @@
 //! Sets of nodes: drawn at random, and named in a sentence.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::protocol::Protocol;
+use crate::prelude::*;
 
 /// That many peers that are not left out, or all of these if there are fewer. Each set is equally
 /// likely.

@@ -1,6 +1,6 @@
 //! Queues that are served in the order of the requests.
 
-use std::collections::BTreeSet;
+use crate::prelude::*;
 
 /// The requests that wait for each object, the oldest first, as a check has seen them come.
 #[derive(Clone, Hash, Debug)]

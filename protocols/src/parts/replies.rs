@@ -1,11 +1,6 @@
 //! Replies that follow from the request and from the state of the node that sends them.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::Protocol;
-use sim_core::time::Time;
+use crate::prelude::*;
 
 /// A protocol in which the state of a node says whether its replies are right.
 pub trait Accountable: Protocol {

@@ -1,49 +1,54 @@
 //! Requests to a cluster with changing members, and the replies.
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
-
-use sim_core::check::Judge;
 use sim_core::check::linearizable::Model;
 use sim_core::history::Reading;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::rng::Draw;
-use sim_core::subject::{NodeByName, Operations, Scope};
+use sim_core::subject::NodeByName;
 
-use crate::kv::{self, Command, Key, Kv, Output};
+use crate::kv::{self, Command, Kv, Output};
+use crate::prelude::*;
 
 /// A request of a client or an administrator.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request<C> {
     /// A command for the state machine.
+    #[debug("{_0:?}")]
     Command(C),
     /// A change of the cluster itself.
+    #[debug("{_0:?}")]
     Order(Order),
 }
 
 /// An order of an administrator.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Order {
     /// Makes a node a member, with a vote where members vote.
+    #[debug("add {_0}")]
     Add(NodeId),
     /// Removes a member.
+    #[debug("remove {_0}")]
     Remove(NodeId),
     /// Makes a node a member without a vote (a learner).
+    #[debug("learn {_0}")]
     Learn(NodeId),
     /// Makes these nodes, and no others, the voting members.
+    #[debug("members {_0:?}")]
     Members(NodeSet),
     /// Transfers the leadership to a node (Raft dissertation §3.10).
+    #[debug("transfer {_0}")]
     Transfer(NodeId),
 }
 
 /// A reply.
-#[derive(Clone)]
+#[derive(Clone, CustomDebug)]
 pub enum Reply<O> {
     /// The output of a command that was applied at its position in the log.
+    #[debug("{_0:?}")]
     Applied(O),
     /// The output of a read that bypassed the log.
+    #[debug("{_0:?}")]
     Read(O),
     /// The order is carried out.
+    #[debug("done")]
     Done,
 }
 
@@ -131,11 +136,13 @@ fn reading(request: &Request<Command>, told: Option<&Reply<Output>>) -> Option<R
 pub struct Store;
 
 /// The object that a request is about.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, CustomDebug)]
 pub enum Subject {
     /// A key of the store.
+    #[debug("{_0:?}")]
     Key(Key),
     /// The cluster itself.
+    #[debug("the cluster")]
     Cluster,
 }
 
@@ -184,46 +191,6 @@ impl Model for Store {
 
     fn overwrites(request: &Self::Operation) -> bool {
         matches!(request, Request::Command(command) if <Kv as Model>::overwrites(command))
-    }
-}
-
-impl fmt::Debug for Subject {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Key(key) => key.fmt(f),
-            Self::Cluster => f.write_str("the cluster"),
-        }
-    }
-}
-
-/// The format of scripts.
-impl<C: fmt::Debug> fmt::Debug for Request<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Command(command) => command.fmt(f),
-            Self::Order(order) => order.fmt(f),
-        }
-    }
-}
-
-impl fmt::Debug for Order {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Add(node) => write!(f, "add {node}"),
-            Self::Remove(node) => write!(f, "remove {node}"),
-            Self::Learn(node) => write!(f, "learn {node}"),
-            Self::Members(voters) => write!(f, "members {voters:?}"),
-            Self::Transfer(to) => write!(f, "transfer {to}"),
-        }
-    }
-}
-
-impl<O: fmt::Debug> fmt::Debug for Reply<O> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Applied(output) | Self::Read(output) => output.fmt(f),
-            Self::Done => f.write_str("done"),
-        }
     }
 }
 

@@ -1,16 +1,12 @@
 //! *Consistent hashing* (Karger et al. 1997): nodes and keys have places on a ring, and a key belongs to the nodes that
 //! follow it clockwise.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::hash::Hash;
-
-use sim_core::hash::content;
-use sim_core::id::NodeId;
+use crate::prelude::*;
 
 /// The places of nodes on a ring. Each node has several (*virtual nodes*), so that many others share its keys when it
 /// leaves.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{} places", self.places.len())]
 pub struct Places {
     /// In order. Two nodes may have the same place: both entries stay, and the lower name comes first.
     places: Vec<(u64, NodeId)>,
@@ -86,12 +82,6 @@ impl Places {
 
     fn next(&self, from: u64) -> usize {
         self.places.partition_point(|(place, _)| *place < from)
-    }
-}
-
-impl fmt::Debug for Places {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} places", self.places.len())
     }
 }
 

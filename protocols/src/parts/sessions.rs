@@ -1,9 +1,7 @@
 //! The client sessions of a replicated state machine: each request is applied once, however often
 //! it is sent (Raft dissertation §6.3).
 
-use sim_core::id::{ClientId, RequestId};
-
-use crate::machine::Machine;
+use crate::prelude::*;
 
 /// The latest request of each client, and its output; replicated with the state machine. One
 /// request per client is enough: a client has one operation at a time, so it never retries an

@@ -1,16 +1,11 @@
 //! A state machine with a digest of its history: a server keeps it, and writes it to its disk.
 
-use std::fmt;
-use std::hash::Hash;
-
-use sim_core::hash::content;
-use sim_core::id::RequestId;
-
-use crate::machine::Machine;
+use crate::prelude::*;
 use crate::sessions::Sessions;
 
 /// A command with its request.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{id} {command:?}")]
 pub struct Operation<C> {
     /// The request of the client.
     pub id: RequestId,
@@ -82,11 +77,5 @@ impl<C: Hash> Operation<C> {
     /// The digest of all operations up to this one, given the digest of those before it.
     pub fn digest(&self, before: u64) -> u64 {
         content(&(before, self))
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for Operation<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {:?}", self.id, self.command)
     }
 }

@@ -2,11 +2,9 @@
 
 use std::ops::{Deref, DerefMut};
 
-use sim_core::check::Step;
-use sim_core::context::Effect;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Found, Protocol, Recovered};
-use sim_core::{Context, Seat, Time};
+use sim_core::protocol::Found;
+
+use crate::prelude::*;
 
 /// The effects of a handler, as they are printed.
 pub fn told<P: Protocol>(cx: &Context<P>) -> Vec<String> {

@@ -1,9 +1,6 @@
 //! The nodes that are up and wait: a goal of many protocols is that no node waits for ever.
 
-use std::collections::BTreeMap;
-
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use crate::prelude::*;
 
 /// The waiting nodes, each with the object that it waits for, and the time since which there are
 /// none.

@@ -3,8 +3,7 @@
 
 use std::cmp::Ordering;
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::{Ballot, Message, Paxos, Proposal, Record};
 

@@ -11,14 +11,13 @@
 //! The additions: calls are messages, a proposer goes on as soon as enough acceptors have replied,
 //! and its client retries after a timeout.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::flaws::count_silent;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::learner::Tally;
 use super::proposer::Attempt;
 use super::{Ballot, Message, Paxos, Proposal, Value};
-use sim_protocol_parts::flaws::count_silent;
 
 impl Paxos {
     pub(super) fn is_as_written(&self) -> bool {

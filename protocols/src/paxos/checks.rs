@@ -2,15 +2,11 @@
 //! of learners: a value is chosen when a majority has accepted it in one ballot, even if no node
 //! knows of it yet.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
-use sim_core::check::{Goal, Invariant, Judge, Judgement, Step};
 use sim_core::hash::Unordered;
-use sim_core::history::{History, Outcome};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::protocol::Cluster;
-use sim_core::time::Time;
+use sim_core::history::Outcome;
+use sim_protocol_parts::prelude::*;
 
 use super::{Ballot, Config, Message, Paxos, Proposal, Request, Roles, Value};
 
@@ -79,7 +75,7 @@ impl Invariant<Paxos> for Agreement {
 }
 
 /// `one_value_per_ballot`: no two acceptors accept different values in one ballot.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerBallot {
     accepted: BTreeMap<Ballot, (NodeId, Value)>,
 }
@@ -95,9 +91,10 @@ impl Invariant<Paxos> for OneValuePerBallot {
     }
 }
 
-/// `promises_kept`: an acceptor that has promised a ballot, or accepted in it, promises no lower
-/// one and accepts in none (Paxos Made Simple, P1a).
-#[derive(Clone, Default, Hash, Debug)]
+/// `promises_kept`: an acceptor promises no ballot below its last promise, and accepts in none.
+///
+/// See Paxos Made Simple, P1a. To accept in a ballot is to promise it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PromisesKept {
     nodes: Unordered<BTreeMap<NodeId, Kept>>,
 }

@@ -1,10 +1,6 @@
 //! The config of a node.
 
-use std::collections::BTreeSet;
-
-use serde::Deserialize;
-use sim_core::chance::Delay;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 

@@ -1,6 +1,6 @@
 //! The flaws that Paxos can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: adopts_lowest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

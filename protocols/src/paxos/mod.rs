@@ -52,11 +52,7 @@ mod subject;
 mod testing;
 mod wire;
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
     Agreement, AnsweredIsChosen, ChosenStays, Learned, OneValuePerBallot, PromisesKept,
@@ -66,12 +62,7 @@ pub use self::released::Flaw;
 pub use self::subject::SingleDecree;
 pub use self::wire::{Ballot, Message, Proposal, Record, Request, Timer, Value};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<SingleDecree>()
-}
+sim_protocol_parts::engine!(SingleDecree);
 
 use self::learner::Tally;
 use self::proposer::Attempt;

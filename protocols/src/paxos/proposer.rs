@@ -1,7 +1,6 @@
 //! The proposer: begins ballots until it knows the chosen value (Paxos Made Simple §2.2).
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::rules::{count, is_for, may_be_chosen};
 use super::{Ballot, Message, Paxos, Proposal, Record, Timer, Value};

@@ -1,11 +1,10 @@
 //! The rules on which Paxos rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::flaws::count_silent;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{Ballot, Paxos, Proposal, Record, Timer, Value};
-use sim_protocol_parts::flaws::count_silent;
 
 /// All roles.
 impl Paxos {

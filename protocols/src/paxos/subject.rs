@@ -1,12 +1,6 @@
 //! Single-decree Paxos as a subject of scenarios.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{
-    self, Check, ExploreOf, Operations, OperationsOf, Point, Property, Subject,
-};
+use sim_protocol_parts::prelude::*;
 
 use super::checks::Validity;
 use super::flaw::Flaw;
@@ -16,7 +10,6 @@ use super::{
     Agreement, AnsweredIsChosen, ChosenStays, Config, Learned, OneValuePerBallot, Paxos,
     PromisesKept, Request, Role, Roles, Value,
 };
-use sim_protocol_parts::tables::point;
 
 /// Lamport's single-decree Paxos.
 #[derive(Clone, Copy, Debug)]
@@ -96,14 +89,8 @@ const PROPERTIES: &[Property<SingleDecree>] = &[
         about: "at most one value is ever accepted by a majority in one ballot",
         check: Check::Invariant(|cluster| Box::new(Agreement::among(cluster))),
     },
-    Property::always::<OneValuePerBallot>(
-        "one_value_per_ballot",
-        "no two acceptors accept different values in one ballot",
-    ),
-    Property::always::<PromisesKept>(
-        "promises_kept",
-        "an acceptor promises no ballot below its last promise, and accepts in none",
-    ),
+    Property::invariant::<OneValuePerBallot>(),
+    Property::invariant::<PromisesKept>(),
     Property {
         name: "chosen_stays",
         about: "once a value is chosen, no other is proposed in a higher ballot",

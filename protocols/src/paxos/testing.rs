@@ -1,11 +1,10 @@
 //! Helpers for the tests of Paxos.
 
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
 use super::{Ballot, Config, Paxos, Proposal, Value};
-use sim_protocol_parts::testing::Alone;
 
 /// A cluster of nodes that have all three roles.
 pub(super) fn cluster(nodes: usize) -> Cluster<Config> {

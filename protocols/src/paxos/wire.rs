@@ -1,13 +1,12 @@
 //! Messages, and records on disk.
 
-use std::fmt;
-
-use sim_core::id::NodeId;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// A ballot: the paper calls it a proposal number. Each belongs to one proposer (Paxos Made Simple
 /// §2.4), and all are totally ordered. *No ballot*, which is below all, is `None`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[debug("{round}/{proposer}")]
+#[display("{self:?}")]
 pub struct Ballot {
     /// The number of the attempt, from one.
     pub round: u32,
@@ -16,11 +15,14 @@ pub struct Ballot {
 }
 
 /// A value to agree on.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[debug("{_0}")]
+#[display("{self:?}")]
 pub struct Value(pub u32);
 
 /// A value, and the ballot in which it is proposed.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("ballot {ballot}: {value}")]
 pub struct Proposal {
     /// The ballot.
     pub ballot: Ballot,
@@ -29,7 +31,8 @@ pub struct Proposal {
 }
 
 /// A client's proposal of a value. The reply is the chosen one.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("propose {_0}")]
 pub struct Request(pub Value);
 
 /// A message between nodes.
@@ -89,42 +92,6 @@ pub enum Timer {
     Retry,
     /// As learner: the chosen value is still unknown.
     Ask,
-}
-
-impl fmt::Debug for Ballot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.round, self.proposer)
-    }
-}
-
-impl fmt::Display for Ballot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Debug::fmt(self, f)
-    }
-}
-
-impl fmt::Debug for Value {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.0)
-    }
-}
-
-impl fmt::Display for Value {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Debug::fmt(self, f)
-    }
-}
-
-impl fmt::Debug for Proposal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "ballot {}: {}", self.ballot, self.value)
-    }
-}
-
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "propose {}", self.0)
-    }
 }
 
 impl fmt::Debug for Message {

@@ -15,17 +15,10 @@
 
 mod keyring;
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::ops::Deref;
-use std::rc::Rc;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::hash::content;
-use sim_core::id::NodeId;
-use sim_core::protocol::Protocol;
 use sim_core::signed::Signed;
+use sim_protocol_parts::prelude::*;
 
 use self::keyring::{Code, Keyring};
 use super::statements::Digest;
@@ -48,15 +41,18 @@ pub trait Statement: Hash {
 }
 
 /// A statement with the proof of its author.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{statement:?} signed {seal}")]
 pub struct Sealed<T> {
     statement: T,
     seal: Seal,
 }
 
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Display)]
 enum Seal {
+    #[display("{}", _0.by())]
     Signed(Signed<u64>),
+    #[display("{by}")]
     Authenticator { by: NodeId, codes: Rc<[Code]> },
 }
 
@@ -161,21 +157,6 @@ impl<T> Deref for Sealed<T> {
 
     fn deref(&self) -> &T {
         &self.statement
-    }
-}
-
-impl<T: fmt::Debug> fmt::Debug for Sealed<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} signed {}", self.statement, self.seal.by())
-    }
-}
-
-impl Seal {
-    const fn by(&self) -> NodeId {
-        match self {
-            Self::Signed(signed) => signed.by(),
-            Self::Authenticator { by, .. } => *by,
-        }
     }
 }
 

@@ -1,15 +1,11 @@
 //! Retransmission: a replica that turns out to lack messages gets them again (Castro & Liskov 2002
 //! §5.2).
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::statements::Certificate;
 use super::wire::{Message, Status, Timer};
-use sim_protocol_parts::machine::Machine;
 
 impl<M: Machine> Pbft<M> {
     pub(super) fn broadcast_status(&mut self, cx: &mut Context<Self>) {

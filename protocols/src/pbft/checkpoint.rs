@@ -1,9 +1,6 @@
 //! Checkpoints: a state that a quorum vouches for replaces the log before it (§4.3).
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::authenticator::Sealed;
@@ -11,10 +8,10 @@ use super::execution::{Executions, State};
 use super::ordering::Slot;
 use super::statements::{Mark, Sequence};
 use super::wire::{Message, Record};
-use sim_protocol_parts::machine::Machine;
 
 /// A stable checkpoint: a state that a quorum vouches for.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("checkpoint {}", self.sequence())]
 pub struct Stable<M: Machine> {
     /// The checkpoint messages of the quorum. The initial state needs none.
     pub proof: Rc<[Sealed<Mark>]>,
@@ -33,12 +30,6 @@ impl<M: Machine> Stable<M> {
 impl<M: Machine> Default for Stable<M> {
     fn default() -> Self {
         Self { proof: [].into(), state: Rc::default() }
-    }
-}
-
-impl<M: Machine> fmt::Debug for Stable<M> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "checkpoint {}", self.sequence())
     }
 }
 

@@ -1,20 +1,15 @@
 //! The invariants. They observe the steps of honest replicas; those of Byzantine ones are not shown
 //! to them.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
-use sim_core::protocol::{Cluster, Found, Protocol, Recovered};
+use sim_core::protocol::Found;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::{Replica, Seen};
 
 use super::Pbft;
 use super::ordering::Slot;
 use super::statements::{Digest, Phase, Sequence, View, Vote};
 use super::view_change::Awaited;
 use super::wire::{Message, Timer};
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::replica::{Replica, Seen};
 
 /// How far each replica's executions were checked: its incarnation, the state that it began with,
 /// and their number.
@@ -53,8 +48,8 @@ fn votes<'a, M: Machine>(
     sent.filter(move |vote| vote.phase == phase)
 }
 
-/// `agreement`: no two replicas execute different batches at one number.
-#[derive(Clone, Default, Hash, Debug)]
+/// `agreement`: no two honest replicas execute different batches at one number.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
     executed: BTreeMap<Sequence, (NodeId, Digest)>,
     progress: Progress,
@@ -80,7 +75,7 @@ impl<M: Machine> Invariant<Pbft<M>> for Agreement {
 }
 
 /// `in_order`: each replica executes the sequence numbers in order, each once.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InOrder(Progress);
 
 impl<M: Machine> Invariant<Pbft<M>> for InOrder {
@@ -106,9 +101,10 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
     }
 }
 
-/// `one_certificate`: no two replicas have different batches prepared at one number in one view
-/// (§4.2). A replica has a batch prepared when it sends a `Commit` for it.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_certificate`: no two honest replicas have different batches prepared at one number in one view.
+///
+/// See §4.2. A replica has a batch prepared when it sends a `Commit` for it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneCertificate {
     prepared: BTreeMap<(View, Sequence), (NodeId, Digest)>,
 }
@@ -134,8 +130,8 @@ impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
     }
 }
 
-/// `one_proposal`: no primary proposes two batches at one number in its view.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_proposal`: no honest primary proposes two batches at one sequence number in its view.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneProposal {
     proposed: BTreeMap<(View, Sequence), Digest>,
 }
@@ -156,9 +152,12 @@ impl<M: Machine> Invariant<Pbft<M>> for OneProposal {
     }
 }
 
-/// `water_marks`: no replica votes for a number above its high water mark (§4.2), or keeps messages about numbers that are
-/// not between its water marks (§4.3).
-#[derive(Clone, Default, Hash, Debug)]
+/// `water_marks`: no honest replica votes for a sequence number above its high water mark, or keeps one outside its
+/// water marks.
+///
+/// No replica votes for a number above its high water mark (§4.2), or keeps messages about numbers that are not between
+/// its water marks (§4.3).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WaterMarks;
 
 impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
@@ -185,9 +184,11 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
     }
 }
 
-/// `patience_returns`: the time that a backup gives to its primary grows only while no request that it waits for is executed
-/// (§4.5.2). Otherwise each fault would make the next one last longer.
-#[derive(Clone, Default, Hash, Debug)]
+/// `patience_returns`: once a backup's oldest request is executed, it gives the next one no more time than at first.
+///
+/// The time that a backup gives to its primary grows only while no request that it waits for is executed (§4.5.2).
+/// Otherwise each fault would make the next one last longer.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PatienceReturns(Seen<(View, Option<Awaited>)>);
 
 impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
@@ -215,8 +216,10 @@ impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
     }
 }
 
-/// `requests_are_timed`: the timer of a backup runs whenever it waits for a request (§4.4).
-#[derive(Clone, Default, Hash, Debug)]
+/// `requests_are_timed`: the timer of a backup runs whenever it waits for a request.
+///
+/// See §4.4.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct RequestsAreTimed;
 
 impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
@@ -229,9 +232,10 @@ impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
     }
 }
 
-/// `votes_in_its_view`: a replica votes in the view that it has entered, and in no other: its view change has reported all
-/// that it prepared before (§4.4).
-#[derive(Clone, Default, Hash, Debug)]
+/// `votes_in_its_view`: a replica votes in the view that it has entered, and in no other.
+///
+/// Its view change has reported all that it prepared before (§4.4).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct VotesInItsView;
 
 impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
@@ -243,9 +247,11 @@ impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
     }
 }
 
-/// `promises_are_durable`: a replica that restarted now would have its view, its checkpoint, and the batches that it has
-/// accepted and prepared. Each replica has a double here, which restores what the replica writes.
-#[derive(Clone, Hash)]
+/// `promises_are_durable`: a replica that restarted now would have its view, and the batches that it has accepted and
+/// prepared.
+///
+/// Each replica has a double here, which restores what the replica writes.
+#[derive(Clone, Hash, Described)]
 pub(super) struct PromisesAreDurable<M: Machine>(BTreeMap<NodeId, (u32, Pbft<M>)>);
 
 impl<M: Machine> Default for PromisesAreDurable<M> {

@@ -1,17 +1,13 @@
 //! The client: it accepts a result that f + 1 replicas report, because one of them is honest
 //! (§4.1).
 
-use std::collections::BTreeMap;
-
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::statements::View;
 use super::wire::Reply;
 use super::{Pbft, tolerated};
-use sim_protocol_parts::machine::Machine;
 
 /// Sends a request to the primary, and to all replicas if no result comes; done when f + 1 replies
 /// are equal.

@@ -1,19 +1,15 @@
 //! Execution: committed batches, in the order of their sequence numbers. All replicas reply.
 
-use std::fmt;
-
-use sim_core::Context;
-use sim_core::hash::content;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::Pbft;
 use super::statements::{Batch, Digest, Sequence};
 use super::wire::Reply;
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::sessions::Sessions;
 
 /// The replicated state: equal at all replicas that executed equally many batches.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("after {executed}: {machine:?}")]
 pub struct State<M: Machine> {
     executed: Sequence,
     /// The digest of all executed batches, in their order.
@@ -72,12 +68,6 @@ impl<M: Machine> State<M> {
                 self.machine.apply(request.command());
             }
         }
-    }
-}
-
-impl<M: Machine> fmt::Debug for State<M> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "after {}: {:?}", self.executed, self.machine)
     }
 }
 

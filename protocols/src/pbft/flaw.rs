@@ -1,6 +1,6 @@
 //! The flaws of practical Byzantine fault tolerance that a scenario can configure.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: votes_not_per_digest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

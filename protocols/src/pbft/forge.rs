@@ -1,18 +1,14 @@
 //! Forged messages of a Byzantine replica. It signs them as itself, and cannot invent a client's
 //! signed request.
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::NodeId;
-use sim_core::subject::Forgery;
+use sim_protocol_parts::kv::{Command, Kv};
+use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::authenticator::Sealed;
 use super::statements::{Batch, Certificate, NewView, Phase, Proposal, ViewChange, Vote};
 use super::subject::PbftKv;
 use super::wire::Message;
-use sim_protocol_parts::kv::{Command, Kv};
 
 /// The forgeries, by their names in scenarios.
 pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[

@@ -1,17 +1,12 @@
 //! The normal case: a batch gets a sequence number, and a quorum ensures that no other batch gets
 //! it (§4.2).
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::authenticator::Sealed;
 use super::statements::{Batch, Certificate, Phase, Proposal, Request, Sequence, Vote};
 use super::wire::{Message, Record, Reply};
-use sim_protocol_parts::machine::Machine;
 
 /// The messages and proofs about one sequence number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

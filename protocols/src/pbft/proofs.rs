@@ -1,15 +1,12 @@
 //! Proofs: which votes, and how many, make a certificate valid.
 
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::authenticator::{Sealed, Statement};
 use super::statements::{
     Batch, Certificate, Mark, NewView, Phase, Proposal, Sequence, ViewChange, Vote,
 };
-use sim_protocol_parts::machine::Machine;
 
 impl<M: Machine> Pbft<M> {
     /// The nodes that vote in a phase for the batch of this vote.

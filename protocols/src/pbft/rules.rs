@@ -1,17 +1,12 @@
 //! The rules on which PBFT rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{
     Batch, Certificate, Pbft, Proposal, Record, Sealed, Sequence, View, ViewChange, Vote, quorum,
     tolerated,
 };
-use sim_protocol_parts::machine::Machine;
 
 /// Quorums and votes.
 impl<M: Machine> Pbft<M> {

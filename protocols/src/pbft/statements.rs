@@ -1,29 +1,31 @@
 //! The statements that nodes sign, and their parts.
 
-use std::fmt;
-use std::hash::Hash;
-use std::rc::Rc;
-
-use sim_core::hash::content;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::authenticator::{Sealed, Statement};
 
 /// A view: the period of one primary. The first is 0.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[debug("{_0:?}")]
+#[display("{_0}")]
 pub struct View(pub u64);
 
 /// A sequence number: a place in the order of execution. The first is 1.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[debug("{_0:?}")]
+#[display("{_0}")]
 pub struct Sequence(pub u64);
 
 /// The digest of a batch or a state. Digests do not collide.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[debug("{:04x}", self.0 >> 48)]
+#[display("{self:?}")]
 pub struct Digest(pub u64);
 
 /// A client's signed request. It is constructed only where a client's message arrives, so a
 /// Byzantine replica can omit, repeat and reorder requests, but not invent them.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{id} {command:?}")]
 pub struct Request<C> {
     id: RequestId,
     command: C,
@@ -46,7 +48,8 @@ pub enum Phase {
 }
 
 /// A replica's vote for a batch.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{phase:?}(view {view}, seq {sequence}: {digest})")]
 pub struct Vote {
     /// The phase.
     pub phase: Phase,
@@ -60,7 +63,8 @@ pub struct Vote {
 
 /// A checkpoint message: the state of a replica after it executed everything up to a sequence
 /// number.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("Checkpoint(seq {sequence}: {digest})")]
 pub struct Mark {
     /// The sequence number.
     pub sequence: Sequence,
@@ -99,7 +103,8 @@ pub struct ViewChange<C> {
 }
 
 /// A primary's message that begins its view, and proves that it may (§4.4).
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("NewView({view}, after {}, up to {})", self.begins(), self.reaches())]
 pub struct NewView<C> {
     /// The view.
     pub view: View,
@@ -236,49 +241,6 @@ impl<C: Hash> Statement for NewView<C> {
     }
 }
 
-impl fmt::Debug for View {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Display for View {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Debug for Sequence {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Display for Sequence {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-/// Four hexadecimal digits are enough to tell digests apart.
-impl fmt::Debug for Digest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:04x}", self.0 >> 48)
-    }
-}
-
-impl fmt::Display for Digest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Debug::fmt(self, f)
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for Request<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {:?}", self.id, self.command)
-    }
-}
-
 impl<C: fmt::Debug> fmt::Debug for Batch<C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.requests() {
@@ -286,19 +248,6 @@ impl<C: fmt::Debug> fmt::Debug for Batch<C> {
             [request] => request.fmt(f),
             [first, rest @ ..] => write!(f, "{first:?} and {} more", rest.len()),
         }
-    }
-}
-
-impl fmt::Debug for Vote {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { phase, view, sequence, digest } = self;
-        write!(f, "{phase:?}(view {view}, seq {sequence}: {digest})")
-    }
-}
-
-impl fmt::Debug for Mark {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Checkpoint(seq {}: {})", self.sequence, self.digest)
     }
 }
 
@@ -325,11 +274,5 @@ impl<C> fmt::Debug for ViewChange<C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (stable, prepared) = (self.stable(), self.prepared.len());
         write!(f, "ViewChange(to {}, stable {stable}, {prepared} prepared)", self.view)
-    }
-}
-
-impl<C> fmt::Debug for NewView<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "NewView({}, after {}, up to {})", self.view, self.begins(), self.reaches())
     }
 }

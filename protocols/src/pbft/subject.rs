@@ -1,7 +1,8 @@
 //! The subject `pbft`: practical Byzantine fault tolerance, replicating a key-value store.
 
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, Forgery, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::SameLog;
 
 use super::checks::{PromisesAreDurable, RequestsAreTimed, VotesInItsView};
 use super::flaw::Flaw;
@@ -13,9 +14,6 @@ use super::{
     Agreement, Config, EqualReplies, InOrder, OneCertificate, OneProposal, PatienceReturns, Pbft,
     WaterMarks, quorum, tolerated,
 };
-use sim_protocol_parts::kv::{self, Kv};
-use sim_protocol_parts::replica::SameLog;
-use sim_protocol_parts::tables::point;
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
 #[derive(Clone, Copy, Debug)]
@@ -87,42 +85,15 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<PbftKv>] = &[
-    Property::always::<Agreement>(
-        "agreement",
-        "no two honest replicas execute different batches at one number",
-    ),
-    Property::always::<InOrder>(
-        "in_order",
-        "each replica executes the sequence numbers in order, each once",
-    ),
-    Property::always::<OneCertificate>(
-        "one_certificate",
-        "no two honest replicas have different batches prepared at one number in one view",
-    ),
-    Property::always::<OneProposal>(
-        "one_proposal",
-        "no honest primary proposes two batches at one sequence number in its view",
-    ),
-    Property::always::<WaterMarks>(
-        "water_marks",
-        "no honest replica votes for a sequence number above its high water mark, or keeps one outside its water marks",
-    ),
-    Property::always::<PatienceReturns>(
-        "patience_returns",
-        "once a backup's oldest request is executed, it gives the next one no more time than at first",
-    ),
-    Property::always::<RequestsAreTimed>(
-        "requests_are_timed",
-        "the timer of a backup runs whenever it waits for a request",
-    ),
-    Property::always::<VotesInItsView>(
-        "votes_in_its_view",
-        "a replica votes in the view that it has entered, and in no other",
-    ),
-    Property::always::<PromisesAreDurable<Kv>>(
-        "promises_are_durable",
-        "a replica that restarted now would have its view, and the batches that it has accepted and prepared",
-    ),
+    Property::invariant::<Agreement>(),
+    Property::invariant::<InOrder>(),
+    Property::invariant::<OneCertificate>(),
+    Property::invariant::<OneProposal>(),
+    Property::invariant::<WaterMarks>(),
+    Property::invariant::<PatienceReturns>(),
+    Property::invariant::<RequestsAreTimed>(),
+    Property::invariant::<VotesInItsView>(),
+    Property::invariant::<PromisesAreDurable<Kv>>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",

@@ -1,19 +1,14 @@
 //! Nodes, messages and proofs for the tests.
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
-use sim_core::protocol::{Cluster, Protocol};
+use sim_protocol_parts::kv::{Command, Kv};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::request;
 
 use super::authenticator::{Authenticator, Sealed, Statement};
 use super::flaw::Flaw;
 use super::{
     Auth, Batch, Certificate, Config, Message, Pbft, Phase, Proposal, Request, Sequence, View, Vote,
 };
-use sim_protocol_parts::kv::{Command, Key, Kv};
-use sim_protocol_parts::testing::request;
 
 /// One node of four.
 pub(super) fn node(me: u32) -> Pbft<Kv> {

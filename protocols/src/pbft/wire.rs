@@ -1,17 +1,12 @@
 //! Messages between nodes, replies to clients, and records on disk.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::protocol::Kind;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 use super::authenticator::Sealed;
 use super::checkpoint::Stable;
 use super::statements::{
     Certificate, Mark, NewView, Phase, Proposal, Request, Sequence, View, ViewChange, Vote,
 };
-use sim_protocol_parts::machine::Machine;
 
 /// A message between nodes. Signed statements count, whichever node forwards them.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -52,7 +47,8 @@ pub struct Status {
 }
 
 /// A replica's reply to a client.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{output:?} (view {view})")]
 pub struct Reply<O> {
     /// The replica's view: it tells which replica is the primary.
     pub view: View,
@@ -61,15 +57,19 @@ pub struct Reply<O> {
 }
 
 /// A record on a node's disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record<M: Machine> {
     /// It wants this view, and votes no more in earlier ones.
+    #[debug("Wanted(view {_0})")]
     Wanted(View),
     /// It entered a view.
+    #[debug("Entered(view {})", _0.view)]
     Entered(Rc<Sealed<NewView<M::Command>>>),
     /// It accepted a proposal, or made it.
+    #[debug("Accepted{_0:?}")]
     Accepted(Proposal<M::Command>),
     /// A batch is prepared.
+    #[debug("Prepared{_0:?}")]
     Prepared(Rc<Certificate<M::Command>>),
     /// Its stable checkpoint, which replaces everything up to there.
     Stable(Rc<Stable<M>>),
@@ -145,23 +145,5 @@ impl fmt::Debug for Status {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let before = if self.entered { "" } else { "before " };
         write!(f, "{before}view {}, executed {}, stable {}", self.view, self.executed, self.stable)
-    }
-}
-
-impl<O: fmt::Debug> fmt::Debug for Reply<O> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} (view {})", self.output, self.view)
-    }
-}
-
-impl<M: Machine> fmt::Debug for Record<M> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Wanted(view) => write!(f, "Wanted(view {view})"),
-            Self::Entered(new_view) => write!(f, "Entered(view {})", new_view.view),
-            Self::Accepted(proposal) => write!(f, "Accepted{proposal:?}"),
-            Self::Prepared(certificate) => write!(f, "Prepared{certificate:?}"),
-            Self::Stable(stable) => write!(f, "Stable({stable:?})"),
-        }
     }
 }

@@ -1,19 +1,14 @@
 //! The invariants and the goal of the transactions. The clients' histories are judged by
 //! [`Isolation`](sim_core::check::isolation::Isolation).
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::Percolator;
 use super::wire::{Fate, Record, Reply, Timestamp};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::waiting::Waiting;
 
 /// `timestamps_grow`: the oracle hands out increasing timestamps.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TimestampsGrow {
     latest: Timestamp,
 }
@@ -42,8 +37,10 @@ fn settled<'a>(step: &Step<'a, Percolator>) -> impl Iterator<Item = (Timestamp, 
     })
 }
 
-/// `one_fate`: all nodes record the same outcome of a transaction, with the same end.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_fate`: no node commits what another node aborts.
+///
+/// All nodes record the same outcome of a transaction, with the same end.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneFate {
     first: BTreeMap<Timestamp, (NodeId, Fate)>,
 }
@@ -63,9 +60,10 @@ impl Invariant<Percolator> for OneFate {
     }
 }
 
-/// `locks_last`: a restarted node has every lock that it confirmed to a client, or knows the
-/// outcome.
-#[derive(Clone, Default, Hash, Debug)]
+/// `locks_last`: a restarted node has every lock that it confirmed to a client.
+///
+/// A node that knows the outcome needs the lock no longer.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LocksLast {
     /// The transactions whose locks each node confirmed, and the incarnation in which it was seen
     /// last.
@@ -97,9 +95,10 @@ impl Invariant<Percolator> for LocksLast {
     }
 }
 
-/// `first_committer_wins`: a transaction that commits a write began after the last one that wrote
-/// the key had ended.
-#[derive(Clone, Default, Hash, Debug)]
+/// `first_committer_wins`: of two concurrent transactions that write one key, only one commits.
+///
+/// A transaction that commits a write began after the last one that wrote the key had ended.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstCommitterWins {
     /// The keys that each transaction has locked on each node.
     locked: BTreeMap<(Timestamp, NodeId), Vec<Key>>,
@@ -134,7 +133,7 @@ impl Invariant<Percolator> for FirstCommitterWins {
 }
 
 /// `unlocked`: at some moment no key is locked.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Unlocked {
     waiting: Waiting<Timestamp>,
 }
@@ -155,10 +154,10 @@ impl Goal<Percolator> for Unlocked {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self
+        let mut told = self
             .waiting
             .nodes()
             .map(|(node, start)| format!("{node} has locks of transaction {start:?}"));
-        told.collect::<Vec<_>>().join(", ")
+        told.join(", ")
     }
 }

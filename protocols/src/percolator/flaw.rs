@@ -1,6 +1,6 @@
 //! The flaws of snapshot transactions that a scenario can configure.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: reads_past_locks }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

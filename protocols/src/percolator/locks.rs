@@ -1,18 +1,15 @@
 //! Locks: a node locks keys for a transaction, and ensures that no lock stays for ever.
 
-use std::fmt;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::Found;
 
 use super::versions::Version;
 use super::wire::{Fate, Message, Record, Reply, Timer, Timestamp};
 use super::{Percolator, holder};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::transactions::Found;
 
 /// The keys that a transaction has locked on a node, to write them.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{values:?}, primary {primary:?}")]
 pub struct Lock {
     /// The primary key, whose node decides the outcome of the transaction.
     pub primary: Key,
@@ -135,12 +132,6 @@ impl Percolator {
             }
         }
         self.fates.insert(start, fate);
-    }
-}
-
-impl fmt::Debug for Lock {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}, primary {:?}", self.values, self.primary)
     }
 }
 

@@ -64,15 +64,10 @@ mod testing;
 mod versions;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::prelude::*;
 
 use self::oracle::Oracle;
 use self::versions::Versions;
-use sim_protocol_parts::kv::Key;
 
 pub use self::checks::{FirstCommitterWins, LocksLast, OneFate, TimestampsGrow, Unlocked};
 pub use self::client::Transactor;
@@ -83,12 +78,7 @@ pub use self::released::Flaw;
 pub use self::subject::SnapshotStore;
 pub use self::wire::{Fate, Message, Record, Reply, Request, Timer, Timestamp};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<SnapshotStore>()
-}
+sim_protocol_parts::engine!(SnapshotStore);
 
 /// The timestamp oracle: the first node.
 pub const ORACLE: NodeId = NodeId(0);

@@ -1,8 +1,7 @@
 //! The timestamp oracle (§2.3): its timestamps increase, and none is handed out twice, even after a
 //! crash.
 
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Record, Reply, Timestamp};
 use super::{ORACLE, Percolator};

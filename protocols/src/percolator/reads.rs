@@ -1,19 +1,17 @@
 //! Reads: a node returns the lists of a snapshot.
 
-use std::fmt;
 use std::mem;
 
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::{Found, List};
 
 use super::Percolator;
 use super::versions::Past;
 use super::wire::{Reply, Timestamp};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::transactions::{Found, List};
 
 /// A request to read from a snapshot.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{keys:?} at {at:?}")]
 pub struct Read {
     /// The snapshot: the start of the transaction.
     pub at: Timestamp,
@@ -61,12 +59,6 @@ impl Percolator {
                 self.forgotten()
             }
         }
-    }
-}
-
-impl fmt::Debug for Read {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} at {:?}", self.keys, self.at)
     }
 }
 

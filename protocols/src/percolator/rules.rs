@@ -1,16 +1,14 @@
 //! The rules on which the transactions rest. Each begins with its reason and the correct line; the flaws that break it
 //! follow.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::List;
 
 use super::Percolator;
 use super::flaw::Flaw;
 use super::reads::Read;
 use super::versions::Version;
 use super::wire::{Fate, Message, Record, Timer, Timestamp};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::transactions::List;
 
 /// Snapshots.
 impl Percolator {

@@ -1,9 +1,8 @@
 //! The subject `percolator`: transactions with snapshot isolation.
 
 use sim_core::check::isolation::Level;
-use sim_core::explore::Exploration;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, ExploreOf, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::{self, isolated};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -12,8 +11,6 @@ use super::{
     Config, FirstCommitterWins, LocksLast, OneFate, Percolator, TimestampsGrow, Transactor,
     Unlocked,
 };
-use sim_protocol_parts::tables::point;
-use sim_protocol_parts::transactions::{self, isolated};
 
 /// Lists under keys, read and appended to by transactions.
 #[derive(Clone, Copy, Debug)]
@@ -63,19 +60,10 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<SnapshotStore>] = &[
-    Property::always::<TimestampsGrow>(
-        "timestamps_grow",
-        "the oracle hands out increasing timestamps",
-    ),
-    Property::always::<OneFate>("one_fate", "no node commits what another node aborts"),
-    Property::always::<LocksLast>(
-        "locks_last",
-        "a restarted node has every lock that it confirmed to a client",
-    ),
-    Property::always::<FirstCommitterWins>(
-        "first_committer_wins",
-        "of two concurrent transactions that write one key, only one commits",
-    ),
+    Property::invariant::<TimestampsGrow>(),
+    Property::invariant::<OneFate>(),
+    Property::invariant::<LocksLast>(),
+    Property::invariant::<FirstCommitterWins>(),
     Property::of_the_history(
         "snapshot_isolation",
         "each transaction reads from one snapshot, with all that was answered before it",
@@ -86,5 +74,5 @@ const PROPERTIES: &[Property<SnapshotStore>] = &[
         "transactions take effect one after another. Promised only if all lock what they read",
         || isolated(Level::StrictSerializable),
     ),
-    Property::eventually::<Unlocked>("unlocked", "at some moment no key is locked"),
+    Property::goal::<Unlocked>(),
 ];

@@ -1,12 +1,13 @@
 //! Nodes and requests for the tests.
 
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
+use sim_protocol_parts::transactions::{Found, List};
+
 use super::flaw::Flaw;
 use super::locks::Lock;
 use super::wire::{Request, Timer, Timestamp};
 use super::{Config, Percolator};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::testing::{Alone, request};
-use sim_protocol_parts::transactions::{Found, List};
 
 pub(super) type Node = Alone<Percolator>;
 

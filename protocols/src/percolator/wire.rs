@@ -1,26 +1,27 @@
 //! Messages between clients and nodes, and records on disk. A transaction is identified by its
 //! start.
 
-use std::fmt;
-
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::Found;
 
 use super::locks::Lock;
 use super::reads::Read;
-use sim_protocol_parts::transactions::Found;
 
 /// A timestamp: a place in the order of all starts and ends.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("@{_0}")]
 pub struct Timestamp(pub u64);
 
 /// A client's request to a node.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
     /// The start of a new transaction, from the oracle.
     Start,
     /// The lists of a snapshot.
+    #[debug("Read({_0:?})")]
     Read(Read),
     /// Locks on the keys that a transaction writes.
+    #[debug("Prewrite({start:?}, {lock:?})")]
     Prewrite {
         /// The transaction.
         start: Timestamp,
@@ -28,11 +29,13 @@ pub enum Request {
         lock: Lock,
     },
     /// The end of a transaction that has all its locks, from the oracle.
+    #[debug("End({start:?})")]
     End {
         /// The transaction.
         start: Timestamp,
     },
     /// The commit of a transaction.
+    #[debug("Commit({start:?}, {end:?})")]
     Commit {
         /// The transaction.
         start: Timestamp,
@@ -40,6 +43,7 @@ pub enum Request {
         end: Timestamp,
     },
     /// The abort of a transaction.
+    #[debug("Undo({start:?})")]
     Undo {
         /// The transaction.
         start: Timestamp,
@@ -47,11 +51,13 @@ pub enum Request {
 }
 
 /// A node's reply to a client.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
     /// The start of the transaction.
+    #[debug("Start({_0:?})")]
     Start(Timestamp),
     /// The requested lists.
+    #[debug("Found({found:?} at {at:?})")]
     Found {
         /// The snapshot.
         at: Timestamp,
@@ -59,21 +65,25 @@ pub enum Reply {
         found: Found,
     },
     /// A requested version is no longer kept.
+    #[debug("Forgotten({at:?})")]
     Forgotten {
         /// The snapshot.
         at: Timestamp,
     },
     /// The keys on this node are locked.
+    #[debug("Prewritten({start:?})")]
     Prewritten {
         /// The transaction.
         start: Timestamp,
     },
     /// Another transaction has locked or written one of the keys, or this one is aborted.
+    #[debug("Conflict({start:?})")]
     Conflict {
         /// The transaction.
         start: Timestamp,
     },
     /// The end of the transaction.
+    #[debug("End({start:?}, {end:?})")]
     End {
         /// The transaction.
         start: Timestamp,
@@ -81,11 +91,13 @@ pub enum Reply {
         end: Timestamp,
     },
     /// The transaction is committed.
+    #[debug("Committed({start:?})")]
     Committed {
         /// The transaction.
         start: Timestamp,
     },
     /// The transaction was aborted before, and has no effect.
+    #[debug("TooLate({start:?})")]
     TooLate {
         /// The transaction.
         start: Timestamp,
@@ -93,23 +105,27 @@ pub enum Reply {
 }
 
 /// The outcome of a transaction.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Fate {
     /// It committed, with this end.
+    #[debug("committed {_0:?}")]
     Committed(Timestamp),
     /// It was aborted, and has no effect.
+    #[debug("undone")]
     Undone,
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A node with locks of a transaction asks the node of its primary key for the outcome.
+    #[debug("Inquire({start:?})")]
     Inquire {
         /// The transaction.
         start: Timestamp,
     },
     /// The answer.
+    #[debug("Became({start:?}, {fate:?})")]
     Became {
         /// The transaction.
         start: Timestamp,
@@ -126,11 +142,12 @@ pub enum Timer {
 }
 
 /// A record on a node's disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// The oracle has handed out no timestamp after this one.
     Limit(Timestamp),
     /// A transaction has locked keys.
+    #[debug("Locked({start:?}, {lock:?})")]
     Locked {
         /// The transaction.
         start: Timestamp,
@@ -138,73 +155,11 @@ pub enum Record {
         lock: Lock,
     },
     /// The outcome of a transaction.
+    #[debug("Settled({start:?}, {fate:?})")]
     Settled {
         /// The transaction.
         start: Timestamp,
         /// The outcome.
         fate: Fate,
     },
-}
-
-impl fmt::Debug for Timestamp {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "@{}", self.0)
-    }
-}
-
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Start => f.write_str("Start"),
-            Self::Read(read) => write!(f, "Read({read:?})"),
-            Self::Prewrite { start, lock } => write!(f, "Prewrite({start:?}, {lock:?})"),
-            Self::End { start } => write!(f, "End({start:?})"),
-            Self::Commit { start, end } => write!(f, "Commit({start:?}, {end:?})"),
-            Self::Undo { start } => write!(f, "Undo({start:?})"),
-        }
-    }
-}
-
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Start(start) => write!(f, "Start({start:?})"),
-            Self::Found { at, found } => write!(f, "Found({found:?} at {at:?})"),
-            Self::Forgotten { at } => write!(f, "Forgotten({at:?})"),
-            Self::Prewritten { start } => write!(f, "Prewritten({start:?})"),
-            Self::Conflict { start } => write!(f, "Conflict({start:?})"),
-            Self::End { start, end } => write!(f, "End({start:?}, {end:?})"),
-            Self::Committed { start } => write!(f, "Committed({start:?})"),
-            Self::TooLate { start } => write!(f, "TooLate({start:?})"),
-        }
-    }
-}
-
-impl fmt::Debug for Fate {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Committed(end) => write!(f, "committed {end:?}"),
-            Self::Undone => f.write_str("undone"),
-        }
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Inquire { start } => write!(f, "{name}({start:?})"),
-            Self::Became { start, fate } => write!(f, "{name}({start:?}, {fate:?})"),
-        }
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Limit(limit) => write!(f, "Limit({limit:?})"),
-            Self::Locked { start, lock } => write!(f, "Locked({start:?}, {lock:?})"),
-            Self::Settled { start, fate } => write!(f, "Settled({start:?}, {fate:?})"),
-        }
-    }
 }

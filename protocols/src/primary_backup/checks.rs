@@ -1,17 +1,11 @@
 //! The invariants and the goal of primary-backup replication. Linearizability is judged by the
 //! history.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::Held;
 
 use super::wire::{Record, View};
 use super::{PrimaryBackup, Server};
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::replica::Held;
 
 const fn server<'a, M: Machine>(step: &Step<'a, PrimaryBackup<M>>) -> Option<&'a Server<M>> {
     match step.state {
@@ -21,7 +15,7 @@ const fn server<'a, M: Machine>(step: &Step<'a, PrimaryBackup<M>>) -> Option<&'a
 }
 
 /// `one_primary_per_view`: no two servers are primary of the same view.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OnePrimaryPerView {
     primaries: BTreeMap<u64, NodeId>,
 }
@@ -38,9 +32,10 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
     }
 }
 
-/// `answered_is_kept`: each server that becomes primary, or restarts as primary, has applied every
-/// request that a client got a reply to.
-#[derive(Clone, Default, Hash, Debug)]
+/// `answered_is_kept`: each new primary has all requests that clients got a reply to.
+///
+/// Each server that becomes primary, or restarts as primary, has applied every request that a client got a reply to.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     /// For each client, the latest request that a server has written to disk, and the latest of
     /// these that was answered.
@@ -85,10 +80,11 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
     }
 }
 
-/// `in_step`: the latest view has a primary and a backup; both are up and know that view; their
-/// states are equal, and the primary knows that. Under load this holds only for short times, from
-/// the reply to one request until the next request.
-#[derive(Clone, Default, Hash, Debug)]
+/// `in_step`: primary and backup of the latest view are up, know that view, and have the same state.
+///
+/// The latest view has a primary and a backup; both are up and know that view; their states are equal, and the primary
+/// knows that. Under load this holds only for short times, from the reply to one request until the next request.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InStep {
     /// The latest view of the view service.
     view: View,

@@ -1,6 +1,6 @@
 //! The flaws that primary-backup replication can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: answers_alone }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

@@ -57,13 +57,7 @@ mod testing;
 mod view_service;
 mod wire;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::Duration;
-
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{Held, Replica};
 
 pub use self::checks::{AnsweredIsKept, InStep, OnePrimaryPerView};
@@ -73,12 +67,7 @@ pub use self::subject::PrimaryBackupKv;
 pub use self::view_service::ViewService;
 pub use self::wire::{Message, Record, Timer, View};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<PrimaryBackupKv>()
-}
+sim_protocol_parts::engine!(PrimaryBackupKv);
 
 /// The node that appoints the primary: the first one. All others are servers.
 pub const VIEW_SERVICE: NodeId = NodeId(0);

@@ -1,8 +1,7 @@
 //! The rules on which the replication rests. Each begins with its reason and the correct line; the flaws that break it
 //! follow.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::PrimaryBackup;
 use super::flaw::Flaw;
@@ -10,7 +9,6 @@ use super::primary::Primary;
 use super::server::Server;
 use super::view_service::ViewService;
 use super::wire::{Message, Timer, View};
-use sim_protocol_parts::machine::Machine;
 
 impl ViewService {
     /// The backup replaces the primary when the primary has confirmed that it can: before that, it may not have the state.

@@ -1,15 +1,13 @@
 //! A server: its role in a view, and its work as the backup.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::Held;
+use sim_protocol_parts::state::{Operation, State};
 
 use super::flaw::Flaw;
 use super::primary::Primary;
 use super::wire::{Message, Record, Timer, View};
 use super::{Config, PrimaryBackup, VIEW_SERVICE};
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::replica::Held;
-use sim_protocol_parts::state::{Operation, State};
 
 /// A server.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

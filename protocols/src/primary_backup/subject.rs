@@ -1,17 +1,13 @@
 //! Primary-backup replication as a subject of scenarios, with a key-value store.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, ExploreOf, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::StableLeader;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{AnsweredIsKept, Config, InStep, OnePrimaryPerView, PrimaryBackup};
-use sim_protocol_parts::kv::{self, Kv};
-use sim_protocol_parts::replica::StableLeader;
-use sim_protocol_parts::tables::point;
 
 /// A key-value store kept by a primary and its backup.
 #[derive(Clone, Copy, Debug)]
@@ -55,22 +51,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
-    Property::always::<OnePrimaryPerView>(
-        "one_primary_per_view",
-        "no two servers are primary of the same view",
-    ),
-    Property::always::<AnsweredIsKept>(
-        "answered_is_kept",
-        "each new primary has all requests that clients got a reply to",
-    ),
+    Property::invariant::<OnePrimaryPerView>(),
+    Property::invariant::<AnsweredIsKept>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",
         Kv::linearizable,
     ),
     Property::eventually::<StableLeader<u64>>("stable_leader", "one primary, which stays"),
-    Property::eventually::<InStep>(
-        "in_step",
-        "primary and backup of the latest view are up, know that view, and have the same state",
-    ),
+    Property::goal::<InStep>(),
 ];

@@ -1,12 +1,12 @@
 //! Helpers for the tests of primary-backup replication.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::kv::{Command, Kv};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
 use super::wire::View;
 use super::{Config, PrimaryBackup};
-use sim_protocol_parts::kv::{Command, Key, Kv};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<PrimaryBackup<Kv>>;
 

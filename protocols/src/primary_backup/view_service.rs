@@ -1,12 +1,10 @@
 //! The view service: it appoints the primary and the backup.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Record, Timer, View};
 use super::{Config, PrimaryBackup};
-use sim_protocol_parts::machine::Machine;
 
 /// The view service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,11 +1,6 @@
 //! Messages, and records on disk.
 
-use std::fmt;
-
-use sim_core::id::NodeId;
-use sim_core::subject::Named;
-
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, State};
 
 /// The primary and the backup, until the next view.
@@ -20,9 +15,10 @@ pub struct View {
 }
 
 /// A message between nodes. All but the first two belong to one view.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message<M: Machine> {
     /// The ping of a server.
+    #[debug("Ping(view {view}{})", if *ready { ", ready" } else { "" })]
     Ping {
         /// The latest view that it knows.
         view: u64,
@@ -33,6 +29,7 @@ pub enum Message<M: Machine> {
     /// The view service announces a view.
     View(View),
     /// The primary sends its backup the whole state.
+    #[debug("State(view {view}, after {})", state.length())]
     State {
         /// The view.
         view: u64,
@@ -40,6 +37,7 @@ pub enum Message<M: Machine> {
         state: Box<State<M>>,
     },
     /// The primary forwards operations to its backup.
+    #[debug("Forward(view {view}, after {after}, {operations:?})")]
     Forward {
         /// The view.
         view: u64,
@@ -49,6 +47,7 @@ pub enum Message<M: Machine> {
         operations: Vec<Operation<M::Command>>,
     },
     /// The backup reports the operations that it has.
+    #[debug("Acknowledge(view {view}, {length})")]
     Acknowledge {
         /// The view.
         view: u64,
@@ -69,13 +68,14 @@ pub enum Timer {
 }
 
 /// A record on the disk of a node.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record<M: Machine> {
     /// The latest view that a node knows.
     View(View),
     /// An operation that a server applied.
     Operation(Operation<M::Command>),
     /// The state that a backup received.
+    #[debug("State(view {view}, after {})", state.length())]
     State {
         /// The view.
         view: u64,
@@ -94,35 +94,5 @@ impl fmt::Debug for View {
             write!(f, ", backup {backup}")?;
         }
         Ok(())
-    }
-}
-
-impl<M: Machine> fmt::Debug for Message<M> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Ping { view, ready: true } => write!(f, "{name}(view {view}, ready)"),
-            Self::Ping { view, ready: false } => write!(f, "{name}(view {view})"),
-            Self::View(view) => write!(f, "{name}({view:?})"),
-            Self::State { view, state } => {
-                write!(f, "{name}(view {view}, after {})", state.length())
-            }
-            Self::Forward { view, after, operations } => {
-                write!(f, "{name}(view {view}, after {after}, {operations:?})")
-            }
-            Self::Acknowledge { view, length } => write!(f, "{name}(view {view}, {length})"),
-        }
-    }
-}
-
-impl<M: Machine> fmt::Debug for Record<M> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::View(view) => write!(f, "View({view:?})"),
-            Self::Operation(operation) => write!(f, "Operation({operation:?})"),
-            Self::State { view, state } => {
-                write!(f, "State(view {view}, after {})", state.length())
-            }
-        }
     }
 }

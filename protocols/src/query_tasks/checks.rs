@@ -1,15 +1,12 @@
 //! The invariant of the query engine, and the judge of its answers.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Invariant, Judge, Judgement, Step};
-use sim_core::context::Effect;
-use sim_core::history::{History, Outcome};
+use sim_core::history::Outcome;
+use sim_protocol_parts::prelude::*;
 
 use super::{Attempt, Message, Node, Record, Rows, Run, Sum, Total};
 
 /// `outputs_exist`: the coordinator selects only outputs that the exchange has.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OutputsExist(BTreeMap<Run, BTreeSet<Attempt>>);
 
 impl Invariant<Node> for OutputsExist {

@@ -1,8 +1,6 @@
 //! The exchange: it has the outputs of tasks.
 
-use std::collections::BTreeMap;
-
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{Attempt, Cx, Message, Record, Run};

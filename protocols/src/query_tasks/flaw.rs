@@ -1,6 +1,6 @@
 //! The flaws that a node can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: counts_every_attempt }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

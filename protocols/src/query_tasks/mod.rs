@@ -48,9 +48,7 @@ mod testing;
 mod wire;
 mod worker;
 
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::OutputsExist;
 pub use self::config::{Config, Retry};
@@ -61,12 +59,7 @@ pub use self::subject::QueryTasks;
 pub use self::wire::{Attempt, Message, Record, Rows, Run, Sum, Timer, Total};
 pub use self::worker::Worker;
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<QueryTasks>()
-}
+sim_protocol_parts::engine!(QueryTasks);
 
 /// The coordinator: the first node.
 pub const COORDINATOR: NodeId = NodeId(0);

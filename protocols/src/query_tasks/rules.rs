@@ -1,6 +1,6 @@
 //! The rules on which the queries rest. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{Attempt, COORDINATOR, Coordinator, Cx, Exchange, Message, Run, Worker};

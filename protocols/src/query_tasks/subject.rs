@@ -1,19 +1,13 @@
 //! The query engine as a subject of scenarios.
 
-use sim_core::client::OneReply;
-use sim_core::id::RequestId;
-use sim_core::protocol::Cluster;
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, NodeByName, Operations, OperationsOf, Point, Property, Scope, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::prelude::*;
 
 use super::checks::CountedOnce;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{Config, Node, OutputsExist, Sum, Total};
-use sim_protocol_parts::tables::point;
 
 /// A query engine that executes lost tasks again.
 #[derive(Clone, Copy, Debug)]
@@ -64,10 +58,7 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<QueryTasks>] = &[
-    Property::always::<OutputsExist>(
-        "outputs_exist",
-        "the coordinator selects only outputs that the exchange has",
-    ),
+    Property::invariant::<OutputsExist>(),
     Property::of_the_history("counted_once", "an answer has each row of its query once", || {
         Box::new(CountedOnce)
     }),

@@ -2,7 +2,7 @@
 
 use std::num::NonZeroU16;
 
-use sim_core::id::ClientId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::{Attempt, Config, Run};

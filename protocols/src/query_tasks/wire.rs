@@ -1,33 +1,20 @@
 //! Queries, the names of their tasks, messages, and records on disk.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::ClientId;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// A query of a client: `sum 100` adds the rows 1 to 100.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("sum {_0}")]
 pub struct Sum(pub u32);
 
-impl fmt::Debug for Sum {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "sum {}", self.0)
-    }
-}
-
 /// The answer: `5050`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{_0}")]
 pub struct Total(pub u64);
 
-impl fmt::Debug for Total {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}", self.0)
-    }
-}
-
 /// The rows of a task.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{}..={to}", self.after + 1)]
 pub struct Rows {
     /// The row before the first one.
     pub after: u32,
@@ -56,15 +43,9 @@ impl Rows {
     }
 }
 
-/// `26..=50`
-impl fmt::Debug for Rows {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}..={}", self.after + 1, self.to)
-    }
-}
-
 /// An execution of a query.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{client}:{number}")]
 pub struct Run {
     /// The client that asked.
     pub client: ClientId,
@@ -72,15 +53,9 @@ pub struct Run {
     pub number: u64,
 }
 
-/// `c1:5`
-impl fmt::Debug for Run {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}", self.client, self.number)
-    }
-}
-
 /// An attempt to execute a task, which is also the name of its output.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{run:?}/{task}.{number}")]
 pub struct Attempt {
     /// The execution of the query.
     pub run: Run,
@@ -88,13 +63,6 @@ pub struct Attempt {
     pub task: u32,
     /// The number of the attempt.
     pub number: u32,
-}
-
-/// `c1:5/2.1`: the first attempt of task 2.
-impl fmt::Debug for Attempt {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}/{}.{}", self.run, self.task, self.number)
-    }
 }
 
 /// A message between nodes.

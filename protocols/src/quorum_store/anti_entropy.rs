@@ -1,13 +1,9 @@
 //! Anti-entropy: replicas that could not be reached receive the writes later (Demers et al. 1987).
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::QuorumStore;
 use super::wire::{Message, Record, Stored, Timer};
-use sim_protocol_parts::kv::Key;
 
 impl QuorumStore {
     /// Sends all copies to a random node. A store with more than a few keys would first find the

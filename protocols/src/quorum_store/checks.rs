@@ -1,19 +1,14 @@
 //! The invariants of the quorum store. Linearizability is judged by the history.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::{ClientId, NodeId};
-use sim_core::protocol::Cluster;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Stored, Version};
 use super::{Config, QuorumStore};
-use sim_protocol_parts::kv::Key;
 
-/// `answered_is_held`: when a write is acknowledged to its client, it is on disk at a write quorum
-/// of different nodes, or a newer one is.
-#[derive(Clone, Hash, Debug)]
+/// `answered_is_held`: an acknowledged write, or a newer one, is on disk at a write quorum.
+///
+/// When a write is acknowledged to its client, it is on disk at a write quorum of different nodes, or a newer one is.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct AnsweredIsHeld {
     quorum: usize,
     nodes: BTreeMap<NodeId, Disk>,
@@ -84,10 +79,11 @@ impl Invariant<QuorumStore> for AnsweredIsHeld {
     }
 }
 
-/// `answers_never_regress`: no reply has an older version than one that was sent before its client
-/// asked. So the order of the versions is an order in which all reads and writes could have
-/// happened at one instant each (Lynch 1996, Lemma 13.16).
-#[derive(Clone, Default, Hash, Debug)]
+/// `answers_never_regress`: no reply has an older version than one sent before its client asked.
+///
+/// So the order of the versions is an order in which all reads and writes could have happened at one instant each
+/// (Lynch 1996, Lemma 13.16).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnswersNeverRegress {
     /// The newest version of each key that a client received.
     answered: BTreeMap<Key, Version>,
@@ -126,7 +122,7 @@ impl Invariant<QuorumStore> for AnswersNeverRegress {
 }
 
 /// `versions_never_regress`: no replica replaces a version by an older one.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VersionsNeverRegress {
     latest: BTreeMap<(NodeId, Key), Version>,
 }
@@ -148,7 +144,7 @@ impl Invariant<QuorumStore> for VersionsNeverRegress {
 }
 
 /// `one_value_per_version`: replicas with the same version of a key have the same value.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerVersion {
     values: BTreeMap<(Key, Version), Option<u64>>,
 }

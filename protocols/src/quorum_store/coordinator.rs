@@ -1,12 +1,11 @@
 //! The coordinator: it reads the newest version from a quorum, and replies when a quorum has the
 //! result.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::prelude::*;
 
 use super::QuorumStore;
 use super::wire::{Message, Record, Stored, Version};
-use sim_protocol_parts::kv::{Command, Key, Output};
 
 /// A request that this node coordinates.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,6 +1,6 @@
 //! The flaws that a quorum store can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: no_write_back }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

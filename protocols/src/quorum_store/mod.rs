@@ -69,15 +69,11 @@ mod subject;
 mod testing;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::prelude::*;
 
 use self::coordinator::Operation;
-use sim_protocol_parts::copies::HasCopy;
-use sim_protocol_parts::kv::{Command, Key, Output};
 
 pub use self::checks::{
     AnsweredIsHeld, AnswersNeverRegress, OneValuePerVersion, VersionsNeverRegress,
@@ -87,12 +83,7 @@ pub use self::released::Flaw;
 pub use self::subject::QuorumKv;
 pub use self::wire::{Message, Record, Stored, Timer, Version};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<QuorumKv>()
-}
+sim_protocol_parts::engine!(QuorumKv);
 
 /// A node: a replica of every key, and the coordinator of the requests that it receives.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -1,11 +1,9 @@
 //! The replica: it reports its copies, and never replaces a version by an older one.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::QuorumStore;
 use super::wire::{Message, Record, Stored};
-use sim_protocol_parts::kv::Key;
 
 impl QuorumStore {
     /// The copy of a key.

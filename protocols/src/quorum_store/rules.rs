@@ -2,15 +2,13 @@
 
 use std::cmp::Ordering;
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::flaws::count_silent;
+use sim_protocol_parts::prelude::*;
 
 use super::coordinator::{Operation, Task};
 use super::flaw::Flaw;
 use super::wire::{Message, Record, Stored, Version};
 use super::{Config, QuorumStore, Quorums};
-use sim_protocol_parts::flaws::count_silent;
-use sim_protocol_parts::kv::Key;
 
 /// Each read quorum shares a node with each write quorum, so a read meets the latest write.
 pub(super) fn quorums(config: &Config, nodes: usize, flaw: Option<Flaw>) -> Quorums {

@@ -1,11 +1,9 @@
 //! The quorum store as a subject of scenarios.
 
-use sim_core::explore::Exploration;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{
-    self, Check, ExploreOf, Operations, OperationsOf, Point, Property, Subject,
-};
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::kv::{self, Command, Kv};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -14,10 +12,6 @@ use super::{
     AnsweredIsHeld, AnswersNeverRegress, Config, OneValuePerVersion, QuorumStore,
     VersionsNeverRegress,
 };
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::kv::{self, Command, Kv};
-use sim_protocol_parts::tables::point;
 
 /// A quorum-replicated register per key.
 #[derive(Clone, Copy, Debug)]
@@ -57,23 +51,12 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<QuorumKv>] = &[
-    Property {
-        name: "answered_is_held",
-        about: "an acknowledged write, or a newer one, is on disk at a write quorum",
-        check: Check::Invariant(|cluster| Box::new(AnsweredIsHeld::new(cluster))),
-    },
-    Property::always::<AnswersNeverRegress>(
-        "answers_never_regress",
-        "no reply has an older version than one sent before its client asked",
-    ),
-    Property::always::<VersionsNeverRegress>(
-        "versions_never_regress",
-        "no replica replaces a version by an older one",
-    ),
-    Property::always::<OneValuePerVersion>(
-        "one_value_per_version",
-        "replicas with the same version of a key have the same value",
-    ),
+    Property::of::<AnsweredIsHeld>(Check::Invariant(|cluster| {
+        Box::new(AnsweredIsHeld::new(cluster))
+    })),
+    Property::invariant::<AnswersNeverRegress>(),
+    Property::invariant::<VersionsNeverRegress>(),
+    Property::invariant::<OneValuePerVersion>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",

@@ -1,12 +1,12 @@
 //! Helpers for the tests of the quorum store.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
 use super::wire::{Stored, Version};
 use super::{Config, QuorumStore};
-use sim_protocol_parts::kv::{Command, Key};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<QuorumStore>;
 

@@ -1,16 +1,10 @@
 //! Messages, and records on disk.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 
 /// The version of a key. Newer writes have higher versions, and no two writes have the same.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{number}/{by}")]
 pub struct Version {
     /// Higher than that of every write acknowledged before.
     pub number: u64,
@@ -33,9 +27,10 @@ impl Stored {
 }
 
 /// A message between nodes. All but the last belong to a request.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A coordinator asks for the copy of a key.
+    #[debug("Read({id}, {key:?})")]
     Read {
         /// The request.
         id: RequestId,
@@ -43,6 +38,7 @@ pub enum Message {
         key: Key,
     },
     /// A node reports its copy.
+    #[debug("Value({id}, {key:?} = {stored:?})")]
     Value {
         /// The request.
         id: RequestId,
@@ -52,6 +48,7 @@ pub enum Message {
         stored: Stored,
     },
     /// A coordinator sends a version to store.
+    #[debug("Write({id}, {key:?} = {stored:?})")]
     Write {
         /// The request.
         id: RequestId,
@@ -61,6 +58,7 @@ pub enum Message {
         stored: Stored,
     },
     /// A node has that version on disk, or a newer one.
+    #[debug("Written({id}, {version:?})")]
     Written {
         /// The request.
         id: RequestId,
@@ -89,12 +87,6 @@ pub struct Record {
     pub chosen_for: Option<RequestId>,
 }
 
-impl fmt::Debug for Version {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.number, self.by)
-    }
-}
-
 /// `7 (3/n1)`: a value, and its version.
 impl fmt::Debug for Stored {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -102,20 +94,6 @@ impl fmt::Debug for Stored {
             (Some(value), _) => write!(f, "{value} ({:?})", self.version),
             (None, 0) => f.write_str("nothing"),
             (None, _) => write!(f, "deleted ({:?})", self.version),
-        }
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Read { id, key } => write!(f, "{name}({id}, {key:?})"),
-            Self::Value { id, key, stored } | Self::Write { id, key, stored } => {
-                write!(f, "{name}({id}, {key:?} = {stored:?})")
-            }
-            Self::Written { id, version } => write!(f, "{name}({id}, {version:?})"),
-            Self::Copies(copies) => write!(f, "{name}({copies:?})"),
         }
     }
 }

@@ -8,13 +8,10 @@
 //! of even size is only half of all; and its vote replies carry no term. In the *lab* nodes send no
 //! messages: votes are random, heartbeats are printed, and entries reach no other log.
 
-use sim_core::Context;
-use sim_core::chance::Chance;
-use sim_core::id::NodeSet;
+use sim_protocol_parts::prelude::*;
 
 use super::Raft;
 use super::flaw::Flaw;
-use sim_protocol_parts::machine::Machine;
 
 impl Flaw {
     /// The flaws that a text combines, besides those that are its own.

@@ -2,10 +2,8 @@
 
 use std::num::{NonZeroU64, NonZeroUsize};
 
-use serde::Deserialize;
-use sim_core::chance::Delay;
-use sim_core::time::Duration;
 use sim_core::units::Ppm;
+use sim_protocol_parts::prelude::*;
 
 use super::disk::Disk;
 use super::released::Flaw;

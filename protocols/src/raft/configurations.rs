@@ -3,7 +3,7 @@
 //! The last configuration in the log is in force, committed or not. If it is truncated, the one
 //! before it is in force again (Raft §6, dissertation §4.1).
 
-use std::rc::Rc;
+use sim_protocol_parts::prelude::*;
 
 use super::log::Index;
 use super::members::Members;

@@ -1,6 +1,6 @@
 //! The flaws that Raft can be configured with: what each one breaks, and which scenario shows it.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: vote_not_durable }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

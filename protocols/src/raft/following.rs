@@ -1,12 +1,10 @@
 //! The follower's side of log replication: appending entries (Raft §5.3).
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Entry, EntryId, Index, Term};
 use super::wire::Message;
 use super::{Raft, Role};
-use sim_protocol_parts::machine::Machine;
 
 impl<M: Machine> Raft<M> {
     /// Makes the log equal to the leader's up to the last of the entries, if it has the entry

@@ -3,24 +3,50 @@
 //!
 //! The log does not record which entries are committed, nor which are on disk.
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::ops::Deref;
-use std::rc::Rc;
 
-use serde::{Deserialize, Serialize};
-use sim_core::hash::content;
-use sim_core::id::RequestId;
+use serde::Serialize;
+use sim_protocol_parts::prelude::*;
 
 use super::members::Members;
 
 /// A term: the logical clock that reveals stale leaders (Raft §5.1). Zero is the time before the
 /// first election.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Display,
+    CustomDebug,
+    Deserialize,
+)]
+#[display("{_0}")]
+#[debug("{_0:?}")]
 pub struct Term(pub u64);
 
 /// An index in a log. The first entry has index 1; zero is before it.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Display,
+    CustomDebug,
+    Deserialize,
+)]
+#[display("{_0}")]
+#[debug("{_0:?}")]
 pub struct Index(pub u64);
 
 /// The identity of an entry: its term, and its index in the log of that term's leader. No two
@@ -28,7 +54,9 @@ pub struct Index(pub u64);
 ///
 /// The order is that of Raft §5.4.1: a log is more up to date if its last entry has a later term,
 /// or the same term and a higher index.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
+#[display("{term}/{index}")]
+#[debug("{self}")]
 pub struct EntryId {
     /// The term of the leader that made it.
     pub term: Term,
@@ -38,7 +66,9 @@ pub struct EntryId {
 
 /// A log entry. A leader makes it once, and all logs share it: it is hashed only once, and a copy
 /// is a pointer.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, CustomDebug)]
+#[debug("{:?} of term {}", self.action, self.term)]
+#[debug(bound(C: fmt::Debug))]
 pub struct Entry<C>(Rc<Content<C>>);
 
 /// The content of an entry.
@@ -53,13 +83,16 @@ pub struct Content<C> {
 }
 
 /// The action of an entry.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Action<C> {
     /// No operation: a new leader's first entry, which commits those before it (Raft §8).
+    #[debug("no-op")]
     Noop,
     /// A new configuration. It is in force at once, committed or not (Raft §6).
+    #[debug("members {_0:?}")]
     Members(Rc<Members>),
     /// The command of a client.
+    #[debug("{id} {command:?}")]
     Command {
         /// The request of the client.
         id: RequestId,
@@ -336,58 +369,6 @@ impl<C> FromIterator<Entry<C>> for Batch<C> {
             0 | 1 => Entries::AtMostOne(entries.pop()),
             _ => Entries::Several(entries.into()),
         })
-    }
-}
-
-impl fmt::Display for Term {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Debug for Term {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Display for Index {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Debug for Index {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl fmt::Display for EntryId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.term, self.index)
-    }
-}
-
-impl fmt::Debug for EntryId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for Action<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Noop => f.write_str("no-op"),
-            Self::Members(members) => write!(f, "members {members:?}"),
-            Self::Command { id, command } => write!(f, "{id} {command:?}"),
-        }
-    }
-}
-
-impl<C: fmt::Debug> fmt::Debug for Entry<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} of term {}", self.action, self.term)
     }
 }
 

@@ -1,9 +1,6 @@
 //! Configurations: the members, and their votes (Raft §6, dissertation chapter 4).
 
-use std::fmt;
-
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::protocol::Cluster;
+use sim_protocol_parts::prelude::*;
 
 use super::config::{Config, Standing};
 

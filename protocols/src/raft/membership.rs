@@ -15,19 +15,14 @@
 //! the resulting majorities may be disjoint (Ongaro, *bug in single-server membership changes*,
 //! raft-dev, 10 July 2015; published after the dissertation).
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::request::{Order, Reply};
 
 use super::log::{Action, Entry, Index};
 use super::members::Members;
 use super::reads::Pending;
 use super::wire::Timer;
 use super::{Raft, Role};
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::request::{Order, Reply};
 
 /// An order that a leader carries out.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

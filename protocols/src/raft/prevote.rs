@@ -4,14 +4,12 @@
 //! A node that was partitioned, or removed without knowing it, hears of no leader. Without
 //! pre-votes, its later term would depose the leader of the others as soon as it reached them.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::config::Reads;
 use super::log::{EntryId, Term};
 use super::wire::{Message, Timer};
 use super::{Raft, Role};
-use sim_protocol_parts::machine::Machine;
 
 impl<M: Machine> Raft<M> {
     /// Starts an election, or asks for pre-votes: the election timeout passed without a leader.

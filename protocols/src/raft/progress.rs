@@ -5,14 +5,13 @@
 //! logs agree, *streams* to it as long as it accepts the entries, and waits while it *installs* a
 //! snapshot.
 
-use std::collections::VecDeque;
 use std::num::NonZeroUsize;
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::Awaited;
 
 use super::log::Index;
 use super::members::Members;
-use sim_protocol_parts::replica::Awaited;
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -4,13 +4,11 @@
 //! from a leader may ignore candidates (`prevote`). Then a leader that can send but not receive
 //! would block the cluster for ever.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::log::Term;
 use super::wire::Timer;
 use super::{Raft, Role};
-use sim_protocol_parts::machine::Machine;
 
 impl<M: Machine> Raft<M> {
     /// Starts to count the members that reply within an election timeout.

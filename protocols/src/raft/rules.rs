@@ -1,18 +1,15 @@
 //! The rules on which Raft rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::flaws::count_silent;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::request::Reply;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::log::{Action, Entry, EntryId, Index, Term};
 use super::members::Members;
 use super::wire::{Message, Record};
 use super::{Raft, Role};
-use sim_protocol_parts::flaws::count_silent;
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::request::Reply;
-use sim_protocol_parts::sessions::Sessions;
 
 /// Elections: a term has at most one leader, and that one has every committed entry.
 impl<M: Machine> Raft<M> {

@@ -1,13 +1,11 @@
 //! Client requests: each is appended to the log once, applied once and answered (Raft §8,
 //! dissertation §6.3).
 
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::request::Reply;
 
 use super::log::Action;
 use super::{Raft, Role};
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::request::Reply;
 
 impl<M: Machine> Raft<M> {
     /// Appends the command of a client to the log, unless the log has it already.

@@ -1,11 +1,10 @@
 //! Raft as a subject of scenarios, with a key-value store.
 
-use sim_core::client::OneReply;
 use sim_core::engine::{self, Tracer};
-use sim_core::explore::Exploration;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, ExploreOf, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::kv::Kv;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::{SameLog, StableLeader};
+use sim_protocol_parts::request::{self, Store};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -16,10 +15,6 @@ use super::{
     LeaderCompleteness, LeaseIsExclusive, LogMatching, OneChangeAtATime, OneLeaderPerTerm,
     OneVotePerTerm, Raft, SnapshotIsThePrefix, Standing, StateMachineSafety, Term,
 };
-use sim_protocol_parts::kv::Kv;
-use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::request::{self, Store};
-use sim_protocol_parts::tables::point;
 
 /// A key-value store replicated by Raft.
 #[derive(Clone, Copy, Debug)]
@@ -130,45 +125,18 @@ const SITES: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<RaftKv>] = &[
-    Property::always::<OneLeaderPerTerm>("one_leader_per_term", "a term has at most one leader"),
-    Property::always::<OneVotePerTerm>(
-        "one_vote_per_term",
-        "a node votes for at most one candidate per term",
-    ),
-    Property::always::<LeaderAppendOnly>(
-        "leader_append_only",
-        "a leader never rewrites its own log",
-    ),
-    Property::always::<LogMatching>("log_matching", "logs that share an entry share all before it"),
-    Property::always::<LeaderCompleteness>(
-        "leader_completeness",
-        "a leader has every entry that was committed in an earlier term",
-    ),
-    Property::always::<StateMachineSafety>(
-        "state_machine_safety",
-        "no two nodes commit different entries at one position",
-    ),
-    Property::always::<CommitMonotone>("commit_monotone", "commit indexes and terms never go back"),
-    Property::always::<AcknowledgedIsCommitted>(
-        "acknowledged_is_committed",
-        "a client gets a reply only when its command is committed",
-    ),
-    Property::always::<OneChangeAtATime>(
-        "one_change_at_a_time",
-        "a leader changes the members only when the previous change is committed",
-    ),
-    Property::always::<CountsItsOwnTerm>(
-        "counts_its_own_term",
-        "a leader counts a follower only for entries that the follower acknowledged in this term",
-    ),
-    Property::always::<LeaseIsExclusive>(
-        "lease_is_exclusive",
-        "while a leader reads by its lease, there is no leader of a later term",
-    ),
-    Property::always::<SnapshotIsThePrefix<Kv>>(
-        "snapshot_is_the_prefix",
-        "a snapshot has the state that the committed entries up to it lead to",
-    ),
+    Property::invariant::<OneLeaderPerTerm>(),
+    Property::invariant::<OneVotePerTerm>(),
+    Property::invariant::<LeaderAppendOnly>(),
+    Property::invariant::<LogMatching>(),
+    Property::invariant::<LeaderCompleteness>(),
+    Property::invariant::<StateMachineSafety>(),
+    Property::invariant::<CommitMonotone>(),
+    Property::invariant::<AcknowledgedIsCommitted>(),
+    Property::invariant::<OneChangeAtATime>(),
+    Property::invariant::<CountsItsOwnTerm>(),
+    Property::invariant::<LeaseIsExclusive>(),
+    Property::invariant::<SnapshotIsThePrefix<Kv>>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",

@@ -1,15 +1,13 @@
 //! Test helpers: nodes in states that would take many steps to reach.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
-use sim_core::protocol::{Cluster, Protocol};
+use sim_protocol_parts::kv::{Command, Kv};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::request;
 
 use super::flaw::Flaw;
 use super::log::{Action, Entry, EntryId, Index, Term};
 use super::progress::Leadership;
 use super::{Config, Message, Raft, Request, Role, Timer};
-use sim_protocol_parts::kv::{Command, Key, Kv};
-use sim_protocol_parts::testing::request;
 
 /// Node 0 of three, with entries of these terms in its log. Its own term is that of the last entry.
 pub(super) fn node(terms: &[u64]) -> Raft<Kv> {

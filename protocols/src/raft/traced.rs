@@ -3,18 +3,14 @@
 //! Only terms, votes, logs and commit indexes are told. The invariants about leases, members,
 //! clients and the content of snapshots need more.
 
-use std::collections::BTreeMap;
-
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use sim_core::engine::TracedNodes;
-use sim_core::hash::content;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Protocol};
+use sim_protocol_parts::kv::{Command, Kv};
+use sim_protocol_parts::prelude::*;
 
 use super::log::{Action, Entry, EntryId, Index, Log, Term};
 use super::progress::Leadership;
 use super::{Config, Raft, Role};
-use sim_protocol_parts::kv::{Command, Key, Kv};
 
 /// An event of a node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -1,19 +1,18 @@
 //! Messages, and records on disk.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Entry, EntryId, Index, Term};
 use super::snapshot::Snapshot;
-use sim_protocol_parts::machine::Machine;
 
 /// A message between nodes. It does not name its sender: the network reports the true one (rule 9).
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message<M: Machine> {
     /// A candidate asks for a vote.
+    #[debug(
+        "RequestVote(term {term}, last {last}{})",
+        if *told { ", leadership transfer" } else { "" }
+    )]
     RequestVote {
         /// The candidate's term.
         term: Term,
@@ -23,6 +22,7 @@ pub enum Message<M: Machine> {
         told: bool,
     },
     /// The reply to a vote request.
+    #[debug("Vote(term {term}, {})", if *granted { "granted" } else { "refused" })]
     Vote {
         /// The voter's term.
         term: Term,
@@ -30,6 +30,11 @@ pub enum Message<M: Machine> {
         granted: bool,
     },
     /// A leader sends entries; without entries it is a heartbeat.
+    #[debug(
+        "AppendEntries(term {term}, prev {previous}, {} {}, commit {commit})",
+        entries.len(),
+        if entries.len() == 1 { "entry" } else { "entries" }
+    )]
     AppendEntries {
         /// The leader's term.
         term: Term,
@@ -41,6 +46,7 @@ pub enum Message<M: Machine> {
         commit: Index,
     },
     /// The follower has the entries on its disk.
+    #[debug("Appended(term {term}, match {matched})")]
     Appended {
         /// The follower's term.
         term: Term,
@@ -48,6 +54,7 @@ pub enum Message<M: Machine> {
         matched: Index,
     },
     /// The follower lacks the entry before the new ones, or the sender is no longer the leader.
+    #[debug("Rejected(term {term}, conflict {conflict})")]
     Rejected {
         /// The follower's term.
         term: Term,
@@ -56,6 +63,7 @@ pub enum Message<M: Machine> {
         conflict: EntryId,
     },
     /// A node asks whether it would get a vote in the next term (dissertation §9.6).
+    #[debug("PreVote(term {term}, last {last})")]
     PreVote {
         /// Its present term.
         term: Term,
@@ -63,6 +71,7 @@ pub enum Message<M: Machine> {
         last: EntryId,
     },
     /// The reply to a pre-vote request.
+    #[debug("PreVoted(term {term}, {})", if *granted { "granted" } else { "refused" })]
     PreVoted {
         /// The voter's term.
         term: Term,
@@ -70,6 +79,7 @@ pub enum Message<M: Machine> {
         granted: bool,
     },
     /// A leader asks for a confirmation that it still leads (dissertation §6.4).
+    #[debug("Confirm(term {term}, round {round})")]
     Confirm {
         /// The leader's term.
         term: Term,
@@ -77,6 +87,7 @@ pub enum Message<M: Machine> {
         round: u64,
     },
     /// The reply to that: the receiver still leads if the term is its own.
+    #[debug("Confirmed(term {term}, round {round})")]
     Confirmed {
         /// The follower's term.
         term: Term,
@@ -84,12 +95,14 @@ pub enum Message<M: Machine> {
         round: u64,
     },
     /// A leader tells its successor to start an election at once (dissertation §3.10).
+    #[debug("TimeoutNow(term {term})")]
     TimeoutNow {
         /// The leader's term.
         term: Term,
     },
     /// A leader sends a snapshot in place of entries that it has discarded. The reply is
     /// `Appended`.
+    #[debug("InstallSnapshot(term {term}, up to {})", snapshot.last())]
     InstallSnapshot {
         /// The leader's term.
         term: Term,
@@ -164,38 +177,6 @@ impl<M: Machine> Message<M> {
             | Self::Confirmed { term, .. }
             | Self::TimeoutNow { term }
             | Self::InstallSnapshot { term, .. } => term,
-        }
-    }
-}
-
-impl<M: Machine> fmt::Debug for Message<M> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::RequestVote { term, last, told } => {
-                let told = if *told { ", leadership transfer" } else { "" };
-                write!(f, "RequestVote(term {term}, last {last}{told})")
-            }
-            Self::Vote { term, granted: true } => write!(f, "Vote(term {term}, granted)"),
-            Self::Vote { term, granted: false } => write!(f, "Vote(term {term}, refused)"),
-            Self::AppendEntries { term, previous, entries, commit } => {
-                let count = entries.len();
-                let noun = if count == 1 { "entry" } else { "entries" };
-                write!(f, "AppendEntries(term {term}, prev {previous}, ")?;
-                write!(f, "{count} {noun}, commit {commit})")
-            }
-            Self::Appended { term, matched } => write!(f, "Appended(term {term}, match {matched})"),
-            Self::Rejected { term, conflict } => {
-                write!(f, "Rejected(term {term}, conflict {conflict})")
-            }
-            Self::PreVote { term, last } => write!(f, "PreVote(term {term}, last {last})"),
-            Self::PreVoted { term, granted: true } => write!(f, "PreVoted(term {term}, granted)"),
-            Self::PreVoted { term, granted: false } => write!(f, "PreVoted(term {term}, refused)"),
-            Self::Confirm { term, round } => write!(f, "Confirm(term {term}, round {round})"),
-            Self::Confirmed { term, round } => write!(f, "Confirmed(term {term}, round {round})"),
-            Self::TimeoutNow { term } => write!(f, "TimeoutNow(term {term})"),
-            Self::InstallSnapshot { term, snapshot } => {
-                write!(f, "InstallSnapshot(term {term}, up to {})", snapshot.last())
-            }
         }
     }
 }

@@ -1,13 +1,10 @@
 //! A busy home gives rows to others: a shard if another node can take it, or else a part of one.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
-use sim_core::chance::Chance;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::{Cx, Message, SECOND, Server, Shard, Timer};
-use sim_protocol_parts::kv::Key;
 
 impl Server {
     /// The home has got a request.

@@ -1,17 +1,12 @@
 //! The invariants and the goal of the database.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::replica::index;
 use super::{Entry, Epoch, Message, Record, Server, Shard, Transaction, Version, Write};
-use sim_protocol_parts::kv::Key;
 
 /// `one_home`: a shard has one home in each epoch.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneHome(BTreeMap<(Shard, Epoch), NodeId>);
 
 impl Invariant<Server> for OneHome {
@@ -28,8 +23,8 @@ impl Invariant<Server> for OneHome {
     }
 }
 
-/// `lease_is_exclusive`: while a home reads rows by its lease, no other node is the home in a later epoch.
-#[derive(Clone, Default, Hash, Debug)]
+/// `lease_is_exclusive`: while a home reads by its lease, no other node is the home in a later epoch.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseIsExclusive(BTreeMap<Shard, (Epoch, NodeId)>);
 
 impl Invariant<Server> for LeaseIsExclusive {
@@ -88,7 +83,7 @@ impl Committed {
 }
 
 /// `committed_is_final`: all replicas take in the same writes in the same order.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommittedIsFinal(Committed);
 
 impl Invariant<Server> for CommittedIsFinal {
@@ -104,8 +99,10 @@ impl Invariant<Server> for CommittedIsFinal {
     }
 }
 
-/// `one_shard`: a shard that was divided writes no row that has left it.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_shard`: a row is written in one shard at a time.
+///
+/// A shard that was divided writes no row that has left it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneShard {
     entries: Committed,
     /// The first row that has left each shard.
@@ -131,7 +128,7 @@ impl Invariant<Server> for OneShard {
 }
 
 /// `atomic`: both rows of a transaction are written, or neither.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Atomic {
     entries: Committed,
     /// The latest home of each shard. No earlier one commits anything after it.
@@ -180,8 +177,8 @@ impl Invariant<Server> for Atomic {
     }
 }
 
-/// `survives`: an acknowledged write is on disks in two regions, if its row is not pinned to one.
-#[derive(Clone, Default, Hash, Debug)]
+/// `survives`: an acknowledged write is on disks in two regions, unless its row is pinned to one.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Survives(BTreeMap<(Shard, NodeId), Version>);
 
 impl Invariant<Server> for Survives {
@@ -220,9 +217,10 @@ impl Invariant<Server> for Survives {
     }
 }
 
-/// `promises_are_kept`: a node obeys no older epoch than it has promised or begun. After a restart it has each of its shards,
-/// with that epoch and its log.
-#[derive(Clone, Default, Hash, Debug)]
+/// `promises_are_kept`: a node obeys no older epoch than it has promised, and keeps that and its logs in a crash.
+///
+/// After a restart it has each of its shards, with that epoch and its log.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct PromisesAreKept(BTreeMap<NodeId, (u32, Vec<Promise>)>);
 
 type Promise = (Shard, Epoch, Version);
@@ -261,7 +259,7 @@ impl Invariant<Server> for PromisesAreKept {
 }
 
 /// `stays_in_region`: no node outside its region stores a pinned row.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct StaysInRegion;
 
 impl Invariant<Server> for StaysInRegion {
@@ -282,7 +280,7 @@ impl Invariant<Server> for StaysInRegion {
 }
 
 /// `replicated`: every replica that is up has every committed write.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Replicated {
     shards: BTreeMap<Shard, BTreeMap<NodeId, u64>>,
     /// The replicas that lack something.
@@ -329,8 +327,9 @@ impl Goal<Server> for Replicated {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self.behind.iter().map(|(shard, node)| format!("{node} is behind in {shard:?}"));
-        told.collect::<Vec<_>>().join("; ")
+        let mut told =
+            self.behind.iter().map(|(shard, node)| format!("{node} is behind in {shard:?}"));
+        told.join("; ")
     }
 }
 

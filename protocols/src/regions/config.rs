@@ -1,8 +1,6 @@
 //! The configuration of a node.
 
-use serde::Deserialize;
-use sim_core::chance::Chance;
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 

@@ -1,6 +1,6 @@
 //! The flaws that a node can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: acknowledges_early }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

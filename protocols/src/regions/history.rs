@@ -1,15 +1,11 @@
 //! The properties of what clients are told.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Judge, Judgement};
-use sim_core::history::{History, Operation, Outcome};
-use sim_core::id::ClientId;
-use sim_core::time::{Duration, Time};
+use sim_core::history::{Operation, Outcome};
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv::{Command, Kv, Output};
+use sim_protocol_parts::prelude::*;
 
 use super::{Ask, Reply, Request, Version};
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::{Command, Key, Kv, Output};
 
 type Told = History<Request, Reply>;
 

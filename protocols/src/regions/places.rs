@@ -1,9 +1,6 @@
 //! The regions of nodes and rows.
 
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
+use sim_protocol_parts::prelude::*;
 
 use super::{Config, Shard};
 

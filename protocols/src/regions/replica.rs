@@ -1,10 +1,6 @@
 //! A replica of a shard: a log, and the rows after its committed entries.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::home::Home;
 use super::{Claim, Cx, Entry, Epoch, Part, Record, Rows, Server, Shard, Update, Version, rules};

@@ -1,11 +1,8 @@
 //! The rows of a shard: the state after the committed entries of its log.
 
-use std::collections::BTreeMap;
-
-use sim_core::id::{ClientId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::{Entry, Epoch, Transaction, Version, Write};
-use sim_protocol_parts::kv::Key;
 
 /// The rows of a shard.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]

@@ -1,18 +1,13 @@
 //! The rules on which the database rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::time::Time;
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::places::Places;
 use super::{
     Ask, Config, Cx, Epoch, Message, Part, Replica, Rows, Server, Shard, Transaction, Version,
 };
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::Key;
 
 /// The regions of the nodes, by which replicas are counted: a write that two nodes of one region have is lost with it.
 pub(super) fn places(

@@ -1,12 +1,12 @@
 //! Requests: each is passed to the home of its row, unless a copy serves it.
 
-use sim_core::id::RequestId;
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv::Output;
+use sim_protocol_parts::prelude::*;
 
 use super::home::Until;
 use super::replica::index;
 use super::{Ask, Asked, Cx, Message, Reply, Request, Server, Shard, Version, Write};
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::{Key, Output};
 
 impl Server {
     /// A client sends a request.

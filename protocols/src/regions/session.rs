@@ -1,11 +1,9 @@
 //! The session of a client: it reads its own writes, and nothing older than it has read before.
 
-use std::collections::BTreeMap;
-use std::hash::{Hash, Hasher};
+use sim_protocol_parts::client::Session;
+use sim_protocol_parts::prelude::*;
 
 use super::{Ask, Epoch, Reply, Request, Server, Version};
-use sim_protocol_parts::client::Session;
-use sim_protocol_parts::kv::Key;
 
 /// For each row, the version that a client has written or read.
 #[derive(Clone, Default, Hash, Debug)]

@@ -1,10 +1,9 @@
 //! A shard is divided: some of its rows get a log, and so a home, of their own.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::home::{Home, Until};
 use super::{Cx, Record, Replica, Server, Shard, Write, rules};
-use sim_protocol_parts::kv::Key;
 
 impl Home {
     /// Some rows have left the shard. Returns what their home knows: requests for them wait, and transactions that would

@@ -1,14 +1,10 @@
 //! The database as a subject of scenarios.
 
 use sim_core::history::{Access, Reading, Value};
-use sim_core::id::{NodeId, RequestId, Seat};
-use sim_core::protocol::Cluster;
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, Gauge, NodeByName, Operations, OperationsOf, Point, Property, Quantity, RunOf, Scope,
-    Subject,
-};
-use sim_core::time::Duration;
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
+use sim_protocol_parts::prelude::*;
 
 use super::checks::PromisesAreKept;
 use super::flaw::Flaw;
@@ -20,9 +16,6 @@ use super::{
     OneShard, ReadsItsWrites, Replicated, Reply, Request, Server, StaysInRegion, Survives, Version,
     WithinBound,
 };
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::kv::{self, Command, Key, parse_key, parse_output, parse_value, value_of};
-use sim_protocol_parts::tables::point;
 
 /// A database over several regions.
 #[derive(Clone, Copy, Debug)]
@@ -149,35 +142,20 @@ const QUANTITIES: &[Quantity<Regions>] = &[Quantity {
 }];
 
 fn busiest_node(run: &RunOf<Regions>) -> (u64, u64) {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     let served: Vec<u64> = nodes.map(|node| node.served).collect();
     (served.iter().max().copied().unwrap_or(0), served.iter().sum())
 }
 
 const PROPERTIES: &[Property<Regions>] = &[
-    Property::always::<OneHome>("one_home", "a shard has one home in each epoch"),
-    Property::always::<LeaseIsExclusive>(
-        "lease_is_exclusive",
-        "while a home reads by its lease, no other node is the home in a later epoch",
-    ),
-    Property::always::<CommittedIsFinal>(
-        "committed_is_final",
-        "all replicas take in the same writes in the same order",
-    ),
-    Property::always::<Survives>(
-        "survives",
-        "an acknowledged write is on disks in two regions, unless its row is pinned to one",
-    ),
-    Property::always::<PromisesAreKept>(
-        "promises_are_kept",
-        "a node obeys no older epoch than it has promised, and keeps that and its logs in a crash",
-    ),
-    Property::always::<Atomic>("atomic", "both rows of a transaction are written, or neither"),
-    Property::always::<OneShard>("one_shard", "a row is written in one shard at a time"),
-    Property::always::<StaysInRegion>(
-        "stays_in_region",
-        "no node outside its region stores a pinned row",
-    ),
+    Property::invariant::<OneHome>(),
+    Property::invariant::<LeaseIsExclusive>(),
+    Property::invariant::<CommittedIsFinal>(),
+    Property::invariant::<Survives>(),
+    Property::invariant::<PromisesAreKept>(),
+    Property::invariant::<Atomic>(),
+    Property::invariant::<OneShard>(),
+    Property::invariant::<StaysInRegion>(),
     Property::of_the_history(
         "linearizable",
         "every operation at a home takes effect at one instant between its request and its reply",
@@ -193,8 +171,5 @@ const PROPERTIES: &[Property<Regions>] = &[
         "a client reads nothing older than it has written or read before",
         || Box::new(ReadsItsWrites),
     ),
-    Property::eventually::<Replicated>(
-        "replicated",
-        "every replica that is up has every committed write",
-    ),
+    Property::goal::<Replicated>(),
 ];

@@ -1,16 +1,13 @@
 //! Helpers for the tests of the database.
 
-use std::rc::Rc;
-
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
 use super::{
     Ask, Config, Entry, Epoch, Message, Part, Request, Server, Shard, Update, Updated, Version,
     Write,
 };
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::testing::{Alone, request};
 
 pub(super) type Node = Alone<Server>;
 

@@ -1,10 +1,11 @@
 //! Transactions over two rows, by two-phase commit. Either home keeps its part in the log of its shard, so the loss of a
 //! region blocks none for long.
 
+use sim_protocol_parts::prelude::*;
+
 use super::home::Until;
 use super::replica::index;
 use super::{Asked, Cx, Message, Server, Shard, Transaction, Write};
-use sim_protocol_parts::kv::Key;
 
 /// A transaction that this home coordinates.
 #[derive(Clone, Copy, Debug)]

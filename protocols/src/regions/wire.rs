@@ -1,20 +1,15 @@
 //! Requests, messages, and records on disk.
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv::Output;
+use sim_protocol_parts::prelude::*;
 
 use super::Rows;
-use sim_protocol_parts::client::MayBeRead;
-use sim_protocol_parts::kv::{Key, Output};
 
 /// A shard, by its first row. At first each region has one, with all rows that have their home there. The rows of a shard
 /// move together.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("shard {}", self.0 + 1)]
 pub struct Shard(pub u32);
 
 /// The number of homes that a shard has had. Each has one epoch.
@@ -23,7 +18,8 @@ pub struct Epoch(pub u64);
 
 /// An entry of a log, by the epoch of the home that appended it and the length of the log with it. Later entries are
 /// greater.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{}.{length}", self.epoch.0)]
 pub struct Version {
     /// The epoch of the home that appended it.
     pub epoch: Epoch,
@@ -32,21 +28,28 @@ pub struct Version {
 }
 
 /// The operation of a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Ask {
     /// Writes a row. It is acknowledged when it survives the loss of a region.
+    #[debug("put {_0:?} {_1}")]
     Put(Key, u64),
     /// Writes a row. It is acknowledged when the home has it.
+    #[debug("put {_0:?} {_1} async")]
     PutAsync(Key, u64),
     /// Writes two rows, or neither.
+    #[debug("put {_0:?},{_1:?} {_2}")]
     PutBoth(Key, Key, u64),
     /// Reads a row at its home.
+    #[debug("get {_0:?}")]
     Get(Key),
     /// Reads a copy of a row that is no older than this.
+    #[debug("get {_0:?} within {_1}")]
     GetWithin(Key, Duration),
     /// Moves the home of a row to a node, with all rows of its shard.
+    #[debug("move {_0:?} {_1}")]
     Move(Key, NodeId),
     /// Divides the shard of a row: this row is the first one of another shard.
+    #[debug("split {_0:?}")]
     Split(Key),
 }
 
@@ -82,7 +85,8 @@ pub struct Request {
 }
 
 /// The reply to a client.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, CustomDebug)]
+#[debug("{output:?}")]
 pub struct Reply {
     /// The result.
     pub output: Output,
@@ -91,7 +95,8 @@ pub struct Reply {
 }
 
 /// A request, with the node that received it from the client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{id} {ask:?}")]
 pub struct Asked {
     /// The request.
     pub id: RequestId,
@@ -102,7 +107,8 @@ pub struct Asked {
 }
 
 /// A transaction, which writes the same value to two rows. The home of the first one coordinates it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{id} {:?},{:?} = {value}", self.keys.0, self.keys.1)]
 pub struct Transaction {
     /// The request.
     pub id: RequestId,
@@ -115,19 +121,25 @@ pub struct Transaction {
 }
 
 /// A change of a shard.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Write {
     /// The shard has a new home. A client may have asked for it.
+    #[debug("home {_0}")]
     Home(NodeId, Option<RequestId>),
     /// A row has a new value.
+    #[debug("{_0} {_1:?} = {_2}")]
     Put(RequestId, Key, u64),
     /// The second row of a transaction is locked until its outcome is known.
+    #[debug("prepare {_0:?}")]
     Prepare(Transaction),
     /// The transaction is committed, and its first row has the new value.
+    #[debug("commit {_0:?}")]
     Commit(Transaction),
     /// The second row is unlocked, with its new value if the transaction was committed.
+    #[debug("{} {_0:?}", if *_1 { "finish" } else { "abort" })]
     Finish(Transaction, bool),
     /// The rows from this one on are a shard of their own, whose first home is this node.
+    #[debug("split {_0:?}, home {_1}")]
     Split(Key, NodeId),
 }
 
@@ -161,7 +173,8 @@ impl Write {
 }
 
 /// An entry of the log of a shard.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{write:?} (epoch {})", self.epoch.0)]
 pub struct Entry {
     /// The epoch of the home that appended it.
     pub epoch: Epoch,
@@ -188,21 +201,24 @@ impl Part {
 }
 
 /// A message between nodes about a shard.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A request, for the home.
     Ask(Asked),
     /// The reply of the home, for the client.
+    #[debug("Answer({_0}, {_1:?} as of {_2:?})")]
     Answer(RequestId, Output, Version),
     /// The home appends to the log of a replica.
     Update(Shard, Rc<Update>),
     /// The replica has so much of that log.
     Updated(Shard, Updated),
     /// The home gives the shard up. The receiver can claim it, and answers the client that has asked for the move.
+    #[debug("HandOver({_0:?}, epoch {}, for {_2:?})", _1.0)]
     HandOver(Shard, Epoch, Asked),
     /// A node wants to be the home.
     Claim(Shard, Claim),
     /// A replica promises to obey no older epoch, and sends what its log has beyond the claimant's.
+    #[debug("Promise({_0:?}, epoch {}, has {_2:?})", _1.0)]
     Promise(Shard, Epoch, Rc<Part>),
     /// The home of the second row is to lock it.
     Prepare(Transaction),
@@ -211,15 +227,19 @@ pub enum Message {
     /// The home of the second row asks for the outcome.
     AskOutcome(Transaction),
     /// Whether the transaction was committed.
+    #[debug("Outcome({_0:?}, {})", if *_1 { "committed" } else { "aborted" })]
     Outcome(Transaction, bool),
     /// The home of a shard has served so many requests in the last second.
+    #[debug("Load({_0:?}, {_1} requests)")]
     Load(Shard, u64),
     /// The home is busy and gives the shard up. The receiver can claim it.
+    #[debug("TakeOver({_0:?}, epoch {})", _1.0)]
     TakeOver(Shard, Epoch),
 }
 
 /// The home appends to the log of a replica.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{part:?}, {committed} committed")]
 pub struct Update {
     /// The entries, which may be none.
     pub part: Part,
@@ -232,7 +252,8 @@ pub struct Update {
 }
 
 /// The reply to an update.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("epoch {}, {length} entries", self.epoch.0)]
 pub struct Updated {
     /// The epoch that the replica obeys.
     pub epoch: Epoch,
@@ -245,7 +266,8 @@ pub struct Updated {
 }
 
 /// A node wants to be the home.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("epoch {}, {committed} committed", self.epoch.0)]
 pub struct Claim {
     /// The new epoch.
     pub epoch: Epoch,
@@ -276,54 +298,32 @@ impl Hash for Timer {
 }
 
 /// A record on disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// The replica obeys no older epoch.
+    #[debug("{_0:?} promised to epoch {}", _1.0)]
     Promised(Shard, Epoch),
     /// The log of a shard from here on.
+    #[debug("{_0:?}, {_1:?}")]
     Log(Shard, Part),
     /// The rows of a shard that was a part of another one.
+    #[debug("{_0:?} begins at {:?} with {:?}", _1.version, _1.values)]
     Divided(Shard, Rows),
 }
 
-impl fmt::Debug for Shard {
+/// `put x 7`: as scripts write it. A client that has seen the row names the version: `get x after 3.17`.
+impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "shard {}", self.0 + 1)
+        let Self { ask, seen } = self;
+        write!(f, "{ask:?}")?;
+        if *seen == Version::default() { Ok(()) } else { write!(f, " after {seen:?}") }
     }
 }
 
-/// `3.17`: epoch 3, entry 17.
-impl fmt::Debug for Version {
+/// `epoch 3, 17 entries, then […]`.
+impl fmt::Debug for Part {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{}", self.epoch.0, self.length)
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.output.fmt(f)
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Ask {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Put(key, value) => write!(f, "put {key:?} {value}"),
-            Self::PutAsync(key, value) => write!(f, "put {key:?} {value} async"),
-            Self::PutBoth(one, other, value) => write!(f, "put {one:?},{other:?} {value}"),
-            Self::Get(key) => write!(f, "get {key:?}"),
-            Self::GetWithin(key, bound) => write!(f, "get {key:?} within {bound}"),
-            Self::Move(key, to) => write!(f, "move {key:?} {to}"),
-            Self::Split(key) => write!(f, "split {key:?}"),
-        }
-    }
-}
-
-/// `c1#7 x,y = 5`
-impl fmt::Debug for Transaction {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {:?},{:?} = {}", self.id, self.keys.0, self.keys.1, self.value)
+        write!(f, "epoch {}, {} entries", self.epoch.0, self.from)?;
+        if self.entries.is_empty() { Ok(()) } else { write!(f, ", then {:?}", self.entries) }
     }
 }

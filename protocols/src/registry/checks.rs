@@ -1,11 +1,6 @@
 //! The invariants and the goal of service discovery.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{List, key};
 use super::{Discovery, REGISTRY, Registry};
@@ -19,7 +14,7 @@ fn registry<'a>(step: &Step<'a, Discovery>) -> Option<&'a Registry> {
 }
 
 /// `leased`: no client is told of a service that has been silent for longer than its lease.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Leased {
     /// When each service was heard last: by the registry's clock, and in simulated time.
     heard: BTreeMap<NodeId, (Time, Time)>,
@@ -50,7 +45,7 @@ impl Invariant<Discovery> for Leased {
 }
 
 /// `up_to_date`: no client waits for a change that has already come.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UpToDate;
 
 impl Invariant<Discovery> for UpToDate {
@@ -65,7 +60,7 @@ impl Invariant<Discovery> for UpToDate {
 }
 
 /// `remembers`: a change that a client was told of survives a crash of the registry.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Remembers {
     /// The list of which a client was told last, until the registry writes a change.
     told: Option<List>,
@@ -90,7 +85,7 @@ impl Invariant<Discovery> for Remembers {
 }
 
 /// `discovered`: in the end the list names the services that are up, and no others.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Discovered {
     up: BTreeSet<NodeId>,
     list: List,

@@ -36,11 +36,7 @@ mod server;
 mod subject;
 mod wire;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{Discovered, Leased, Remembers, UpToDate};
 pub use self::flaw::Flaw;
@@ -48,12 +44,7 @@ pub use self::server::Registry;
 pub use self::subject::ServiceDiscovery;
 pub use self::wire::{Change, List, Message, Request, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<ServiceDiscovery>()
-}
+sim_protocol_parts::engine!(ServiceDiscovery);
 
 /// The registry: the first node. All others are services.
 pub const REGISTRY: NodeId = NodeId(0);

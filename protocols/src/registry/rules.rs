@@ -1,9 +1,7 @@
 //! The rules on which service discovery rests. Each begins with its reason and the correct line; the flaws that break it
 //! follow.
 
-use sim_core::Context;
-use sim_core::id::ClientId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::server::Registry;
 use super::wire::Change;

@@ -1,10 +1,6 @@
 //! The registry: it has the list of the services, and tells clients of changes.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Change, List, Request, Timer, key};
 use super::{Config, Discovery};

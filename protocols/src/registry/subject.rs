@@ -1,13 +1,11 @@
 //! The subject `registry`: service discovery.
 
-use sim_core::client::OneReply;
-use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::kv::parse_key;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{List, Message, Request, Timer};
 use super::{Discovered, Discovery, Leased, Remembers, UpToDate};
-use sim_protocol_parts::kv::parse_key;
-use sim_protocol_parts::tables::point;
 
 /// Services that register with a lease, and clients that watch the list of them.
 #[derive(Clone, Copy, Debug)]
@@ -52,20 +50,8 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ServiceDiscovery>] = &[
-    Property::always::<Leased>(
-        "leased",
-        "no client is told of a service that has been silent for longer than its lease",
-    ),
-    Property::always::<UpToDate>(
-        "up_to_date",
-        "no client waits for a change that has already come",
-    ),
-    Property::always::<Remembers>(
-        "remembers",
-        "a change that a client was told of survives a crash of the registry",
-    ),
-    Property::eventually::<Discovered>(
-        "discovered",
-        "in the end the list names the services that are up, and no others",
-    ),
+    Property::invariant::<Leased>(),
+    Property::invariant::<UpToDate>(),
+    Property::invariant::<Remembers>(),
+    Property::goal::<Discovered>(),
 ];

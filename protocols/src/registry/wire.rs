@@ -1,18 +1,15 @@
 //! Requests, messages, timers and records.
 
-use std::collections::BTreeSet;
-use std::fmt;
-
-use sim_core::id::NodeId;
-use sim_core::subject::Named;
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 
 /// A client's request.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Request {
     /// The list as it is.
+    #[debug("list")]
     List,
     /// The list as soon as it is another one than the client was told last.
+    #[debug("watch")]
     Watch,
 }
 
@@ -48,16 +45,6 @@ pub enum Change {
 /// The key of a service: `x` for the second node, `y` for the third one.
 pub(super) const fn key(service: NodeId) -> Key {
     Key(service.0.saturating_sub(1))
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::List => "list",
-            Self::Watch => "watch",
-        })
-    }
 }
 
 /// The syntax of expected replies in scripts: `x,y`.

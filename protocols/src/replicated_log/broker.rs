@@ -1,7 +1,6 @@
 //! A broker: its log, and its part as leader or follower.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::leader::Leadership;

@@ -1,11 +1,6 @@
 //! The invariants and the goal of the replicated log.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::Cluster;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::operations::Reply;
 use super::wire::Epoch;
@@ -19,7 +14,7 @@ const fn broker<'a>(step: &Step<'a, ReplicatedLog>) -> Option<&'a Broker> {
 }
 
 /// `one_leader_per_epoch`: no two brokers lead in the same epoch.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLeaderPerEpoch {
     leaders: BTreeMap<Epoch, NodeId>,
 }
@@ -99,7 +94,7 @@ impl Told {
 }
 
 /// `acknowledged_is_kept`: an acknowledged record is in the log of every later leader.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AcknowledgedIsKept(Told);
 
 impl Invariant<ReplicatedLog> for AcknowledgedIsKept {
@@ -112,7 +107,7 @@ impl Invariant<ReplicatedLog> for AcknowledgedIsKept {
 }
 
 /// `read_is_kept`: a record that a consumer has read is in the log of every later leader.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ReadIsKept(Told);
 
 impl Invariant<ReplicatedLog> for ReadIsKept {
@@ -125,7 +120,7 @@ impl Invariant<ReplicatedLog> for ReadIsKept {
 }
 
 /// `same_below_high_watermark`: logs agree up to the high watermark.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameBelowHighWatermark {
     /// The digest of the log up to each committed record, and the first broker with that record
     /// below its high watermark.
@@ -159,7 +154,7 @@ impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
 }
 
 /// `no_gaps`: offsets count the records of a log without gaps.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct NoGaps;
 
 impl Invariant<ReplicatedLog> for NoGaps {
@@ -178,7 +173,7 @@ impl Invariant<ReplicatedLog> for NoGaps {
 }
 
 /// `appended_once`: no request has two committed records.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AppendedOnce {
     offsets: BTreeMap<RequestId, u64>,
     /// The offset up to which committed records were looked at.
@@ -202,8 +197,10 @@ impl Invariant<ReplicatedLog> for AppendedOnce {
     }
 }
 
-/// `all_in_sync`: the controller is up, and has registered all replicas as in sync.
-#[derive(Clone, Hash, Debug)]
+/// `all_in_sync`: all replicas are in sync.
+///
+/// The controller is up, and has registered all replicas as in sync.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct AllInSync {
     replicas: usize,
     in_sync: usize,

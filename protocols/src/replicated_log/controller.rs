@@ -1,7 +1,6 @@
 //! The controller: it registers the leader and the in-sync replicas.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Epoch, LeaderAndIsr, Message, Stored, Timer};

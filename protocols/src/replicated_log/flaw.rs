@@ -1,6 +1,6 @@
 //! The flaws that a replicated log can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: truncates_to_high_watermark }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

@@ -1,8 +1,6 @@
 //! Following: a broker fetches the records that it lacks, and removes those that the leader lacks.
 
-use std::rc::Rc;
-
-use sim_core::Context;
+use sim_protocol_parts::prelude::*;
 
 use super::ReplicatedLog;
 use super::broker::Broker;

@@ -68,10 +68,7 @@ mod subject;
 mod testing;
 mod wire;
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{Held, Replica};
 
 pub use self::broker::Broker;
@@ -87,12 +84,7 @@ pub use self::released::Flaw;
 pub use self::subject::PartitionLog;
 pub use self::wire::{End, Epoch, LeaderAndIsr, Message, Record, Stored, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<PartitionLog>()
-}
+sim_protocol_parts::engine!(PartitionLog);
 
 /// The node that registers the leader and the in-sync replicas: the first one. All others are
 /// brokers.

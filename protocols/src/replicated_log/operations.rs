@@ -1,12 +1,8 @@
 //! The operations of producers and consumers.
 
-use std::fmt;
-
-use sim_core::id::RequestId;
-use sim_core::rng::Draw;
-use sim_core::subject::{NodeByName, Operations, Scope};
-
+use sim_core::subject::NodeByName;
 use sim_protocol_parts::kv::value_of;
+use sim_protocol_parts::prelude::*;
 
 /// A request of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -18,11 +14,13 @@ pub enum Request {
 }
 
 /// The reply to a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
     /// The offset of the new record.
+    #[debug("offset {_0}")]
     Offset(u64),
     /// The record that was read.
+    #[debug("{value} at {offset}")]
     Record {
         /// Its value.
         value: u64,
@@ -30,6 +28,7 @@ pub enum Reply {
         offset: u64,
     },
     /// There is no such record yet.
+    #[debug("nothing")]
     Nothing,
 }
 
@@ -75,17 +74,6 @@ impl fmt::Debug for Request {
             Self::Produce(value) => write!(f, "produce {value}"),
             Self::Consume(None) => f.write_str("consume"),
             Self::Consume(Some(offset)) => write!(f, "consume {offset}"),
-        }
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Offset(offset) => write!(f, "offset {offset}"),
-            Self::Record { value, offset } => write!(f, "{value} at {offset}"),
-            Self::Nothing => f.write_str("nothing"),
         }
     }
 }

@@ -1,8 +1,7 @@
 //! The quantities that a sweep can measure.
 
 use sim_core::history::Outcome;
-use sim_core::id::Seat;
-use sim_core::subject::{Gauge, Quantity, RunOf};
+use sim_protocol_parts::prelude::*;
 
 use super::operations::Reply;
 use super::{Broker, PartitionLog, ReplicatedLog};
@@ -14,8 +13,8 @@ pub(super) const QUANTITIES: &[Quantity<PartitionLog>] = &[Quantity {
 }];
 
 fn lost(run: &RunOf<PartitionLog>) -> (u64, u64) {
-    let brokers = (0..run.world().seats()).filter_map(|seat| match run.process(Seat(seat)) {
-        Some(ReplicatedLog::Broker(broker)) => Some(broker),
+    let brokers = run.processes().filter_map(|process| match process {
+        ReplicatedLog::Broker(broker) => Some(broker),
         _ => None,
     });
     let leaders = brokers.filter(|broker| broker.is_leader());

@@ -1,10 +1,8 @@
 //! The replicated log as a subject of scenarios.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, Check, ExploreOf, OperationsOf, Point, Property, Quantity, Subject};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::{SameLog, StableLeader};
+use sim_protocol_parts::replies::ReplyFits;
 
 use super::flaw::Flaw;
 use super::operations::OPERATIONS;
@@ -15,9 +13,6 @@ use super::{
     AcknowledgedIsKept, AllInSync, AppendedOnce, Config, NoGaps, OneLeaderPerEpoch, ReadIsKept,
     ReplicatedLog, Request, SameBelowHighWatermark,
 };
-use sim_protocol_parts::replica::{SameLog, StableLeader};
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// The log of one partition.
 #[derive(Clone, Copy, Debug)]
@@ -62,24 +57,12 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<PartitionLog>] = &[
-    Property::always::<OneLeaderPerEpoch>(
-        "one_leader_per_epoch",
-        "no two brokers lead in the same epoch",
-    ),
-    Property::always::<AcknowledgedIsKept>(
-        "acknowledged_is_kept",
-        "an acknowledged record is in the log of every later leader",
-    ),
-    Property::always::<ReadIsKept>(
-        "read_is_kept",
-        "a record that a consumer has read is in the log of every later leader",
-    ),
-    Property::always::<SameBelowHighWatermark>(
-        "same_below_high_watermark",
-        "logs agree up to the high watermark",
-    ),
-    Property::always::<NoGaps>("no_gaps", "offsets count the records of a log without gaps"),
-    Property::always::<AppendedOnce>("appended_once", "no request has two committed records"),
+    Property::invariant::<OneLeaderPerEpoch>(),
+    Property::invariant::<AcknowledgedIsKept>(),
+    Property::invariant::<ReadIsKept>(),
+    Property::invariant::<SameBelowHighWatermark>(),
+    Property::invariant::<NoGaps>(),
+    Property::invariant::<AppendedOnce>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
         "each reply is what the log of the leader has",
@@ -89,9 +72,5 @@ const PROPERTIES: &[Property<PartitionLog>] = &[
         "same_log",
         "all brokers that are up have the same log and the same high watermark",
     ),
-    Property {
-        name: "all_in_sync",
-        about: "all replicas are in sync",
-        check: Check::Goal(|cluster| Box::new(AllInSync::new(cluster))),
-    },
+    Property::of::<AllInSync>(Check::Goal(|cluster| Box::new(AllInSync::new(cluster)))),
 ];

@@ -1,11 +1,11 @@
 //! Helpers for the tests of the replicated log.
 
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
 use super::wire::{End, Epoch, LeaderAndIsr, Record};
 use super::{Config, Log, ReplicatedLog};
-use sim_protocol_parts::testing::{Alone, request};
 
 pub(super) type Node = Alone<ReplicatedLog>;
 

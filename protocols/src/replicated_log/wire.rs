@@ -1,14 +1,11 @@
 //! Messages, and what is stored on disk.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// A leader epoch: it identifies one leadership, and later ones are greater. Zero is the time before
 /// the first one.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("epoch {_0}")]
 pub struct Epoch(pub u64);
 
 /// The leader and the in-sync replicas, as the controller has registered them.
@@ -25,7 +22,8 @@ pub struct LeaderAndIsr {
 }
 
 /// A record of the log.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{id} = {value} at {offset} ({epoch:?})")]
 pub struct Record {
     /// Its position in the log, from zero on.
     pub offset: u64,
@@ -38,7 +36,8 @@ pub struct Record {
 }
 
 /// The end of a log, or of a part of it. No two logs with the same end differ.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{offset} ({epoch:?})")]
 pub struct End {
     /// The number of records, which is the offset of the next one.
     pub offset: u64,
@@ -47,9 +46,10 @@ pub struct End {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A broker shows the controller that it is up.
+    #[debug("Heartbeat(version {version}{})", if *resigns { ", resigns" } else { "" })]
     Heartbeat {
         /// The latest version of [`LeaderAndIsr`] that it knows.
         version: u64,
@@ -59,6 +59,7 @@ pub enum Message {
     /// The controller announces the leader and the in-sync replicas.
     LeaderAndIsr(LeaderAndIsr),
     /// The leader asks the controller for another set of in-sync replicas.
+    #[debug("AlterIsr(version {version}, {isr:?})")]
     AlterIsr {
         /// The version that it knows.
         version: u64,
@@ -66,6 +67,7 @@ pub enum Message {
         isr: NodeSet,
     },
     /// A follower asks the leader for further records. It has those before them on disk.
+    #[debug("Fetch({epoch:?}, from {end:?})")]
     Fetch {
         /// The leader's epoch.
         epoch: Epoch,
@@ -73,6 +75,7 @@ pub enum Message {
         end: End,
     },
     /// The leader sends records.
+    #[debug("Fetched({epoch:?}, {} from {after}, high watermark {high_watermark})", records.len())]
     Fetched {
         /// Its epoch.
         epoch: Epoch,
@@ -84,6 +87,7 @@ pub enum Message {
         high_watermark: u64,
     },
     /// The leader's log does not continue that of the follower.
+    #[debug("Diverged({epoch:?}, {after:?}, shared up to {shared:?})")]
     Diverged {
         /// The leader's epoch.
         epoch: Epoch,
@@ -108,22 +112,18 @@ pub enum Timer {
 }
 
 /// A change that a node stores on its disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Stored {
     /// The latest leader and in-sync replicas that a node knows.
     LeaderAndIsr(LeaderAndIsr),
     /// A broker appended a record to its log.
     Appended(Record),
     /// A broker removed all records from this offset on.
+    #[debug("Truncated(from {_0})")]
     Truncated(u64),
     /// A broker's high watermark rose.
+    #[debug("HighWatermark({_0})")]
     HighWatermark(u64),
-}
-
-impl fmt::Debug for Epoch {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "epoch {}", self.0)
-    }
 }
 
 impl fmt::Debug for LeaderAndIsr {
@@ -133,55 +133,5 @@ impl fmt::Debug for LeaderAndIsr {
             write!(f, ", leader {leader}")?;
         }
         write!(f, ", in sync {:?}", self.isr)
-    }
-}
-
-/// `c1#1 = 7 at 3 (epoch 2)`: a request, and the value that it put at an offset.
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { offset, epoch, id, value } = self;
-        write!(f, "{id} = {value} at {offset} ({epoch:?})")
-    }
-}
-
-impl fmt::Debug for End {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} ({:?})", self.offset, self.epoch)
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Heartbeat { version, resigns: false } => write!(f, "{name}(version {version})"),
-            Self::Heartbeat { version, resigns: true } => {
-                write!(f, "{name}(version {version}, resigns)")
-            }
-            Self::LeaderAndIsr(state) => write!(f, "{name}({state:?})"),
-            Self::AlterIsr { version, isr } => write!(f, "{name}(version {version}, {isr:?})"),
-            Self::Fetch { epoch, end } => write!(f, "{name}({epoch:?}, from {end:?})"),
-            Self::Fetched { epoch, after, records, high_watermark } => {
-                let count = records.len();
-                write!(
-                    f,
-                    "{name}({epoch:?}, {count} from {after}, high watermark {high_watermark})"
-                )
-            }
-            Self::Diverged { epoch, after, shared } => {
-                write!(f, "{name}({epoch:?}, {after:?}, shared up to {shared:?})")
-            }
-        }
-    }
-}
-
-impl fmt::Debug for Stored {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::LeaderAndIsr(state) => write!(f, "LeaderAndIsr({state:?})"),
-            Self::Appended(record) => write!(f, "Appended({record:?})"),
-            Self::Truncated(offset) => write!(f, "Truncated(from {offset})"),
-            Self::HighWatermark(offset) => write!(f, "HighWatermark({offset})"),
-        }
     }
 }

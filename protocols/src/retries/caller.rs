@@ -1,10 +1,6 @@
 //! A caller: calls the service for clients, and again after a pause.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Attempt, Message, Outcome, Timer};
 use super::{Config, Retries, SERVICE};

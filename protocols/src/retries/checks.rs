@@ -1,10 +1,6 @@
 //! The invariants of retries, checked against the calls that the service gets.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome};
 use super::{Config, Retries};
@@ -21,7 +17,7 @@ fn config(step: &Step<'_, Retries>) -> Option<Config> {
 }
 
 /// `backs_off`: the pause before a further call is as long as configured, and doubles each time.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BacksOff {
     calls: Calls,
 }
@@ -53,7 +49,7 @@ impl Invariant<Retries> for BacksOff {
 }
 
 /// `tries_enough`: a caller gives up after as many calls as configured, neither sooner nor later.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TriesEnough {
     calls: Calls,
 }

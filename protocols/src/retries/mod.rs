@@ -38,11 +38,7 @@ mod wire;
 
 use std::num::NonZeroU32;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Never, Protocol};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 pub use self::caller::Caller;
 pub use self::checks::{BacksOff, TriesEnough};
@@ -50,12 +46,7 @@ pub use self::flaw::Flaw;
 pub use self::subject::RetriedCalls;
 pub use self::wire::{Attempt, Message, Outcome, Request, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<RetriedCalls>()
-}
+sim_protocol_parts::engine!(RetriedCalls);
 
 /// The service: the first node. All others are callers.
 pub const SERVICE: NodeId = NodeId(0);

@@ -1,8 +1,6 @@
 //! The quantities of retries that a sweep can measure.
 
-use sim_core::id::Seat;
-use sim_core::subject::{Gauge, Quantity, RunOf};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
 use super::caller::{Caller, Statistics};
 use super::{RetriedCalls, Retries};
@@ -36,7 +34,7 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
 ];
 
 fn all(run: &RunOf<RetriedCalls>) -> impl Iterator<Item = &Statistics> {
-    let nodes = (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)));
+    let nodes = run.processes();
     nodes.filter_map(|node| match node {
         Retries::Caller(Caller { statistics, .. }) => Some(statistics),
         Retries::Service => None,

@@ -1,6 +1,6 @@
 //! The rules on which retries rest. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::caller::Caller;
 use super::flaw::Flaw;

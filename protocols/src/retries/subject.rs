@@ -1,13 +1,11 @@
 //! The subject `retries`: calls of a service that may be down.
 
-use sim_core::client::OneReply;
-use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Quantity, Subject};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Outcome, Request, Timer};
 use super::{BacksOff, Retries, TriesEnough};
-use sim_protocol_parts::tables::point;
 
 /// Calls of a service that may be down.
 #[derive(Clone, Copy, Debug)]
@@ -51,16 +49,8 @@ const POINTS: &[Point] = &[
     point("gave_up", "a caller made its last attempt, and got no answer"),
 ];
 
-const PROPERTIES: &[Property<RetriedCalls>] = &[
-    Property::always::<BacksOff>(
-        "backs_off",
-        "the pause before a further call is as long as configured, and doubles each time",
-    ),
-    Property::always::<TriesEnough>(
-        "tries_enough",
-        "a caller gives up after as many calls as configured, neither sooner nor later",
-    ),
-];
+const PROPERTIES: &[Property<RetriedCalls>] =
+    &[Property::invariant::<BacksOff>(), Property::invariant::<TriesEnough>()];
 
 #[cfg(test)]
 mod tests {

@@ -1,25 +1,26 @@
 //! Requests, messages and timers.
 
-use std::fmt;
-
-use sim_core::id::RequestId;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// A client's request: a call of the service.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("call")]
 pub struct Request;
 
 /// The reply to a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Outcome {
     /// The service answered.
+    #[debug("answered")]
     Answered,
     /// No call was answered in time.
+    #[debug("gave up")]
     GaveUp,
 }
 
 /// One call for a request.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{id}, {number}")]
 pub struct Attempt {
     /// The client's request.
     pub id: RequestId,
@@ -28,7 +29,7 @@ pub struct Attempt {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// A caller calls the service.
     Call(Attempt),
@@ -43,35 +44,4 @@ pub enum Timer {
     Silence(RequestId),
     /// The pause before the next call is over.
     Pause(RequestId),
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("call")
-    }
-}
-
-/// The syntax of expected replies in scripts.
-impl fmt::Debug for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Answered => "answered",
-            Self::GaveUp => "gave up",
-        })
-    }
-}
-
-impl fmt::Debug for Attempt {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}, {}", self.id, self.number)
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        let (Self::Call(attempt) | Self::Answer(attempt)) = self;
-        write!(f, "{name}({attempt:?})")
-    }
 }

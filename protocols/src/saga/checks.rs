@@ -1,14 +1,9 @@
 //! The invariants and the liveness goal of sagas, checked against the records of all nodes.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::{NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome, Record};
 use super::{Node, Saga, Sagas, Service};
-use sim_protocol_parts::kv::Key;
 
 /// The state of the service that took this step, if a service did.
 fn service<'a, P: Sagas>(step: &Step<'a, P>) -> Option<&'a Service> {
@@ -86,7 +81,7 @@ impl Seats {
 }
 
 /// `all_or_nothing`: once a trip has ended, every service has a seat for it, or no service has one.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AllOrNothing {
     seats: Seats,
     /// The trips that have ended, and whether they are booked.
@@ -122,7 +117,7 @@ impl<P: Sagas> Invariant<P> for AllOrNothing {
 }
 
 /// `done_once`: no service performs its step of a trip twice.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct DoneOnce {
     seats: Seats,
 }
@@ -142,7 +137,7 @@ impl<P: Sagas> Invariant<P> for DoneOnce {
 }
 
 /// `last_first`: steps are undone in reverse order.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LastFirst {
     seats: Seats,
 }
@@ -162,9 +157,8 @@ impl<P: Sagas> Invariant<P> for LastFirst {
     }
 }
 
-/// `isolated`: no client is told that a day is full because of a trip that is undone later. Sagas
-/// do not promise this.
-#[derive(Clone, Default, Hash, Debug)]
+/// `isolated`: no client is told that a day is full because of a trip that is undone later; sagas do not promise this.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Isolated {
     days: BTreeMap<RequestId, Key>,
     /// For each seat at a service on a full day the last trip that was rejected there.

@@ -1,15 +1,11 @@
 //! The coordinator: leads each trip from service to service, and compensates it if a step fails.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Timer, Trip};
 use super::{COORDINATOR, Config, Name, Saga};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::sessions::Sessions;
 
 /// The coordinator.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

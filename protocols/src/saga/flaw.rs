@@ -1,6 +1,6 @@
 //! The flaws that sagas can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: skips_who_is_silent }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

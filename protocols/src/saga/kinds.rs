@@ -1,12 +1,7 @@
 //! Several kinds of sagas: a definition names the steps of one, and a request names the definition.
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
-
-use sim_core::Context;
 use sim_core::context::Lift;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
+use sim_protocol_parts::prelude::*;
 
 use super::{COORDINATOR, Config, Message, Outcome, Record, Saga, Timer, Trip};
 
@@ -15,41 +10,51 @@ use super::{COORDINATOR, Config, Message, Outcome, Record, Saga, Timer, Trip};
 pub struct Name(pub String);
 
 /// A client's request.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
     /// A trip with a seat at every service, in the order of the nodes.
+    #[debug("{_0:?}")]
     Book(Trip),
     /// A trip with the steps of this definition.
+    #[debug("{_0:?} as {_1:?}")]
     BookAs(Trip, Name),
     /// Defines the steps of a kind of sagas: a seat at each of these services, in this order. Trips that are under way
     /// keep the steps with which they began.
+    #[debug("define {_0:?} {}", _1.iter().format(","))]
     Define(Name, Vec<NodeId>),
 }
 
 /// The reply to a client.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
     /// The trip is over.
+    #[debug("{_0:?}")]
     Ended(Outcome),
     /// The definition is on disk.
+    #[debug("defined")]
     Defined,
     /// There is no definition of this name.
+    #[debug("unknown")]
     Unknown,
 }
 
 /// A record on disk.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, CustomDebug)]
 #[non_exhaustive]
 pub enum Entry {
     /// A record of a saga, whatever its kind.
+    #[debug("{_0:?}")]
     Saga(Record),
     /// A definition.
+    #[debug("Defined({_0}, {_1:?}, {})", _2.iter().format(","))]
     Defined(RequestId, Name, Vec<NodeId>),
     /// A request that named no definition. A delayed copy of it begins no trip either.
+    #[debug("Unknown({_0})")]
     Unknown(RequestId),
     /// A trip that is about to begin, with its definition and the steps of that.
+    #[debug("Steps({_0}, {_1:?}, {})", _2.iter().format(","))]
     Steps(RequestId, Name, Vec<NodeId>),
 }
 
@@ -245,46 +250,6 @@ impl Hash for Entry {
 impl fmt::Debug for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
-    }
-}
-
-/// `n1,n3,n2`
-fn list(steps: &[NodeId]) -> String {
-    steps.iter().map(ToString::to_string).collect::<Vec<_>>().join(",")
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Book(trip) => trip.fmt(f),
-            Self::BookAs(trip, name) => write!(f, "{trip:?} as {name:?}"),
-            Self::Define(name, steps) => write!(f, "define {name:?} {}", list(steps)),
-        }
-    }
-}
-
-/// The syntax of expected replies in scripts.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Ended(outcome) => outcome.fmt(f),
-            Self::Defined => f.write_str("defined"),
-            Self::Unknown => f.write_str("unknown"),
-        }
-    }
-}
-
-impl fmt::Debug for Entry {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Saga(record) => record.fmt(f),
-            Self::Unknown(id) => write!(f, "Unknown({id})"),
-            Self::Defined(id, name, steps) => {
-                write!(f, "Defined({id}, {name:?}, {})", list(steps))
-            }
-            Self::Steps(id, name, steps) => write!(f, "Steps({id}, {name:?}, {})", list(steps)),
-        }
     }
 }
 

@@ -55,11 +55,7 @@ mod subject;
 mod testing;
 mod wire;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{AllOrNothing, AllSettled, DoneOnce, Isolated, LastFirst, Settled};
 pub use self::coordinator::Coordinator;
@@ -69,12 +65,7 @@ pub use self::service::Service;
 pub use self::subject::{KindsOfTrips, Trips};
 pub use self::wire::{Message, Outcome, Record, Timer, Trip};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<KindsOfTrips>()
-}
+sim_protocol_parts::engine!(KindsOfTrips);
 
 /// The coordinator: the first node. All others are services, in the order in which trips visit
 /// them.

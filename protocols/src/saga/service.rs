@@ -1,14 +1,10 @@
 //! A service: performs one step of each trip, and can undo it.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Record};
 use super::{COORDINATOR, Config, Saga};
-use sim_protocol_parts::kv::Key;
 
 /// A service. It keeps its own record of what it has done, because no other node has one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

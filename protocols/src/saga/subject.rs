@@ -1,13 +1,8 @@
 //! Sagas as a subject of scenarios: trips with a seat at every service.
 
-use sim_core::check::Goal;
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, ExploreOf, NodeByName, Operations, OperationsOf, Point, Property, Scope, Subject,
-};
+use sim_core::subject::NodeByName;
+use sim_protocol_parts::kv::parse_key;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -16,8 +11,6 @@ use super::{
     AllOrNothing, AllSettled, COORDINATOR, DoneOnce, Isolated, LastFirst, Name, Node, Reply,
     Request, Saga, Sagas, Settled,
 };
-use sim_protocol_parts::kv::{Key, parse_key};
-use sim_protocol_parts::tables::point;
 
 /// Trips that are booked at one service after another, in the order of the nodes.
 #[derive(Clone, Copy, Debug)]
@@ -174,16 +167,10 @@ where
     G: Goal<S::Protocol> + Default + 'static,
 {
     [
-        Property::always::<AllOrNothing>(
-            "all_or_nothing",
-            "once a trip has ended, every service has a seat for it, or no service has one",
-        ),
-        Property::always::<DoneOnce>("done_once", "no service performs its step of a trip twice"),
-        Property::always::<LastFirst>("last_first", "steps are undone in reverse order"),
-        Property::always::<Isolated>(
-            "isolated",
-            "no client is told that a day is full because of a trip that is undone later; sagas do not promise this",
-        ),
+        Property::invariant::<AllOrNothing>(),
+        Property::invariant::<DoneOnce>(),
+        Property::invariant::<LastFirst>(),
+        Property::invariant::<Isolated>(),
         Property::eventually::<G>(
             "settled",
             "at some moment every trip has a seat at all services or at none",

@@ -1,31 +1,31 @@
 //! Messages, timers and records. A trip is identified by the request that asked for it.
 
-use std::fmt;
-
-use sim_core::id::RequestId;
-use sim_core::subject::Named;
-
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 
 /// A client's request: a trip on this day, with a seat at every service.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("book {_0:?}")]
 pub struct Trip(pub Key);
 
 /// The outcome of a trip, which is also the reply to its client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Outcome {
     /// Every service has a seat for it.
+    #[debug("booked")]
     Booked,
     /// A service had no seat left, and the trip was compensated.
+    #[debug("sold_out")]
     SoldOut,
     /// A service did not answer, and the trip was compensated.
+    #[debug("given_up")]
     GivenUp,
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// The coordinator requests a seat.
+    #[debug("Do({id}, {day:?})")]
     Do {
         /// The trip.
         id: RequestId,
@@ -33,12 +33,16 @@ pub enum Message {
         day: Key,
     },
     /// The service has a seat for the trip.
+    #[debug("Done({_0})")]
     Done(RequestId),
     /// The service has no seat left.
+    #[debug("Full({_0})")]
     Full(RequestId),
     /// The coordinator compensates the trip.
+    #[debug("Undo({_0})")]
     Undo(RequestId),
     /// The service has no seat for the trip, and will never take one.
+    #[debug("Undone({_0})")]
     Undone(RequestId),
 }
 
@@ -50,9 +54,10 @@ pub enum Timer {
 }
 
 /// A record on disk.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// The coordinator has begun a trip.
+    #[debug("Begun({id}, {day:?})")]
     Begun {
         /// The trip.
         id: RequestId,
@@ -60,6 +65,7 @@ pub enum Record {
         day: Key,
     },
     /// The coordinator compensates a trip.
+    #[debug("Failed({id}, {outcome:?})")]
     Failed {
         /// The trip.
         id: RequestId,
@@ -67,6 +73,7 @@ pub enum Record {
         outcome: Outcome,
     },
     /// A trip is over.
+    #[debug("Ended({id}, {outcome:?})")]
     Ended {
         /// The trip.
         id: RequestId,
@@ -74,6 +81,7 @@ pub enum Record {
         outcome: Outcome,
     },
     /// A service has taken a seat.
+    #[debug("Done({id}, {day:?})")]
     Done {
         /// The trip.
         id: RequestId,
@@ -81,47 +89,6 @@ pub enum Record {
         day: Key,
     },
     /// A service has undone its step, or will not perform it.
+    #[debug("Undone({_0})")]
     Undone(RequestId),
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Trip {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "book {:?}", self.0)
-    }
-}
-
-/// The syntax of expected replies in scripts.
-impl fmt::Debug for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Booked => "booked",
-            Self::SoldOut => "sold_out",
-            Self::GivenUp => "given_up",
-        })
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Do { id, day } => write!(f, "{name}({id}, {day:?})"),
-            Self::Done(id) | Self::Full(id) | Self::Undo(id) | Self::Undone(id) => {
-                write!(f, "{name}({id})")
-            }
-        }
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Begun { id, day } => write!(f, "Begun({id}, {day:?})"),
-            Self::Failed { id, outcome } => write!(f, "Failed({id}, {outcome:?})"),
-            Self::Ended { id, outcome } => write!(f, "Ended({id}, {outcome:?})"),
-            Self::Done { id, day } => write!(f, "Done({id}, {day:?})"),
-            Self::Undone(id) => write!(f, "Undone({id})"),
-        }
-    }
 }

@@ -1,15 +1,12 @@
 //! The invariants of a shared text, checked against records, replies and copies.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Change, Edit, Name, Reply};
 use super::{Configures, SharedText};
-use sim_protocol_parts::copies::HasCopy;
 
 /// A node of an implementation of a shared text, as those invariants see it that judge other implementations too.
 pub trait Editor: HasCopy<Copy = String> {
@@ -36,7 +33,7 @@ impl<C: Configures> Editor for SharedText<C> {
 }
 
 /// `one_edit_per_name`: no two edits have the same name.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneEditPerName {
     edits: BTreeMap<Name, Edit>,
 }
@@ -57,7 +54,7 @@ impl<C: Configures> Invariant<SharedText<C>> for OneEditPerName {
 }
 
 /// `answered_is_kept`: after a crash a node has every edit that it confirmed to its users.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     /// The number of its own edits that each node had when it last confirmed one.
     told: BTreeMap<NodeId, u32>,
@@ -79,9 +76,10 @@ impl<E: Editor> Invariant<E> for AnsweredIsKept {
     }
 }
 
-/// `same_edits_same_text`: nodes that know the same edits have the same text, in whatever order the
-/// edits arrived: *strong eventual consistency* (Shapiro et al. 2011).
-#[derive(Clone, Default, Hash, Debug)]
+/// `same_edits_same_text`: nodes that know the same edits have the same text, in whatever order the edits arrived.
+///
+/// This is *strong eventual consistency* (Shapiro et al. 2011).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameEditsSameText {
     /// The known edits and the text of each node after its last change.
     nodes: BTreeMap<NodeId, (Vec<u32>, String)>,
@@ -112,9 +110,8 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
     }
 }
 
-/// `shows_what_was_typed`: a node shows each letter that it knows and that was not erased, and no
-/// other.
-#[derive(Clone, Default, Hash, Debug)]
+/// `shows_what_was_typed`: a node shows each letter that it knows and that was not erased, and no other.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ShowsWhatWasTyped {
     nodes: BTreeMap<NodeId, (u32, BTreeSet<Name>)>,
 }
@@ -145,7 +142,7 @@ impl<C: Configures> Invariant<SharedText<C>> for ShowsWhatWasTyped {
 }
 
 /// `keeps_its_place`: a letter stays between the letters that it was typed between.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct KeepsItsPlace;
 
 impl<C: Configures> Invariant<SharedText<C>> for KeepsItsPlace {
@@ -164,11 +161,12 @@ impl<C: Configures> Invariant<SharedText<C>> for KeepsItsPlace {
     }
 }
 
-/// `words_stay_whole`: a letter stands right behind the one that it was typed after, unless others
-/// were typed there too. So words do not interleave (*forward non-interleaving*; Weidner and
-/// Kleppmann 2023, Definition 2). Where erased letters are dropped this is no promise: concurrent
-/// words are ordered by the letters that they were typed after, and those may be gone.
-#[derive(Clone, Default, Hash, Debug)]
+/// `words_stay_whole`: a letter stays right behind the one that it was typed after, unless others were typed there too.
+///
+/// So words do not interleave (*forward non-interleaving*; Weidner and Kleppmann 2023, Definition 2). Where erased
+/// letters are dropped this is no promise: concurrent words are ordered by the letters that they were typed after, and
+/// those may be gone.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WordsStayWhole;
 
 impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
@@ -191,8 +189,8 @@ impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
     }
 }
 
-/// `few_tombstones`: no node that is up keeps more erased letters than it shows visible ones.
-#[derive(Clone, Default, Hash, Debug)]
+/// `few_tombstones`: with `collect_tombstones`, no node that is up keeps more erased letters than it shows.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FewTombstones {
     /// The number of erased letters of each node, and of visible ones.
     nodes: BTreeMap<NodeId, (usize, usize)>,
@@ -224,10 +222,10 @@ impl<C: Configures> Goal<SharedText<C>> for FewTombstones {
 
     fn waiting_for(&self) -> String {
         let many = self.nodes.iter().filter(|(_, (erased, visible))| erased > visible);
-        let told = many.map(|(node, (erased, visible))| {
+        let mut told = many.map(|(node, (erased, visible))| {
             format!("{node} keeps {erased} erased letters, and shows {visible}")
         });
-        told.collect::<Vec<_>>().join("; ")
+        told.join("; ")
     }
 }
 

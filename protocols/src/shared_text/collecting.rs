@@ -6,8 +6,7 @@
 //! have an erasure, and this node has every edit that they made before, no further edit can refer
 //! to the letter: users type beside letters that they see.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Change, Edit};
 use super::{Configures, SharedText};

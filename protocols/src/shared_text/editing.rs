@@ -1,9 +1,6 @@
 //! Requests of the users at a node.
 
-use std::rc::Rc;
-
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Change, Command, Edit, Message, Name, Record, Reply};
 use super::{Configures, SharedText, Spread};

@@ -1,6 +1,6 @@
 //! The flaws that a shared text can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: tie_by_arrival }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

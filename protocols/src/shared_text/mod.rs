@@ -67,13 +67,8 @@ mod testing;
 mod text;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-
 use sim_protocol_parts::copies::HasCopy;
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
     AnsweredIsKept, Editor, FewTombstones, KeepsItsPlace, OneEditPerName, SameEditsSameText,
@@ -85,12 +80,7 @@ pub use self::subject::{CollaborativeText, WrittenTogether};
 pub use self::text::{Letter, Text};
 pub use self::wire::{Change, Command, Edit, Message, Name, Record, Reply, Side, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<CollaborativeText>()
-}
+sim_protocol_parts::engine!(CollaborativeText);
 
 /// A node with a copy of the text. Its config is a [`Config`], or has all [`Settings`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

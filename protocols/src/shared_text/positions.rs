@@ -4,9 +4,7 @@
 //! type at one place choose the same digits, so their words interleave letter by letter. Here an
 //! edit names the neighbours, and each node computes the path from theirs.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::Name;
 

@@ -1,7 +1,6 @@
 //! Replication: every edit reaches all nodes, and is applied after those that it builds on.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Change, Edit, Message, Name, Record, Timer};
 use super::{Configures, Settings, SharedText, Spread};

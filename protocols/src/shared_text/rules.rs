@@ -1,7 +1,6 @@
 //! The rules on which the text rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::positions::Positions;

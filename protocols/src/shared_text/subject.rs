@@ -1,12 +1,8 @@
 //! The shared text as a subject of scenarios.
 
-use sim_core::explore::Exploration;
-use sim_core::id::RequestId;
-use sim_core::protocol::Cluster;
-use sim_core::rng::Draw;
-use sim_core::subject::{
-    self, ExploreOf, Operations, OperationsOf, Point, Property, Scope, Subject,
-};
+use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -15,9 +11,6 @@ use super::{
     AnsweredIsKept, Config, Configures, FewTombstones, KeepsItsPlace, OneEditPerName,
     SameEditsSameText, Settings, SharedText, ShowsWhatWasTyped, WordsStayWhole,
 };
-use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::copies::SameCopies;
-use sim_protocol_parts::tables::point;
 
 /// A text that users edit together.
 #[derive(Clone, Copy, Debug)]
@@ -120,35 +113,17 @@ const POINTS: &[Point] = &[
 
 const fn properties<C: Configures, S: Subject<Protocol = SharedText<C>>>() -> [Property<S>; 8] {
     [
-        Property::always::<SameEditsSameText>(
-            "same_edits_same_text",
-            "nodes that know the same edits have the same text, in whatever order the edits arrived",
-        ),
-        Property::always::<ShowsWhatWasTyped>(
-            "shows_what_was_typed",
-            "a node shows each letter that it knows and that was not erased, and no other",
-        ),
-        Property::always::<KeepsItsPlace>(
-            "keeps_its_place",
-            "a letter stays between the letters that it was typed between",
-        ),
-        Property::always::<WordsStayWhole>(
-            "words_stay_whole",
-            "a letter stays right behind the one that it was typed after, unless others were typed there too",
-        ),
-        Property::always::<OneEditPerName>("one_edit_per_name", "no two edits have the same name"),
-        Property::always::<AnsweredIsKept>(
-            "answered_is_kept",
-            "after a crash a node has every edit that it confirmed to its users",
-        ),
+        Property::invariant::<SameEditsSameText>(),
+        Property::invariant::<ShowsWhatWasTyped>(),
+        Property::invariant::<KeepsItsPlace>(),
+        Property::invariant::<WordsStayWhole>(),
+        Property::invariant::<OneEditPerName>(),
+        Property::invariant::<AnsweredIsKept>(),
         Property::eventually::<SameCopies<String>>(
             "same_text",
             "all nodes that are up have the same text",
         ),
-        Property::eventually::<FewTombstones>(
-            "few_tombstones",
-            "with `collect_tombstones`, no node that is up keeps more erased letters than it shows",
-        ),
+        Property::goal::<FewTombstones>(),
     ]
 }
 

@@ -1,11 +1,11 @@
 //! Helpers for the unit tests.
 
-use std::rc::Rc;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::Alone;
 
 use super::flaw::Flaw;
 use super::wire::{Command, Edit, Message};
 use super::{Config, SharedText};
-use sim_protocol_parts::testing::Alone;
 
 pub(super) type Node = Alone<SharedText>;
 

@@ -4,10 +4,9 @@
 //! The text is the in-order traversal: at each letter first the children before it, then the
 //! letter, then the children after it.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;
+
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::order::Order;

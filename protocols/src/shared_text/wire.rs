@@ -1,12 +1,7 @@
 //! Requests, messages, timers and records.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-
 use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::prelude::*;
 
 /// The name of an edit, and of the letter that it types: a number for each edit of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -60,9 +55,10 @@ pub enum Side {
 }
 
 /// A user's request.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// Type a word.
+    #[debug("type {word} at {at}")]
     Type {
         /// The word.
         word: String,
@@ -70,6 +66,7 @@ pub enum Command {
         at: u32,
     },
     /// Erase letters.
+    #[debug("erase {letters} at {at}")]
     Erase {
         /// The number of letters, or as many as there are.
         letters: u32,
@@ -77,6 +74,7 @@ pub enum Command {
         at: u32,
     },
     /// Read the text.
+    #[debug("read")]
     Read,
 }
 
@@ -90,9 +88,10 @@ pub enum Reply {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// Edits, in an order in which they can be applied.
+    #[debug("Edits({:?})", _0.iter().format(", "))]
     Edits(Rc<[Edit]>),
     /// The number of edits of each node that the sender knows. It asks for the others.
     Known(Rc<[u32]>),
@@ -106,7 +105,8 @@ pub enum Timer {
 }
 
 /// A record on disk: edits that a node knows from now on, all of them or none.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("Edits({:?})", edits.iter().format(", "))]
 pub struct Record {
     /// The edits.
     pub edits: Rc<[Edit]>,
@@ -143,17 +143,6 @@ impl fmt::Debug for Edit {
 }
 
 /// The syntax of scripts.
-impl fmt::Debug for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Type { word, at } => write!(f, "type {word} at {at}"),
-            Self::Erase { letters, at } => write!(f, "erase {letters} at {at}"),
-            Self::Read => f.write_str("read"),
-        }
-    }
-}
-
-/// The syntax of scripts.
 impl fmt::Debug for Reply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -161,32 +150,5 @@ impl fmt::Debug for Reply {
             Self::Text(text) if text.is_empty() => f.write_str("nothing"),
             Self::Text(text) => f.write_str(text),
         }
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Edits(edits) => write!(f, "{name}({})", Listed(edits)),
-            Self::Known(known) => write!(f, "{name}({known:?})"),
-        }
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Edits({})", Listed(&self.edits))
-    }
-}
-
-struct Listed<'a>(&'a [Edit]);
-
-impl fmt::Display for Listed<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (number, edit) in self.0.iter().enumerate() {
-            write!(f, "{}{edit:?}", if number == 0 { "" } else { ", " })?;
-        }
-        Ok(())
     }
 }

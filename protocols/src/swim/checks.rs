@@ -1,16 +1,10 @@
 //! The properties of a failure detector (Chandra and Toueg 1996), and the invariants of SWIM's incarnations.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::context::{Destination, Effect};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::protocol::{Cluster, Protocol};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::peers::names;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Health, Status, Timer, What};
 use super::{Config, Swim};
-use sim_protocol_parts::peers::names;
 
 /// A member of a group, as the goals see it that judge other failure detectors too.
 pub trait Detector: Protocol {
@@ -25,7 +19,7 @@ impl Detector for Swim {
 }
 
 /// `own_incarnation`: no member is said to be in an incarnation that it has not begun.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OwnIncarnation {
     latest: BTreeMap<NodeId, u32>,
 }
@@ -53,7 +47,7 @@ impl Invariant<Swim> for OwnIncarnation {
 }
 
 /// `views_never_regress`: what a member says of another is never older than what it has said before.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ViewsNeverRegress {
     said: BTreeMap<(NodeId, NodeId), (u32, Status)>,
 }
@@ -75,9 +69,10 @@ impl Invariant<Swim> for ViewsNeverRegress {
     }
 }
 
-/// `time_to_refute`: no incarnation of a member is declared dead before it was suspected for as long as it has to refute
-/// that.
-#[derive(Clone, Hash, Debug)]
+/// `time_to_refute`: a member is declared dead only after it had the time to refute a suspicion.
+///
+/// No incarnation of a member is declared dead before it was suspected for as long as it has to refute that.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct TimeToRefute {
     suspicion: Duration,
     suspected: BTreeMap<(NodeId, u32), Time>,
@@ -125,7 +120,7 @@ impl Invariant<Swim> for TimeToRefute {
 }
 
 /// `helpers_are_alive`: a member asks only those to ping another one that it does not believe to be dead.
-#[derive(Clone, Copy, Default, Hash, Debug)]
+#[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct HelpersAreAlive;
 
 impl Invariant<Swim> for HelpersAreAlive {
@@ -146,9 +141,11 @@ impl Invariant<Swim> for HelpersAreAlive {
     }
 }
 
-/// `news_is_bounded`: a message has at most `news` items, and a member tells each item O(log n) times (§4.1). The doubt
-/// that a receiver has to refute does not count.
-#[derive(Clone, Hash, Debug)]
+/// `news_is_bounded`: a message has a few items of news, and a member tells each O(log n) times.
+///
+/// A message has at most `news` items, and a member tells each item O(log n) times (§4.1). The doubt that a receiver
+/// has to refute does not count.
+#[derive(Clone, Hash, Debug, Described)]
 pub(super) struct NewsIsBounded {
     /// The bits in the size of the group: its logarithm, rounded up.
     logarithm: u32,
@@ -276,7 +273,7 @@ impl Beliefs {
 }
 
 /// `completeness`: all members that are up believe all that are down to be dead.
-#[derive(Clone, Hash, Debug)]
+#[derive(Clone, Hash, Debug, Described)]
 pub struct Completeness {
     beliefs: Beliefs,
     since: Option<Time>,
@@ -322,8 +319,8 @@ impl Goal<Swim> for Completeness {
     }
 }
 
-/// `accuracy`: no member that is up is believed to be dead by another one.
-#[derive(Clone, Hash, Debug)]
+/// `accuracy`: no member that is up is believed to be dead.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct Accuracy {
     beliefs: Beliefs,
     since: Option<Time>,

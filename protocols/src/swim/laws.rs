@@ -3,11 +3,8 @@
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
 use sim_core::fault::FaultKind;
-use sim_core::id::NodeId;
-use sim_core::protocol::Cluster;
-use sim_core::subject::Law;
-use sim_core::time::Duration;
 use sim_core::world::World;
+use sim_protocol_parts::prelude::*;
 
 use super::{Config, Membership, Targets};
 
@@ -32,7 +29,7 @@ pub(super) const LAWS: &[Law<Membership>] = &[Law {
         let config = plain(world, cluster)?;
         let [fault] = &world.faults[..] else { return None };
         let FaultKind::Crash { seats, .. } = &fault.kind else { return None };
-        let periods = seconds(fault.at.since(sim_core::Time::ZERO)) / seconds(config.period);
+        let periods = seconds(fault.at.since(Time::ZERO)) / seconds(config.period);
         // The cycle in which it crashes is not over before it is noticed.
         let cycle = f64::from(cluster.size() - 1);
         let is_within = periods % cycle + 15.0 < cycle || config.targets == Targets::Random;

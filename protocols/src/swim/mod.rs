@@ -53,11 +53,7 @@ mod subject;
 mod views;
 mod wire;
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::protocol::{Cluster, Kind, Never, Protocol};
+use sim_protocol_parts::prelude::*;
 
 use self::probe::Probe;
 
@@ -71,12 +67,7 @@ pub use self::subject::Membership;
 pub use self::views::View;
 pub use self::wire::{Health, Message, News, Status, Timer, What};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<Membership>()
-}
+sim_protocol_parts::engine!(Membership);
 
 /// One member.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

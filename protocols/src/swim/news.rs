@@ -1,7 +1,6 @@
 //! How news gets to all: in the pings and acknowledgements that are sent anyway (§4.1).
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::Swim;
 use super::wire::{Health, Message, News, Status, What};

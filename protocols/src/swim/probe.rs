@@ -1,7 +1,6 @@
 //! The failure detector: each period one other member is pinged, and if need be by others too (§3.1).
 
-use sim_core::Context;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Timer, What};
 use super::{Swim, Targets};

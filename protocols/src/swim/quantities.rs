@@ -1,11 +1,9 @@
 //! The quantities of a failure detector that a sweep can measure.
 
 use sim_core::fault::FaultKind;
-use sim_core::id::{NodeId, Seat};
-use sim_core::subject::{Gauge, Quantity, RunOf};
-use sim_core::time::{Duration, Time};
+use sim_protocol_parts::prelude::*;
 
-use super::{Membership, Swim};
+use super::Membership;
 
 pub(super) const QUANTITIES: &[Quantity<Membership>] = &[
     Quantity {
@@ -27,10 +25,6 @@ pub(super) const QUANTITIES: &[Quantity<Membership>] = &[
 
 type Run = RunOf<Membership>;
 
-fn members(run: &Run) -> impl Iterator<Item = &Swim> {
-    (0..run.world().seats()).filter_map(|seat| run.process(Seat(seat)))
-}
-
 /// Members that the scenario crashes and does not restart, and when.
 fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     let for_good = run.world().faults.iter().filter(|fault| fault.until.is_none());
@@ -45,12 +39,12 @@ fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
 
 /// Since when each member that is up has not believed this one to be alive.
 fn doubts(run: &Run, member: NodeId) -> impl Iterator<Item = Option<Time>> {
-    members(run).map(move |other| other.views().get(&member).and_then(|view| view.doubted))
+    run.processes().map(move |other| other.views().get(&member).and_then(|view| view.doubted))
 }
 
 /// All members begin their periods together, from which the crash is some time away.
 fn detection_times(run: &Run) -> Vec<Duration> {
-    let Some(period) = members(run).next().map(|member| member.config.period.as_nanos().max(1))
+    let Some(period) = run.processes().next().map(|member| member.config.period.as_nanos().max(1))
     else {
         return Vec::new();
     };
@@ -73,6 +67,6 @@ fn spreading_times(run: &Run) -> Vec<Duration> {
 
 fn load(run: &Run) -> (u64, u64) {
     let periods =
-        members(run).map(|member| run.now().as_nanos() / member.config.period.as_nanos().max(1));
+        run.processes().map(|member| run.now().as_nanos() / member.config.period.as_nanos().max(1));
     (run.counters().sent, periods.sum())
 }

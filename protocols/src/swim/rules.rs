@@ -1,11 +1,10 @@
 //! The rules on which the membership rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet};
+use sim_protocol_parts::peers::sample_without;
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Health, Status};
 use super::{Flaw, Swim};
-use sim_protocol_parts::peers::sample_without;
 
 impl Swim {
     fn has(&self, flaw: Flaw) -> bool {

@@ -1,7 +1,7 @@
 //! SWIM under its name.
 
 use sim_core::client::NoClient;
-use sim_core::subject::{self, Check, Law, Point, Property, Quantity, Subject};
+use sim_protocol_parts::prelude::*;
 
 use super::checks::NewsIsBounded;
 use super::flaw::Flaw;
@@ -11,7 +11,6 @@ use super::wire::{Timer, What};
 use super::{
     Accuracy, Completeness, HelpersAreAlive, OwnIncarnation, Swim, TimeToRefute, ViewsNeverRegress,
 };
-use sim_protocol_parts::tables::point;
 
 /// Which members of a group are up.
 #[derive(Clone, Copy, Debug)]
@@ -42,36 +41,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<Membership>] = &[
-    Property::always::<OwnIncarnation>(
-        "own_incarnation",
-        "no member is said to be in an incarnation that it has not begun",
-    ),
-    Property::always::<ViewsNeverRegress>(
-        "views_never_regress",
-        "what a member says of another is never older than what it has said before",
-    ),
-    Property {
-        name: "time_to_refute",
-        about: "a member is declared dead only after it had the time to refute a suspicion",
-        check: Check::Invariant(|cluster| Box::new(TimeToRefute::new(cluster))),
-    },
-    Property::always::<HelpersAreAlive>(
-        "helpers_are_alive",
-        "a member asks only those to ping another one that it does not believe to be dead",
-    ),
-    Property {
-        name: "news_is_bounded",
-        about: "a message has a few items of news, and a member tells each O(log n) times",
-        check: Check::Invariant(|cluster| Box::new(NewsIsBounded::new(cluster))),
-    },
-    Property {
-        name: "completeness",
-        about: "all members that are up believe all that are down to be dead",
-        check: Check::Goal(|cluster| Box::new(Completeness::new(cluster))),
-    },
-    Property {
-        name: "accuracy",
-        about: "no member that is up is believed to be dead",
-        check: Check::Goal(|cluster| Box::new(Accuracy::new(cluster))),
-    },
+    Property::invariant::<OwnIncarnation>(),
+    Property::invariant::<ViewsNeverRegress>(),
+    Property::of::<TimeToRefute>(Check::Invariant(|cluster| Box::new(TimeToRefute::new(cluster)))),
+    Property::invariant::<HelpersAreAlive>(),
+    Property::of::<NewsIsBounded>(Check::Invariant(|cluster| {
+        Box::new(NewsIsBounded::new(cluster))
+    })),
+    Property::of::<Completeness>(Check::Goal(|cluster| Box::new(Completeness::new(cluster)))),
+    Property::of::<Accuracy>(Check::Goal(|cluster| Box::new(Accuracy::new(cluster)))),
 ];

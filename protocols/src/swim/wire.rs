@@ -1,11 +1,6 @@
 //! Messages between members, and timers.
 
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::NodeId;
-use sim_core::protocol::Kind;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// How a member is. A later variant wins over an earlier one in the same incarnation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -19,7 +14,8 @@ pub enum Health {
 }
 
 /// A statement about a member. The higher one wins.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{health:?} {incarnation}")]
 pub struct Status {
     /// Of which of its incarnations.
     pub incarnation: u32,
@@ -83,36 +79,20 @@ impl Message {
 }
 
 /// A timer.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Named)]
 pub enum Timer {
     /// The next period begins.
     Period,
     /// The member that was pinged should have answered.
     Timeout,
     /// A member had time to refute that it is dead.
+    #[debug("Suspicion({of}, {incarnation})")]
     Suspicion {
         /// This one.
         of: NodeId,
         /// In this incarnation.
         incarnation: u32,
     },
-}
-
-impl fmt::Debug for Timer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Period => f.write_str("Period"),
-            Self::Timeout => f.write_str("Timeout"),
-            Self::Suspicion { of, incarnation } => write!(f, "Suspicion({of}, {incarnation})"),
-        }
-    }
-}
-
-/// `Suspect 3`: how it is, and the incarnation.
-impl fmt::Debug for Status {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} {}", self.health, self.incarnation)
-    }
 }
 
 impl fmt::Debug for Message {

@@ -1,10 +1,10 @@
 //! The catalogue: it has the current snapshot, and replaces it by compare-and-swap.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::{Attempt, Cx, Message, Record, Snapshot};
-use sim_protocol_parts::sessions::Sessions;
 
 /// The node that names the current snapshot.
 #[derive(Clone, Debug)]

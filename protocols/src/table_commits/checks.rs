@@ -1,10 +1,6 @@
 //! The invariants of the table. Serializability is judged by the history.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::{NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::{File, Files, Message, Node, Record, Snapshot};
 
@@ -17,7 +13,7 @@ fn committed<'a>(step: &Step<'a, Node>) -> impl Iterator<Item = &'a Snapshot> {
 }
 
 /// `linear_history`: each snapshot replaces the one that its writer had read.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LinearHistory;
 
 impl Invariant<Node> for LinearHistory {
@@ -33,7 +29,7 @@ impl Invariant<Node> for LinearHistory {
 }
 
 /// `files_exist`: the store has each file of the current snapshot.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FilesExist {
     current: Rc<Files>,
     removed: BTreeSet<File>,
@@ -62,9 +58,10 @@ impl Invariant<Node> for FilesExist {
     }
 }
 
-/// `names_are_new`: an engine gives no number to attempts or files of two requests, not even after a restart. A delayed
-/// reply would count for the wrong attempt, and a file would be overwritten.
-#[derive(Clone, Default, Hash, Debug)]
+/// `names_are_new`: an engine gives no number to attempts or files of two requests, not even after a restart.
+///
+/// A delayed reply would count for the wrong attempt, and a file would be overwritten.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct NamesAreNew(BTreeMap<(NodeId, u64), RequestId>);
 
 impl Invariant<Node> for NamesAreNew {

@@ -1,16 +1,11 @@
 //! A query engine: it executes a transaction on a snapshot, and commits the result as the next one.
 
-use std::collections::BTreeMap;
-use std::rc::Rc;
-
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::{Found, List, Transaction};
 
 use super::flaw::Flaw;
 use super::rules::ends_with_commit;
 use super::{Attempt, CATALOGUE, Config, Cx, File, Message, STORE, Snapshot};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::transactions::{Found, List, Transaction};
 
 /// A node that reads and writes the table for clients.
 #[derive(Clone, Debug)]

@@ -1,6 +1,6 @@
 //! The flaws that a node can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: no_compare_and_swap }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

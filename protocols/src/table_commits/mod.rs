@@ -57,10 +57,7 @@ mod subject;
 mod testing;
 mod wire;
 
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{Found, Transaction};
 
 pub use self::catalogue::Catalogue;
@@ -72,12 +69,7 @@ pub use self::store::Store;
 pub use self::subject::TableCommits;
 pub use self::wire::{Attempt, File, Files, Message, Record, Snapshot, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<TableCommits>()
-}
+sim_protocol_parts::engine!(TableCommits);
 
 /// The catalogue: the first node.
 pub const CATALOGUE: NodeId = NodeId(0);

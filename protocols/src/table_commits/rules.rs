@@ -1,12 +1,10 @@
 //! The rules on which the commits rest. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::id::{ClientId, NodeId};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 use super::engine::{Engine, Operation};
 use super::flaw::Flaw;
 use super::{Catalogue, Cx, Message, Snapshot, Store};
-use sim_protocol_parts::kv::Key;
 
 impl Catalogue {
     /// A snapshot replaces the current one only if it was made from it (compare-and-swap): it lacks all other commits.

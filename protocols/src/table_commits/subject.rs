@@ -1,19 +1,14 @@
 //! The table as a subject of scenarios.
 
 use sim_core::check::isolation::Level;
-use sim_core::client::OneReply;
-use sim_core::subject::{
-    self, Gauge, Operations, OperationsOf, Point, Property, Quantity, Subject,
-};
-use sim_core::{Duration, Seat};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::transactions::{self, isolated};
 
 use super::checks::NamesAreNew;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{FilesExist, LinearHistory, Node, STORE};
-use sim_protocol_parts::tables::point;
-use sim_protocol_parts::transactions::{self, isolated};
 
 /// A table with optimistic commits.
 #[derive(Clone, Copy, Debug)]
@@ -56,18 +51,9 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<TableCommits>] = &[
-    Property::always::<LinearHistory>(
-        "linear_history",
-        "each snapshot replaces the one that its writer had read",
-    ),
-    Property::always::<FilesExist>(
-        "files_exist",
-        "the store has each file of the current snapshot",
-    ),
-    Property::always::<NamesAreNew>(
-        "names_are_new",
-        "an engine gives no number to attempts or files of two requests, not even after a restart",
-    ),
+    Property::invariant::<LinearHistory>(),
+    Property::invariant::<FilesExist>(),
+    Property::invariant::<NamesAreNew>(),
     Property::of_the_history(
         "serializable",
         "transactions take effect one after another, each between its request and its answer",

@@ -1,10 +1,10 @@
 //! Helpers for the tests of the table.
 
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::{Alone, request};
 
 use super::flaw::Flaw;
 use super::{Attempt, Config, Node};
-use sim_protocol_parts::testing::{Alone, request};
 
 /// The catalogue (node 0), the store (node 1) or a query engine.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Alone<Node> {

@@ -1,29 +1,16 @@
 //! Messages, and records on disk.
 
-use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
-
-use sim_core::id::{NodeId, RequestId};
-use sim_core::subject::Named;
-
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
 
 /// The name of a data file. Each file has a new one, and never changes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{by:?}.{number}")]
 pub struct File {
     /// The query engine that wrote it.
     pub by: NodeId,
     /// Its number there.
     pub number: u64,
-}
-
-/// `n2.5`
-impl fmt::Debug for File {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}.{}", self.by, self.number)
-    }
 }
 
 /// The data file of each partition.
@@ -41,7 +28,8 @@ pub struct Snapshot {
 }
 
 /// An attempt to execute a request.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{id} {by:?}.{number}")]
 pub struct Attempt {
     /// The request.
     pub id: RequestId,
@@ -49,13 +37,6 @@ pub struct Attempt {
     pub by: NodeId,
     /// Its number there.
     pub number: u64,
-}
-
-/// `c1#7 n2.3`
-impl fmt::Debug for Attempt {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {:?}.{}", self.id, self.by, self.number)
-    }
 }
 
 /// A message between nodes.

@@ -1,17 +1,12 @@
 //! The invariant and the goal of transfers, and the model by which their histories are judged.
 
-use std::collections::BTreeMap;
-
 use sim_core::check::linearizable::Model;
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::id::RequestId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::Accountable;
 use sim_raft::Index;
 
 use super::wire::{Reply, Request};
 use super::{Bank, Ledger, OPENING_BALANCE};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::replies::Accountable;
 
 /// The last entry of each shard that a check has seen applied. All replicas apply the same entries.
 #[derive(Clone, Default, Hash, Debug)]
@@ -31,7 +26,7 @@ impl Applied {
 }
 
 /// `never_overdrawn`: no account has a balance below zero.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NeverOverdrawn(Applied);
 
 impl Invariant<Bank> for NeverOverdrawn {
@@ -46,8 +41,10 @@ impl Invariant<Bank> for NeverOverdrawn {
     }
 }
 
-/// `settled`: no account is locked, and together the accounts have the money with which they opened; and that remains so.
-#[derive(Clone, Default, Hash, Debug)]
+/// `settled`: no account is locked, and no money has appeared or disappeared.
+///
+/// That must remain so.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Settled {
     applied: Applied,
     shards: BTreeMap<usize, Shard>,
@@ -98,7 +95,7 @@ impl Goal<Bank> for Settled {
             return format!("the sum of all balances has changed by {gained}: {}", each.join(", "));
         }
         let locks = shards.flat_map(|shard| &shard.locks);
-        locks.map(|(key, id)| format!("{id} locks {key:?}")).collect::<Vec<_>>().join(", ")
+        locks.map(|(key, id)| format!("{id} locks {key:?}")).join(", ")
     }
 }
 

@@ -1,7 +1,6 @@
 //! The flaws of transfers that a scenario can configure.
 
-use serde::Deserialize;
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: compares_before_locking }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]

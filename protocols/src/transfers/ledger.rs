@@ -1,14 +1,9 @@
 //! The state machine of a shard: its accounts, their locks, and the outcomes of transactions.
 
-use std::collections::{BTreeMap, VecDeque};
-use std::fmt;
-
-use sim_core::id::{ClientId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::wire::{Prepared, Reply, Request};
 use super::{Flaw, OPENING_BALANCE, rules};
-use sim_protocol_parts::kv::Key;
-use sim_protocol_parts::machine::Machine;
 
 /// The accounts of a shard.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -38,7 +33,8 @@ enum Waiting {
 }
 
 /// An entry in the log of a shard.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{phase:?}")]
 pub struct Command {
     pub(super) phase: Phase,
     /// A state machine has no config, so each entry names the flaw.
@@ -183,12 +179,6 @@ impl Machine for Ledger {
 
     fn read(&self, _: &Command) -> Option<()> {
         None
-    }
-}
-
-impl fmt::Debug for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.phase.fmt(f)
     }
 }
 

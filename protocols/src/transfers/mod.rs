@@ -46,11 +46,8 @@ mod wire;
 
 use std::num::NonZeroU8;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Found, Kind, Protocol, Recovered};
-use sim_core::time::Duration;
+use sim_core::protocol::Found;
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{Accounts, NeverOverdrawn, Settled};
 pub use self::flaw::Flaw;
@@ -59,12 +56,7 @@ use self::shard::Replica;
 pub use self::subject::Transfers;
 pub use self::wire::{Message, Prepared, Record, Reply, Request, Shard, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<Transfers>()
-}
+sim_protocol_parts::engine!(Transfers);
 
 /// The balance with which each account opens.
 pub const OPENING_BALANCE: i64 = 100;

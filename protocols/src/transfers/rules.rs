@@ -1,8 +1,9 @@
 //! The rules on which transfers rest. Each begins with its reason and the correct line; the flaws that break it follow.
 
+use sim_protocol_parts::prelude::*;
+
 use super::wire::{Prepared, Request};
 use super::{Flaw, Ledger};
-use sim_protocol_parts::kv::Key;
 
 /// All transactions lock their accounts in one order, so that no two of them each hold the lock that the other needs.
 pub(super) fn lock_order(request: Request, flaw: Option<Flaw>) -> (Key, Key) {

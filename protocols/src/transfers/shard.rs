@@ -1,19 +1,12 @@
 //! The replica of a shard: it runs Raft, and as the leader takes each transaction to its next step.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::chance::Delay;
 use sim_core::context::Lift;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Protocol, Recovered};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 use sim_raft::{Index, Raft};
 
 use super::ledger::{Command, Ledger, Phase};
 use super::wire::{Message, Prepared, Record, Reply, Request, Shard, Timer};
 use super::{Bank, Config, Flaw};
-use sim_protocol_parts::kv::Key;
 
 /// The replica of a shard.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

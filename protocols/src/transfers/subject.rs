@@ -1,16 +1,11 @@
 //! The subject `transfers`: accounts in several regions.
 
-use sim_core::client::OneReply;
-use sim_core::id::RequestId;
-use sim_core::protocol::Cluster;
-use sim_core::rng::Draw;
-use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Scope, Subject};
+use sim_protocol_parts::kv::{self, parse_key};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replies::ReplyFits;
 
 use super::wire::{Message, Reply, Request, Timer};
 use super::{Accounts, Bank, Config, Flaw, NeverOverdrawn, Settled};
-use sim_protocol_parts::kv::{self, Key, parse_key};
-use sim_protocol_parts::replies::ReplyFits;
-use sim_protocol_parts::tables::point;
 
 /// Accounts in several regions, and transfers between them.
 #[derive(Clone, Copy, Debug)]
@@ -92,17 +87,14 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<Transfers>] = &[
-    Property::always::<NeverOverdrawn>("never_overdrawn", "no account has a balance below zero"),
+    Property::invariant::<NeverOverdrawn>(),
     Property::always::<ReplyFits<Request>>("reply_fits", "each reply is the committed outcome"),
     Property::of_the_history(
         "strictly_serializable",
         "each transaction takes effect at one instant between its request and its reply",
         || kv::linearizable::<Accounts>(),
     ),
-    Property::eventually::<Settled>(
-        "settled",
-        "no account is locked, and no money has appeared or disappeared",
-    ),
+    Property::goal::<Settled>(),
 ];
 
 #[cfg(test)]

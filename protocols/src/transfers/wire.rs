@@ -1,19 +1,17 @@
 //! Requests, replies, messages, timers and records.
 
-use std::fmt;
 use std::num::NonZeroU8;
 
-use sim_core::id::RequestId;
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 use super::Ledger;
-use sim_protocol_parts::kv::Key;
 
 /// A transaction of a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
     /// Moves money, if the payer has it.
+    #[debug("transfer {amount} from {from:?} to {to:?}")]
     Transfer {
         /// The payer's account.
         from: Key,
@@ -23,22 +21,28 @@ pub enum Request {
         amount: u32,
     },
     /// Reads an account.
+    #[debug("balance {_0:?}")]
     Balance(Key),
     /// Reads two accounts at one instant.
+    #[debug("audit {_0:?} and {_1:?}")]
     Audit(Key, Key),
 }
 
 /// The outcome of a transaction.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
     /// The money has moved.
+    #[debug("done")]
     Done,
     /// The payer has less than the amount, and no account has changed.
+    #[debug("insufficient")]
     Insufficient,
     /// The balance of an account.
+    #[debug("{_0}")]
     Balance(i64),
     /// The balances of two accounts.
+    #[debug("{_0} and {_1}")]
     Balances(i64, i64),
 }
 
@@ -69,7 +73,8 @@ impl Request {
 }
 
 /// A shard: some accounts, and the group of Raft that replicates them.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("shard{_0}")]
 pub struct Shard(pub(super) u8);
 
 impl Shard {
@@ -80,7 +85,8 @@ impl Shard {
 }
 
 /// A transaction that has locked and read its first account.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{id} {request:?}, {first:?} has {balance}")]
 pub struct Prepared {
     pub(super) id: RequestId,
     pub(super) request: Request,
@@ -115,48 +121,6 @@ pub enum Timer {
 }
 
 /// A record on a node's disk: one of the replica of a shard.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{_1:?} of {_0:?}")]
 pub struct Record(pub(super) Shard, pub(super) sim_raft::Record<Ledger>);
-
-/// The syntax of scripts.
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Transfer { from, to, amount } => {
-                write!(f, "transfer {amount} from {from:?} to {to:?}")
-            }
-            Self::Balance(account) => write!(f, "balance {account:?}"),
-            Self::Audit(one, other) => write!(f, "audit {one:?} and {other:?}"),
-        }
-    }
-}
-
-/// The syntax of expected replies in scripts.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Done => f.write_str("done"),
-            Self::Insufficient => f.write_str("insufficient"),
-            Self::Balance(balance) => write!(f, "{balance}"),
-            Self::Balances(one, other) => write!(f, "{one} and {other}"),
-        }
-    }
-}
-
-impl fmt::Debug for Shard {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "shard{}", self.0)
-    }
-}
-
-impl fmt::Debug for Prepared {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {:?}, {:?} has {}", self.id, self.request, self.first, self.balance)
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?} of {:?}", self.1, self.0)
-    }
-}

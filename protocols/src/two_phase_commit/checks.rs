@@ -1,15 +1,11 @@
 //! The invariants and the liveness goal of atomic commitment, checked against messages and records.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Goal, Invariant, Step};
 use sim_core::hash::Unordered;
-use sim_core::id::{NodeId, NodeSet, RequestId};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::TwoPhaseCommit;
 use super::wire::{Message, Outcome, Record};
-use sim_protocol_parts::waiting::Waiting;
 
 /// The transactions that a participant committed or aborted in a step.
 fn settled<'a>(
@@ -30,7 +26,7 @@ fn agreed<'a>(step: &Step<'a, TwoPhaseCommit>) -> impl Iterator<Item = RequestId
 }
 
 /// `atomic`: no participant commits a transaction that another one aborts.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Atomic {
     first: BTreeMap<RequestId, (NodeId, Outcome)>,
 }
@@ -48,7 +44,7 @@ impl Invariant<TwoPhaseCommit> for Atomic {
 }
 
 /// `unanimous`: the coordinator commits a transaction only if every participant has voted yes.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Unanimous {
     agreed: BTreeMap<RequestId, NodeSet>,
 }
@@ -72,9 +68,8 @@ impl Invariant<TwoPhaseCommit> for Unanimous {
     }
 }
 
-/// `no_lone_decision`: a participant that has voted yes commits or aborts only as the coordinator
-/// has decided.
-#[derive(Clone, Default, Hash, Debug)]
+/// `no_lone_decision`: a participant that has voted yes commits or aborts only as the coordinator has decided.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLoneDecision {
     agreed: Unordered<BTreeSet<(NodeId, RequestId)>>,
     said: BTreeSet<(RequestId, Outcome)>,
@@ -99,7 +94,7 @@ impl Invariant<TwoPhaseCommit> for NoLoneDecision {
 }
 
 /// `votes_last`: a participant that has voted yes still knows the transaction after a crash.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VotesLast {
     /// For each node its last seen incarnation, and the transactions that it voted yes for and has
     /// neither committed nor aborted.
@@ -129,7 +124,7 @@ impl Invariant<TwoPhaseCommit> for VotesLast {
 }
 
 /// `true_answers`: the reply to a client is the outcome at the participants.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TrueAnswers {
     told: BTreeMap<RequestId, Outcome>,
     became: BTreeMap<RequestId, Outcome>,
@@ -151,9 +146,10 @@ impl Invariant<TwoPhaseCommit> for TrueAnswers {
     }
 }
 
-/// `resolved`: at some moment no participant that is up is in doubt. A blocked participant is in
-/// doubt at every moment.
-#[derive(Clone, Default, Hash, Debug)]
+/// `resolved`: at some moment no participant that is up is in doubt.
+///
+/// A blocked participant is in doubt at every moment.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Resolved {
     in_doubt: Waiting<RequestId>,
 }

@@ -1,14 +1,11 @@
 //! The coordinator: collects votes and decides.
 
-use std::collections::BTreeMap;
-
-use sim_core::Context;
-use sim_core::id::{NodeId, NodeSet, RequestId};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Request, Timer};
 use super::{Config, TwoPhaseCommit};
-use sim_protocol_parts::sessions::Sessions;
 
 /// The coordinator.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

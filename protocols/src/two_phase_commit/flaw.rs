@@ -1,6 +1,6 @@
 //! The flaws that two-phase commit can be configured with.
 
-use sim_core::subject::Flaws;
+use sim_protocol_parts::prelude::*;
 
 /// A flaw: `config: { flaw: aborts_when_blocked }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]

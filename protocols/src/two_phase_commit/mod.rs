@@ -53,12 +53,7 @@ mod rules;
 mod subject;
 mod wire;
 
-use serde::Deserialize;
-use sim_core::Context;
-use sim_core::chance::Chance;
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
-use sim_core::time::Duration;
+use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{Atomic, NoLoneDecision, Resolved, TrueAnswers, Unanimous, VotesLast};
 pub use self::coordinator::Coordinator;
@@ -67,12 +62,7 @@ pub use self::released::Flaw;
 pub use self::subject::AtomicCommit;
 pub use self::wire::{Message, Outcome, Record, Request, Timer};
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<AtomicCommit>()
-}
+sim_protocol_parts::engine!(AtomicCommit);
 
 /// The coordinator: the first node. All others are participants.
 pub const COORDINATOR: NodeId = NodeId(0);

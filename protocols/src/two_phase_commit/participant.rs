@@ -1,9 +1,6 @@
 //! A participant: votes, and then follows the coordinator's decision.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::Context;
-use sim_core::id::RequestId;
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Timer};

@@ -1,10 +1,6 @@
 //! Two-phase commit as a subject of scenarios.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, ExploreOf, Operations, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -13,7 +9,6 @@ use super::{
     Atomic, COORDINATOR, Config, NoLoneDecision, Resolved, TrueAnswers, TwoPhaseCommit, Unanimous,
     VotesLast,
 };
-use sim_protocol_parts::tables::point;
 
 /// Two-phase commit.
 #[derive(Clone, Copy, Debug)]
@@ -82,30 +77,12 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<AtomicCommit>] = &[
-    Property::always::<Atomic>(
-        "atomic",
-        "no participant commits a transaction that another one aborts",
-    ),
-    Property::always::<Unanimous>(
-        "unanimous",
-        "the coordinator commits a transaction only if every participant has voted yes",
-    ),
-    Property::always::<NoLoneDecision>(
-        "no_lone_decision",
-        "a participant that has voted yes commits or aborts only as the coordinator has decided",
-    ),
-    Property::always::<VotesLast>(
-        "votes_last",
-        "a participant that has voted yes still knows the transaction after a crash",
-    ),
-    Property::always::<TrueAnswers>(
-        "true_answers",
-        "the reply to a client is the outcome at the participants",
-    ),
-    Property::eventually::<Resolved>(
-        "resolved",
-        "at some moment no participant that is up is in doubt",
-    ),
+    Property::invariant::<Atomic>(),
+    Property::invariant::<Unanimous>(),
+    Property::invariant::<NoLoneDecision>(),
+    Property::invariant::<VotesLast>(),
+    Property::invariant::<TrueAnswers>(),
+    Property::goal::<Resolved>(),
 ];
 
 #[cfg(test)]

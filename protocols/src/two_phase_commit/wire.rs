@@ -1,16 +1,16 @@
 //! Messages, timers and records. A transaction is identified by the request that asked for it.
 
-use std::fmt;
-
-use sim_core::id::{NodeSet, RequestId};
-use sim_core::subject::Named;
+use sim_protocol_parts::prelude::*;
 
 /// The outcome of a transaction, which is also the reply to its client.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
+#[display("{self:?}")]
 pub enum Outcome {
     /// All participants commit.
+    #[debug("committed")]
     Committed,
     /// No participant commits.
+    #[debug("aborted")]
     Aborted,
 }
 
@@ -19,11 +19,13 @@ pub enum Outcome {
 pub struct Request(pub NodeSet);
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// The coordinator asks a participant to vote on a transaction.
+    #[debug("Prepare({_0})")]
     Prepare(RequestId),
     /// A participant votes. A repeated yes asks for the decision.
+    #[debug("Vote({id}, {})", if *yes { "yes" } else { "no" })]
     Vote {
         /// The transaction.
         id: RequestId,
@@ -31,6 +33,7 @@ pub enum Message {
         yes: bool,
     },
     /// The coordinator has decided.
+    #[debug("Decision({id}, {outcome})")]
     Decision {
         /// The transaction.
         id: RequestId,
@@ -38,6 +41,7 @@ pub enum Message {
         outcome: Outcome,
     },
     /// A participant has committed, and will not ask about the transaction any more.
+    #[debug("Acknowledge({_0})")]
     Acknowledge(RequestId),
 }
 
@@ -53,11 +57,13 @@ pub enum Timer {
 }
 
 /// A record on disk.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// A participant voted yes.
+    #[debug("Prepared({_0})")]
     Prepared(RequestId),
     /// A participant committed or aborted.
+    #[debug("Settled({id}, {outcome})")]
     Settled {
         /// The transaction.
         id: RequestId,
@@ -65,6 +71,7 @@ pub enum Record {
         outcome: Outcome,
     },
     /// The coordinator decided.
+    #[debug("Decided({id}, {outcome})")]
     Decided {
         /// The transaction.
         id: RequestId,
@@ -74,22 +81,8 @@ pub enum Record {
         participants: NodeSet,
     },
     /// All participants have acknowledged a commit.
+    #[debug("Ended({_0})")]
     Ended(RequestId),
-}
-
-impl fmt::Debug for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Committed => "committed",
-            Self::Aborted => "aborted",
-        })
-    }
-}
-
-impl fmt::Display for Outcome {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Debug::fmt(self, f)
-    }
 }
 
 /// The syntax of scripts.
@@ -101,29 +94,5 @@ impl fmt::Debug for Request {
             write!(f, "{comma}{node}")?;
         }
         Ok(())
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Prepare(id) | Self::Acknowledge(id) => write!(f, "{name}({id})"),
-            Self::Vote { id, yes } => {
-                write!(f, "{name}({id}, {})", if *yes { "yes" } else { "no" })
-            }
-            Self::Decision { id, outcome } => write!(f, "{name}({id}, {outcome})"),
-        }
-    }
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Prepared(id) => write!(f, "Prepared({id})"),
-            Self::Settled { id, outcome } => write!(f, "Settled({id}, {outcome})"),
-            Self::Decided { id, outcome, .. } => write!(f, "Decided({id}, {outcome})"),
-            Self::Ended(id) => write!(f, "Ended({id})"),
-        }
     }
 }

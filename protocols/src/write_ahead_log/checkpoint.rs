@@ -1,7 +1,7 @@
 //! Checkpoints: a snapshot of the store replaces the log up to it.
 
-use sim_core::Context;
 use sim_core::files::Call;
+use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::format::seal_state;

@@ -1,11 +1,7 @@
 //! The invariants of the log, checked against writes, replies and recovered states. Each node has a log of its own.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Invariant, Step};
-use sim_core::context::Effect;
 use sim_core::files::Call;
-use sim_core::id::{ClientId, NodeId, RequestId};
+use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::format::{Check, Entry};
@@ -34,9 +30,10 @@ impl Incarnation {
     }
 }
 
-/// `answered_is_kept`: after every crash the store has each change that was confirmed to a client,
-/// even if the disk reported errors.
-#[derive(Clone, Default, Hash, Debug)]
+/// `answered_is_kept`: after a crash the store has each change that was confirmed to a client.
+///
+/// That holds even if the disk reported errors.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept(BTreeMap<NodeId, Answered>);
 
 impl Invariant<WriteAheadLog> for AnsweredIsKept {
@@ -79,9 +76,8 @@ impl Answered {
     }
 }
 
-/// `recovers_the_past`: after a crash the store has the changes of a prefix of the log, in order,
-/// and no others.
-#[derive(Clone, Default, Hash, Debug)]
+/// `recovers_the_past`: after a crash the store has the changes of a prefix of the log, in order, and no others.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RecoversThePast(BTreeMap<NodeId, Past>);
 
 impl Invariant<WriteAheadLog> for RecoversThePast {
@@ -127,7 +123,7 @@ impl Past {
 }
 
 /// `log_stays_short`: checkpoints are made in time, and remove the log segments that they cover.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogStaysShort;
 
 impl Invariant<WriteAheadLog> for LogStaysShort {
@@ -146,8 +142,10 @@ impl Invariant<WriteAheadLog> for LogStaysShort {
     }
 }
 
-/// `covered_files_go`: of the segments that a process has written, none stays on the disk that its snapshot covers.
-#[derive(Clone, Default, Hash, Debug)]
+/// `covered_files_go`: no log segment that the snapshot covers stays on the disk.
+///
+/// The check judges the segments that the running process has written.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct CoveredFilesGo(BTreeMap<(NodeId, u32), BTreeSet<u64>>);
 
 impl Invariant<WriteAheadLog> for CoveredFilesGo {

@@ -1,9 +1,8 @@
 //! The format of entries and snapshots: a length, a checksum, and words of eight bytes.
 
 use sim_core::files::SECTOR;
-use sim_core::id::{ClientId, RequestId};
-
-use sim_protocol_parts::kv::{Command, Key, Kv, Output};
+use sim_protocol_parts::kv::{Command, Kv, Output};
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 use sim_protocol_parts::state::{Operation, State};
 

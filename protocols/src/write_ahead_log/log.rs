@@ -1,12 +1,12 @@
 //! Appending to the log, and failed syncs.
 
-use sim_core::Context;
 use sim_core::files::Call;
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::state::Operation;
 
 use super::WriteAheadLog;
 use super::format::{BLOCK, Entry};
-use sim_protocol_parts::kv::Command;
-use sim_protocol_parts::state::Operation;
 
 /// The name of the segment that begins with this entry.
 pub(super) fn segment(first: u64) -> String {

@@ -55,17 +55,12 @@ mod subject;
 #[cfg(test)]
 mod testing;
 
-use std::collections::VecDeque;
 use std::num::NonZeroU32;
 
-use serde::Deserialize;
-use sim_core::Context;
 use sim_core::files::{Call, Files};
-use sim_core::id::{NodeId, RequestId};
-use sim_core::protocol::{Cluster, DiskDone, Medium, Never, Protocol, Recovered, Tag};
-
+use sim_core::protocol::{DiskDone, Medium, Tag};
 use sim_protocol_parts::kv::{Command, Kv, Output};
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, State};
 
 pub use self::checks::{AnsweredIsKept, LogStaysShort, RecoversThePast};
@@ -73,12 +68,7 @@ pub use self::format::Entry;
 pub use self::released::Flaw;
 pub use self::subject::LoggedKv;
 
-/// The engine, built for this protocol.
-#[cfg(not(test))]
-#[must_use]
-pub fn engine() -> Box<dyn sim_core::engine::Engine> {
-    sim_core::engine::of::<LoggedKv>()
-}
+sim_protocol_parts::engine!(LoggedKv);
 
 /// The settings of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]

@@ -1,7 +1,7 @@
 //! Recovery from the files of the previous process.
 
-use sim_core::Context;
 use sim_core::files::{Call, Files};
+use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::checkpoint::SNAPSHOT;

@@ -1,8 +1,8 @@
 //! The rules on which the log rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
-use sim_core::Context;
 use sim_core::files::Call;
 use sim_core::protocol::Tag;
+use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
 use super::flaw::Flaw;

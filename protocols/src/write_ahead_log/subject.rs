@@ -1,16 +1,12 @@
 //! The write-ahead log as a subject of scenarios, with a key-value store.
 
-use sim_core::client::OneReply;
-use sim_core::explore::Exploration;
-use sim_core::protocol::Cluster;
-use sim_core::subject::{self, ExploreOf, OperationsOf, Point, Property, Subject};
+use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::prelude::*;
 
 use super::checks::CoveredFilesGo;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::{AnsweredIsKept, Config, LogStaysShort, RecoversThePast, WriteAheadLog};
-use sim_protocol_parts::kv::{self, Kv};
-use sim_protocol_parts::tables::point;
 
 /// The [`Kv`] store behind a write-ahead log.
 #[derive(Clone, Copy, Debug)]
@@ -48,22 +44,10 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<LoggedKv>] = &[
-    Property::always::<AnsweredIsKept>(
-        "answered_is_kept",
-        "after a crash the store has each change that was confirmed to a client",
-    ),
-    Property::always::<RecoversThePast>(
-        "recovers_the_past",
-        "after a crash the store has the changes of a prefix of the log, in order, and no others",
-    ),
-    Property::always::<LogStaysShort>(
-        "log_stays_short",
-        "checkpoints are made in time, and remove the log segments that they cover",
-    ),
-    Property::always::<CoveredFilesGo>(
-        "covered_files_go",
-        "no log segment that the snapshot covers stays on the disk",
-    ),
+    Property::invariant::<AnsweredIsKept>(),
+    Property::invariant::<RecoversThePast>(),
+    Property::invariant::<LogStaysShort>(),
+    Property::invariant::<CoveredFilesGo>(),
     Property::of_the_history(
         "linearizable",
         "every operation takes effect at one instant between its request and its answer",

@@ -1,14 +1,12 @@
 //! Helpers for the unit tests: a node with its files.
 
-use sim_core::Context;
-use sim_core::context::Effect;
 use sim_core::files::Files;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, DiskDone, Protocol, Tag};
+use sim_core::protocol::{DiskDone, Tag};
+use sim_protocol_parts::kv::parse_command;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::testing::told;
 
 use super::{Config, WriteAheadLog};
-use sim_protocol_parts::kv::parse_command;
-use sim_protocol_parts::testing::told;
 
 /// A node on a disk that loses nothing.
 pub(super) struct Node {

@@ -1,13 +1,28 @@
 //! A protocol with everything that a scenario can name: its clients, operations, properties and
 //! known flaws.
 //!
-//! Messages, timers and flaws are declared once, as enums; [`Named`] and [`Flaws`] derive the lists from them.
+//! Messages, timers and flaws are declared once, as enums; [`Named`] and [`Flaws`] derive the lists from them. A
+//! property is declared by its checker: [`Described`](trait@Described).
 
 mod operations;
 mod quantity;
 
 use std::hash::Hash;
 
+/// ```
+/// use sim_core::subject::Described;
+///
+/// /// `never_falls`: no node's number falls.
+/// ///
+/// /// Lists leave out the further paragraphs.
+/// #[derive(Described)]
+/// struct NeverFalls(Vec<u64>);
+///
+/// assert_eq!((NeverFalls::NAME, NeverFalls::ABOUT), ("never_falls", "no node's number falls"));
+/// ```
+///
+#[cfg(feature = "derive")]
+pub use sim_derive::Described;
 /// ```
 /// use sim_core::subject::Flaws;
 ///
@@ -222,7 +237,36 @@ pub struct Property<S: Subject + ?Sized> {
     pub check: Check<S>,
 }
 
+/// A checker that names its property. The derive macro reads both constants from the checker's documentation.
+pub trait Described {
+    /// The name of the property in scenarios.
+    const NAME: &'static str;
+    /// Its meaning, in a line.
+    const ABOUT: &'static str;
+}
+
 impl<S: Subject + ?Sized> Property<S> {
+    /// The property of an invariant, which starts as its default.
+    #[must_use]
+    pub const fn invariant<I>() -> Self
+    where
+        I: Described + Invariant<S::Protocol> + Clone + Default + Hash + 'static,
+    {
+        Self::always::<I>(I::NAME, I::ABOUT)
+    }
+
+    /// The property of a goal, which starts as its default.
+    #[must_use]
+    pub const fn goal<G: Described + Goal<S::Protocol> + Default + 'static>() -> Self {
+        Self::eventually::<G>(G::NAME, G::ABOUT)
+    }
+
+    /// The property of a checker that `check` makes, for example from the cluster.
+    #[must_use]
+    pub const fn of<D: Described>(check: Check<S>) -> Self {
+        Self { name: D::NAME, about: D::ABOUT, check }
+    }
+
     /// A property that every step must keep. The invariant starts as its default.
     #[must_use]
     pub const fn always<I: Invariant<S::Protocol> + Clone + Default + Hash + 'static>(

@@ -460,6 +460,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.nodes[seat.index()].process.as_ref()
     }
 
+    /// The processes that are up or paused, in the order of their seats.
+    pub fn processes(&self) -> impl Iterator<Item = &P> {
+        self.nodes[..self.world.seats() as usize].iter().filter_map(|node| node.process.as_ref())
+    }
+
     /// The status of a seat.
     ///
     /// # Panics

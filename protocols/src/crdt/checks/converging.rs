@@ -1,16 +1,9 @@
 //! Whether replicas come to the same.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
-
-use sim_core::check::{Goal, Invariant, Step};
-use sim_core::hash::content;
-use sim_core::id::NodeId;
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use super::heard::Heard;
 use crate::{Command, Register, Replica};
-use sim_protocol_parts::kv::Key;
 
 /// A summary of the values that a replica shows to clients and of the updates that it has heard of. A step changes only
 /// a few of its numbers.
@@ -70,9 +63,10 @@ impl Replicas {
     }
 }
 
-/// `same_updates_same_state`: replicas that have heard of the same updates show the same, in whatever order and however
-/// often they heard of them: *strong eventual consistency* (Shapiro et al. 2011).
-#[derive(Clone, Default, Hash, Debug)]
+/// `same_updates_same_state`: replicas that have heard of the same updates show the same, in whatever order they came.
+///
+/// This is *strong eventual consistency* (Shapiro et al. 2011).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameUpdatesSameState {
     replicas: Replicas,
     /// By the updates that were heard of: the first replica that had heard of just these, and what it showed.
@@ -101,7 +95,7 @@ impl Invariant<Replica> for SameUpdatesSameState {
 }
 
 /// `same_state`: all replicas that are up have heard of the same updates, and show the same.
-#[derive(Default, Debug)]
+#[derive(Default, Debug, Described)]
 pub struct SameState {
     replicas: Replicas,
     up: BTreeMap<NodeId, Shown>,
@@ -155,7 +149,7 @@ impl Goal<Replica> for SameState {
             };
             format!("{node} has heard of {updates}: {shown:?}, elements {elements}")
         };
-        self.up.iter().map(shown).collect::<Vec<_>>().join("; ")
+        self.up.iter().map(shown).join("; ")
     }
 }
 

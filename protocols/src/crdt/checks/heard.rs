@@ -1,10 +1,6 @@
 //! The updates of which each replica has heard.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::Step;
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use crate::{Dot, Dots, Record, Replica, Update};
 

@@ -1,15 +1,14 @@
 //! Whether each update counts, once, and for good.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Invariant, Judge, Judgement, Step};
-use sim_core::history::{History, Outcome};
-use sim_core::id::{NodeId, RequestId};
+use sim_core::history::Outcome;
+use sim_protocol_parts::prelude::*;
 
 use crate::{Command, Dot, Dots, Replica, Reply};
 
-/// `one_update_per_dot`: no two updates have the same name. Two replicas that count under one name lose the lower number.
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_update_per_dot`: no two updates have the same name.
+///
+/// Two replicas that count under one name lose the lower number.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneUpdatePerDot {
     updates: BTreeMap<Dot, RequestId>,
 }
@@ -28,7 +27,7 @@ impl Invariant<Replica> for OneUpdatePerDot {
 }
 
 /// `counted_once`: a request updates the data once, however often its client sends it.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountedOnce {
     done: BTreeSet<RequestId>,
 }
@@ -44,9 +43,11 @@ impl Invariant<Replica> for CountedOnce {
     }
 }
 
-/// `nothing_is_forgotten`: a replica that restarts still knows every update that it knew before the crash. So none that
-/// was acknowledged to a client is lost, and a counter that only grows does not fall for those who read it here.
-#[derive(Clone, Default, Hash, Debug)]
+/// `nothing_is_forgotten`: a replica that restarts knows every update that it knew before, so no acknowledged one is
+/// lost.
+///
+/// So a counter that only grows does not fall for the clients that read it here.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingIsForgotten {
     replicas: BTreeMap<NodeId, (u32, Dots)>,
 }

@@ -1,16 +1,12 @@
 //! Whether each type has the value that follows from the updates of which a replica has heard.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::heard::{Heard, asked};
 use crate::{Command, Dot, Register, Replica};
-use sim_protocol_parts::kv::Key;
 
-/// `counts_what_it_knows`: a counter is the sum of the increments, less the decrements, of which its replica has heard.
-#[derive(Clone, Default, Hash, Debug)]
+/// `counts_what_it_knows`: a counter is the sum of the updates that its replica has heard of.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsWhatItKnows {
     heard: Heard,
     sums: BTreeMap<NodeId, i64>,
@@ -36,9 +32,10 @@ impl Invariant<Replica> for CountsWhatItKnows {
     }
 }
 
-/// `additions_win`: an element is in the set of a replica if and only if the replica has heard of an addition that no
-/// removal had seen of which it has heard.
-#[derive(Clone, Default, Hash, Debug)]
+/// `additions_win`: an element is in the set as long as an addition is known that no known removal had seen.
+///
+/// The converse holds too.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AdditionsWin {
     heard: Heard,
     /// The additions that each removal had seen.
@@ -114,9 +111,10 @@ impl Invariant<Replica> for AdditionsWin {
     }
 }
 
-/// `last_write_wins`: the register of a replica has the write with the latest stamp of those of which the replica has
-/// heard.
-#[derive(Clone, Default, Hash, Debug)]
+/// `last_write_wins`: the register has the latest write that its replica has heard of.
+///
+/// The latest write is the one with the latest stamp.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LastWriteWins {
     heard: Heard,
     last: BTreeMap<NodeId, Register>,
@@ -141,8 +139,8 @@ impl Invariant<Replica> for LastWriteWins {
     }
 }
 
-/// `writes_take_effect`: a write takes the place of the value that was in the register of its replica.
-#[derive(Clone, Default, Hash, Debug)]
+/// `writes_take_effect`: a write takes the place of the value that its replica had.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WritesTakeEffect;
 
 impl Invariant<Replica> for WritesTakeEffect {

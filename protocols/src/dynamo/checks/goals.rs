@@ -1,20 +1,14 @@
 //! The goals of a replicated ring, once the faults are over.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use sim_core::check::{Goal, Step};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::time::Time;
+use sim_protocol_parts::prelude::*;
 
 use crate::{Dynamo, Placement, Record, Siblings};
-use sim_protocol_parts::kv::Key;
 
-/// `replicated`: of the nodes that are up, all replicas of a key have the same copy, and no other node has one.
+/// `replicated`: all replicas of a key that are up have the same copy, and no other node has one.
 ///
 /// A step changes the verdict on the keys that it writes. All keys are looked at only when the ring changes, or a node
 /// crashes or restarts.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Default, Debug, Described)]
 pub struct Replicated {
     placement: Option<Rc<Placement>>,
     up: BTreeMap<NodeId, u32>,
@@ -112,7 +106,7 @@ impl Goal<Dynamo> for Replicated {
     }
 
     fn waiting_for(&self) -> String {
-        let keys = self.wrong.iter().take(3).map(|key| {
+        let mut keys = self.wrong.iter().take(3).map(|key| {
             let replicas = self.placement.as_ref().map(|placement| placement.replicas(*key));
             format!(
                 "{key:?} belongs to {:?}, and is {:?}",
@@ -120,12 +114,14 @@ impl Goal<Dynamo> for Replicated {
                 self.copies.get(key)
             )
         });
-        keys.collect::<Vec<_>>().join("; ")
+        keys.join("; ")
     }
 }
 
-/// `members_are_up`: no member of the ring is down, and no change is under way. So each key has all of its replicas.
-#[derive(Clone, Default, Debug)]
+/// `members_are_up`: no member of the ring is down, so each key has all of its replicas.
+///
+/// No change of the ring may be under way either.
+#[derive(Clone, Default, Debug, Described)]
 pub struct MembersAreUp {
     up: NodeSet,
     placement: Option<Rc<Placement>>,

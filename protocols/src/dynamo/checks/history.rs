@@ -1,12 +1,10 @@
 //! Properties of the history: the guarantees to clients.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use sim_core::check::{Judge, Judgement};
-use sim_core::history::{History, Operation, Outcome};
+use sim_core::history::{Operation, Outcome};
+use sim_protocol_parts::kv::Command;
+use sim_protocol_parts::prelude::*;
 
 use crate::{Ask, Level, Request, Siblings, Told};
-use sim_protocol_parts::kv::{Command, Key};
 
 /// `up_to_date`: a read at `quorum` or `all` covers every operation at these levels that had ended before it began: it shows
 /// their values, and none that they replaced. So the copies that clients see only grow, in the order of time.

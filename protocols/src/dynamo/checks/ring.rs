@@ -1,9 +1,6 @@
 //! The invariants of the ring. They look at a node only when it has entered an epoch.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use crate::{Dynamo, Placement};
 
@@ -21,7 +18,7 @@ impl Epochs {
 }
 
 /// `same_ring`: nodes in the same epoch place each key on the same nodes.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameRing {
     epochs: Epochs,
     /// A hash of the ring of each epoch.
@@ -43,7 +40,7 @@ impl Invariant<Dynamo> for SameRing {
 }
 
 /// `places_by_weight`: each member has as many places on the ring as its weight says, and at least one.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PlacesByWeight {
     epochs: Epochs,
     /// The latest ring that was counted: most nodes have the same.

@@ -1,20 +1,17 @@
 //! The invariants of writes and copies. Each looks at the keys that a step has written, and at no others.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::{ClientId, NodeId, RequestId};
-
-use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
 use sim_protocol_parts::dots::{Dot, Dots};
-use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::place;
 
-/// `acknowledged_is_held`: when a write is acknowledged, as many replicas as its level says have it on disk; and a node
-/// drops a key only when its replicas have all that it knows.
-#[derive(Clone, Default, Hash, Debug)]
+use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
+
+/// `acknowledged_is_held`: an acknowledged write is on the disks of as many replicas as its level says, until others
+/// have it.
+///
+/// When a write is acknowledged, as many replicas as its level says have it on disk; and a node drops a key only when
+/// its replicas have all that it knows.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AcknowledgedIsHeld {
     disks: BTreeMap<NodeId, Disk>,
     /// The latest write of each client that was given a version.
@@ -122,8 +119,8 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
     }
 }
 
-/// `nothing_is_forgotten`: a node that has a copy of a key never replaces it by one that knows less.
-#[derive(Clone, Default, Hash, Debug)]
+/// `nothing_is_forgotten`: no replica replaces its copy of a key by one that knows less.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingIsForgotten {
     copies: BTreeMap<(NodeId, Key), (u32, Rc<Siblings>)>,
 }
@@ -154,7 +151,7 @@ impl Invariant<Dynamo> for NothingIsForgotten {
 }
 
 /// `nothing_unseen_is_lost`: a value disappears only if a client that had seen it has replaced it.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     keys: BTreeMap<Key, KeyHistory>,
     incarnations: BTreeMap<NodeId, u32>,
@@ -216,7 +213,7 @@ impl Invariant<Dynamo> for NothingUnseenIsLost {
 }
 
 /// `one_version_per_write`: no two writes of a key have the same version, and a retried write gets no second one.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneVersionPerWrite {
     writes: BTreeMap<(Key, Dot), RequestId>,
     versions: BTreeMap<RequestId, Dot>,

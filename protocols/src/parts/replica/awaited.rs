@@ -1,6 +1,6 @@
 //! The requests that a leader has to answer.
 
-use sim_core::id::RequestId;
+use crate::prelude::*;
 
 /// The latest request of each client that reached a leader: the leader replies to these.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]

@@ -1,10 +1,7 @@
 //! Liveness goals: a stable leader and equal logs, once the faults are over.
 
-use sim_core::check::{Goal, Step};
-use sim_core::id::{NodeId, NodeSet};
-use sim_core::time::Time;
-
 use super::{Held, Replica, Seen};
+use crate::prelude::*;
 
 /// `stable_leader`: there is one leader, no member has heard of a later one, and that remains so.
 #[derive(Clone, Hash, Debug)]
@@ -136,10 +133,10 @@ impl<P: Replica> Goal<P> for SameLog<P::Reign> {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self.membership.of(&self.nodes).map(|(node, held)| {
+        let mut told = self.membership.of(&self.nodes).map(|(node, held)| {
             format!("{node} has {} entries, of which {} are committed", held.last, held.committed)
         });
-        told.collect::<Vec<_>>().join("; ")
+        told.join("; ")
     }
 }
 

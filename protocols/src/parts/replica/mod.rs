@@ -4,8 +4,7 @@
 mod awaited;
 mod goals;
 
-use sim_core::id::NodeSet;
-use sim_core::protocol::Protocol;
+use crate::prelude::*;
 
 pub use self::awaited::Awaited;
 pub use self::goals::{SameLog, StableLeader};

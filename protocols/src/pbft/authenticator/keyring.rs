@@ -1,19 +1,16 @@
 //! Keys that pairs of nodes share, and the codes made with them: HMAC-SHA-256 (RFC 2104).
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
-use std::rc::Rc;
-
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 /// The code that proves a statement to one node.
 pub(super) type Code = [u8; 32];
 
 /// The keys of one node: one that it shares with each other node, and one of its own, because its
 /// own statements come back to it in the proofs of others.
-#[derive(Clone)]
+#[derive(Clone, CustomDebug)]
+#[debug("the keys of {owner}")]
 pub(super) struct Keyring {
     owner: NodeId,
     /// Each has processed its key already.
@@ -103,12 +100,6 @@ impl Eq for Keyring {}
 impl Hash for Keyring {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.owner, self.keys.len()).hash(state);
-    }
-}
-
-impl fmt::Debug for Keyring {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the keys of {}", self.owner)
     }
 }
 

@@ -1,11 +1,8 @@
 //! Commitment: a committed entry is final, every later leader has it, and a reply follows its
 //! commitment.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Shortcut, Step};
-use sim_core::context::Effect;
-use sim_core::id::{NodeId, RequestId};
+use sim_core::check::Shortcut;
+use sim_protocol_parts::prelude::*;
 
 use super::Seen;
 use super::node::Node;
@@ -50,9 +47,10 @@ impl Committed {
     }
 }
 
-/// `state_machine_safety`: if a node has committed an entry, no node ever commits another one at
-/// that index (Raft §5.4.3).
-#[derive(Clone, Default, Hash, Debug)]
+/// `state_machine_safety`: no two nodes commit different entries at one position.
+///
+/// See Raft §5.4.3.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct StateMachineSafety {
     committed: Committed,
     seen: Shortcut<Seen<(Index, u64)>>,
@@ -80,12 +78,13 @@ impl StateMachineSafety {
     }
 }
 
-/// `leader_completeness`: every entry committed in a term is in the log of every leader of a later
-/// term (Raft §5.4.3).
+/// `leader_completeness`: a leader has every entry that was committed in an earlier term.
 ///
-/// Only of a *later* term: if votes are delayed for long, a node may become leader of its term
-/// after a later term has committed entries.
-#[derive(Clone, Default, Hash, Debug)]
+/// See Raft §5.4.3.
+///
+/// Only of a *later* term: if votes are delayed for long, a node may become leader of its term after a later term has
+/// committed entries.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderCompleteness {
     committed: Committed,
     /// For each term, the highest commit index that a node of that term has had, and the first such
@@ -145,9 +144,11 @@ impl LeaderCompleteness {
     }
 }
 
-/// `commit_monotone`: the commit index of a process stays within its log and never decreases, and
-/// the term of a node never decreases, even after a crash.
-#[derive(Clone, Default, Hash, Debug)]
+/// `commit_monotone`: commit indexes and terms never go back.
+///
+/// The commit index of a process stays within its log and never decreases, and the term of a node never decreases, even
+/// after a crash.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommitMonotone {
     seen: Seen<Marks>,
 }
@@ -202,7 +203,7 @@ impl CommitMonotone {
 }
 
 /// `acknowledged_is_committed`: a client gets a reply only when its command is committed.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AcknowledgedIsCommitted {
     committed: Committed,
     requests: Requests,

@@ -1,17 +1,16 @@
 //! Election safety: at most one leader per term, because a node has one vote per term.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Shortcut, Step};
-use sim_core::context::{Destination, Effect};
-use sim_core::id::NodeId;
+use sim_core::check::Shortcut;
+use sim_protocol_parts::prelude::*;
 
 use super::Seen;
 use super::node::{Claim, Node};
 use crate::log::Term;
 
-/// `one_leader_per_term`: at most one node is ever the leader of a term (Raft §5.2).
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_leader_per_term`: a term has at most one leader.
+///
+/// See Raft §5.2.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLeaderPerTerm {
     leaders: BTreeMap<Term, NodeId>,
     /// The leader seen last: a fast path, because it seldom changes.
@@ -55,9 +54,10 @@ fn led_by<N: Node>(effect: &Effect<N>) -> Option<Term> {
     }
 }
 
-/// `one_vote_per_term`: no node votes for two candidates in one term, even after a crash (Raft
-/// §5.2).
-#[derive(Clone, Default, Hash, Debug)]
+/// `one_vote_per_term`: a node votes for at most one candidate per term.
+///
+/// That holds after a crash too (Raft §5.2).
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneVotePerTerm {
     votes: BTreeMap<(NodeId, Term), NodeId>,
     latest: Shortcut<Seen<(Term, Option<NodeId>)>>,

@@ -1,11 +1,10 @@
 //! Raft as a replicated log with a leader, for the shared goals.
 
-use sim_core::id::NodeSet;
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::{Held, Replica};
 
 use crate::Raft;
 use crate::log::Term;
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::replica::{Held, Replica};
 
 impl<M: Machine> Replica for Raft<M> {
     type Reign = Term;

@@ -1,18 +1,16 @@
 //! Leases: a leader that reads by its lease is the only leader.
 
-use sim_core::check::{Invariant, Step};
-use sim_core::context::Effect;
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use crate::Raft;
 use crate::log::Term;
 use crate::wire::Message;
-use sim_protocol_parts::machine::Machine;
 
-/// `lease_is_exclusive`: while a leader reads by its lease, no leader of a later term has been
-/// elected (dissertation §6.4.1). It is judged by true time, not by the clocks of nodes. A leader
-/// that tells another node to stand for election has no lease any more.
-#[derive(Clone, Default, Hash, Debug)]
+/// `lease_is_exclusive`: while a leader reads by its lease, there is no leader of a later term.
+///
+/// See dissertation §6.4.1. It is judged by true time, not by the clocks of nodes. A leader that tells another node to
+/// stand for election has no lease any more.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseIsExclusive {
     latest: Option<(Term, NodeId)>,
 }

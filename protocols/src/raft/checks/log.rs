@@ -1,16 +1,16 @@
 //! Logs: a leader only appends to its own, and two logs with the same last entry are equal.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Shortcut, Step};
-use sim_core::id::{NodeId, Seat};
+use sim_core::check::Shortcut;
+use sim_protocol_parts::prelude::*;
 
 use super::Seen;
 use super::node::Node;
 use crate::log::{EntryId, Index, Log, Term};
 
-/// `leader_append_only`: a leader never changes or removes an entry of its own log (Raft §5.3).
-#[derive(Clone, Default, Hash, Debug)]
+/// `leader_append_only`: a leader never rewrites its own log.
+///
+/// See Raft §5.3.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderAppendOnly {
     led: Seen<Option<Led>>,
 }
@@ -57,12 +57,13 @@ impl LeaderAppendOnly {
     }
 }
 
-/// `log_matching`: if two logs have an entry with the same index and term, they are identical up to
-/// it (Raft §5.3).
+/// `log_matching`: logs that share an entry share all before it.
 ///
-/// Comparing last entries is enough: each entry is once the last one in its leader's log, when the
-/// leader appends it. So every entry is recorded, with the digest of the log up to it.
-#[derive(Clone, Default, Hash, Debug)]
+/// If two logs have an entry with the same index and term, they are identical up to it (Raft §5.3).
+///
+/// Comparing last entries is enough: each entry is once the last one in its leader's log, when the leader appends it.
+/// So every entry is recorded, with the digest of the log up to it.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogMatching {
     seen: Shortcut<Seen<u64>>,
     /// For each index, the term of the entry seen there first, and the digest up to it.

@@ -1,20 +1,19 @@
 //! Membership changes: one at a time.
 
-use sim_core::check::{Invariant, Step};
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use super::Seen;
 use crate::Raft;
 use crate::log::{Index, Term};
-use sim_protocol_parts::machine::Machine;
 
-/// `one_change_at_a_time`: a leader appends a configuration to its log only when it knows the
-/// previous one to be committed (dissertation §4.1). After two changes at once, two majorities may
-/// be disjoint.
+/// `one_change_at_a_time`: a leader changes the members only when the previous change is committed.
 ///
-/// Configurations that were in the log at the election do not count: there may be several, and the
-/// new leader may not know that any is committed.
-#[derive(Clone, Default, Hash, Debug)]
+/// A leader appends a configuration to its log only when it knows the previous one to be committed (dissertation §4.1).
+/// After two changes at once, two majorities may be disjoint.
+///
+/// Configurations that were in the log at the election do not count: there may be several, and the new leader may not
+/// know that any is committed.
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneChangeAtATime {
     led: Seen<Option<Led>>,
 }

@@ -1,12 +1,10 @@
 //! A node of an implementation of Raft, as the invariants see it. So they judge other implementations too.
 
-use sim_core::id::NodeId;
-use sim_core::protocol::Protocol;
+use sim_protocol_parts::prelude::*;
 
 use crate::log::{Index, Log, Term};
 use crate::wire::Message;
 use crate::{Raft, Reply};
-use sim_protocol_parts::machine::Machine;
 
 /// A node of an implementation of Raft.
 pub trait Node: Protocol {

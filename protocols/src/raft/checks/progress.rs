@@ -1,20 +1,18 @@
 //! Progress: a leader counts a follower only for entries that the follower has acknowledged to it.
 
-use std::collections::BTreeMap;
-
-use sim_core::check::{Invariant, Step};
-use sim_core::id::NodeId;
+use sim_protocol_parts::prelude::*;
 
 use crate::log::{Index, Term};
 use crate::wire::Message;
 use crate::{Raft, Role};
-use sim_protocol_parts::machine::Machine;
 
-/// `counts_its_own_term`: the match index that a leader has for a follower is at most the highest
-/// that the follower has acknowledged in the leader's term (Raft, Figure 2).
+/// `counts_its_own_term`: a leader counts a follower only for entries that the follower acknowledged in this term.
+///
+/// The match index that a leader has for a follower is at most the highest that the follower has acknowledged in the
+/// leader's term (Raft, Figure 2).
 ///
 /// A wrong match index loses a committed entry only after further faults. This invariant needs none.
-#[derive(Clone, Default, Hash, Debug)]
+#[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsItsOwnTerm {
     acknowledged: BTreeMap<(Term, NodeId), Index>,
 }

@@ -1,19 +1,19 @@
 //! Snapshots: each has the state that its entries lead to.
 
-use sim_core::check::{Invariant, Step};
+use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::Seen;
 use crate::log::{Action, Entry, Index, Log};
 use crate::{Raft, Snapshot};
-use sim_protocol_parts::machine::Machine;
-use sim_protocol_parts::sessions::Sessions;
 
-/// `snapshot_is_the_prefix`: a snapshot equals the result of applying the committed entries up to
-/// its last one: state machine, client sessions and members (Raft §7).
+/// `snapshot_is_the_prefix`: a snapshot has the state that the committed entries up to it lead to.
 ///
-/// The check applies the committed entries itself, for each node from its previous snapshot to the
-/// next.
-#[derive(Clone, Hash, Debug)]
+/// A snapshot equals the result of applying the committed entries up to its last one: state machine, client sessions
+/// and members (Raft §7).
+///
+/// The check applies the committed entries itself, for each node from its previous snapshot to the next.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct SnapshotIsThePrefix<M: Machine> {
     /// The committed entries. They are collected only from nodes that take snapshots, so that the
     /// check costs other runs nothing.

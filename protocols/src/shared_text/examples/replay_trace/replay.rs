@@ -3,9 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use sim_core::context::Effect;
-use sim_core::id::{ClientId, NodeId, RequestId};
-use sim_core::{Cluster, Context, Protocol};
+use sim_protocol_parts::prelude::*;
 use sim_shared_text::{Command, Config, Edit, Message, SharedText};
 
 use super::trace::{Patch, Trace};

@@ -1,6 +1,6 @@
 //! Recordings of people who write, in the format of `github.com/josephg/editing-traces`.
 
-use serde::Deserialize;
+use sim_protocol_parts::prelude::*;
 
 /// A recording.
 pub(crate) struct Trace {

@@ -1,0 +1,32 @@
+//! The names that nearly every protocol uses. A file imports them at once, so that its other imports show what is
+//! special about it.
+
+pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
+pub use std::fmt;
+pub use std::hash::{Hash, Hasher};
+pub use std::rc::Rc;
+
+// `CustomDebug` is `Debug` in the format that `#[debug("…")]` gives: stories print messages and records by it, and
+// requests and replies in the syntax of scripts. The derived code names its crate.
+pub use derive_more::{self, Debug as CustomDebug, Display};
+pub use itertools::Itertools as _;
+pub use serde::Deserialize;
+pub use sim_core::chance::{Chance, Delay};
+pub use sim_core::check::{Goal, Invariant, Judge, Judgement, Step};
+pub use sim_core::client::OneReply;
+pub use sim_core::context::{Context, Destination, Effect};
+pub use sim_core::explore::Exploration;
+pub use sim_core::hash::content;
+pub use sim_core::history::History;
+pub use sim_core::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
+pub use sim_core::protocol::{Cluster, Kind, Never, Protocol, Recovered};
+pub use sim_core::rng::Draw;
+pub use sim_core::subject::{
+    self, Check, Described, ExploreOf, Flaws, Forgery, Gauge, Law, Named, Operations, OperationsOf,
+    Point, Property, Quantity, RunOf, Scope, Subject,
+};
+pub use sim_core::time::{Duration, Time};
+
+pub use crate::kv::Key;
+pub use crate::machine::Machine;
+pub use crate::tables::point;

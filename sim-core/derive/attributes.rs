@@ -1,0 +1,27 @@
+//! Reads the attributes and comments of a declaration.
+
+use syn::{Attribute, Expr, ExprLit, Lit, Meta, MetaNameValue};
+
+/// The attributes of this name.
+pub(super) fn of_name<'a>(
+    attributes: &'a [Attribute],
+    name: &str,
+) -> impl Iterator<Item = &'a Attribute> {
+    attributes.iter().filter(move |attribute| attribute.path().is_ident(name))
+}
+
+/// The first paragraph of the documentation, as a list has it: without a capital and a full stop.
+pub(super) fn first_paragraph(attributes: &[Attribute]) -> Option<String> {
+    let lines = of_name(attributes, "doc").map_while(|attribute| match &attribute.meta {
+        Meta::NameValue(MetaNameValue {
+            value: Expr::Lit(ExprLit { lit: Lit::Str(line), .. }),
+            ..
+        }) => Some(line.value().trim().to_owned()).filter(|line| !line.is_empty()),
+        _ => None,
+    });
+    let paragraph = lines.collect::<Vec<_>>().join(" ");
+    let sentence = paragraph.strip_suffix('.').unwrap_or(&paragraph);
+    let mut letters = sentence.chars();
+    let first = letters.next()?;
+    Some(first.to_lowercase().chain(letters).collect())
+}
