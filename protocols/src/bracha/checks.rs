@@ -14,7 +14,7 @@ fn touched<'a>(
     let is_delivery =
         |effect: &Effect<Bracha>| matches!(effect, Effect::Reached { point: "delivered" });
     let delivers = step.effects.iter().any(is_delivery);
-    let delivered = step.state.filter(|_| delivers).and_then(Bracha::last_delivered);
+    let delivered = step.state.filter(|_| delivers).and_then(|node| *node.last_delivered);
     let ids = step.messages().map(id_of).chain(delivered);
     ids.map(|id| (id, step.state.and_then(|node| node.broadcasts().get(&id))))
 }

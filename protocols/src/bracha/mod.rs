@@ -132,11 +132,6 @@ impl Bracha {
     pub const fn broadcasts(&self) -> &BTreeMap<Id, Broadcast> {
         &self.broadcasts
     }
-
-    /// The broadcast that it delivered last.
-    pub(crate) const fn last_delivered(&self) -> Option<Id> {
-        self.last_delivered.0
-    }
 }
 
 /// f, the number of nodes that may be Byzantine: n > 3f.

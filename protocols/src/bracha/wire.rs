@@ -16,7 +16,6 @@ pub struct Id {
 /// A value that is broadcast.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0}")]
-#[display("{self:?}")]
 pub struct Value(pub u32);
 
 /// A client's request that a node broadcast a value.

@@ -59,11 +59,7 @@ impl fmt::Debug for Message {
                 (signatures.first().map(|it| **it), signatures.iter().map(Signed::by).collect())
             }
         };
-        f.write_str(self.name())?;
-        f.write_str("(")?;
-        order.map_or(Ok(()), |order| write!(f, "{order}"))?;
-        let words = [" by ", ", "].into_iter().chain(std::iter::repeat(", "));
-        through.iter().zip(words).try_for_each(|(node, word)| write!(f, "{word}{node}"))?;
-        f.write_str(")")
+        let by = if through.is_empty() { "" } else { " by " };
+        write!(f, "{}({}{by}{})", self.name(), order.iter().format(""), through.iter().format(", "))
     }
 }

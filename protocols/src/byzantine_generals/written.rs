@@ -45,11 +45,9 @@ impl General {
 
     /// The commander's order, if he signed exactly one; otherwise retreat.
     pub(super) fn single_signed_order(&self, cx: &mut Context<Self>) -> Order {
-        let mut orders = self.signed_orders.keys();
-        match (orders.next(), orders.next()) {
-            (Some(order), None) => *order,
-            (None, _) => Order::Retreat,
-            (Some(_), Some(_)) => {
+        match self.signed_orders.keys().at_most_one() {
+            Ok(order) => order.copied().unwrap_or(Order::Retreat),
+            Err(_) => {
                 cx.reached("traitor_proven");
                 Order::Retreat
             }

@@ -231,7 +231,7 @@ mod tests {
         let mut check = ServedIsCommitted::default();
         let error = check.clone().observe(&step(1, &node, &[])).expect_err("unknown");
         assert_eq!(error, "n1 serves x = 7 (version 1), which the database never had");
-        let sent = sends(Message::Row(request(1), X, row(1, 7), std::rc::Rc::default()));
+        let sent = sends(Message::Row(request(1), X, row(1, 7), Rc::default()));
         assert_eq!(check.observe(&step(0, &database, &sent)), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &[])), Ok(()));
 
@@ -246,7 +246,7 @@ mod tests {
     fn a_copy_is_served_for_its_time_to_live() {
         let (database, node) = (node(0, None), serves(None));
         let mut check = ServedInTime::default();
-        let sent = sends(Message::Row(request(1), X, row(1, 7), std::rc::Rc::default()));
+        let sent = sends(Message::Row(request(1), X, row(1, 7), Rc::default()));
         assert_eq!(check.observe(&step(0, &database, &sent)), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &[])), Ok(()));
         let mut late = step(1, &*node, &[]);

@@ -74,8 +74,7 @@ pub(super) const QUANTITIES: &[Quantity<DistributedCache>] = &[
 ];
 
 fn nodes(run: &RunOf<DistributedCache>) -> impl Iterator<Item = &CacheNode> {
-    let nodes = run.processes();
-    nodes.filter_map(|node| match node {
+    run.processes().filter_map(|node| match node {
         Cache::Node(node) => Some(node),
         Cache::Database(_) => None,
     })

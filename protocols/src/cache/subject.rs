@@ -53,10 +53,6 @@ const PROPERTIES: &[Property<DistributedCache>] = &[
     Property::of::<OnItsReplicas>(Check::Invariant(|cluster| {
         Box::new(OnItsReplicas::new(cluster))
     })),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Kv::linearizable,
-    ),
+    kv::linearizability(Kv::linearizable),
     Property::goal::<CopiesAgree>(),
 ];

@@ -275,7 +275,7 @@ mod tests {
         let mut ann = Client::default();
         assert_eq!(does(&mut invariant, &mut before, &mut ann, "put x 1"), Ok(()));
         assert_eq!(does(&mut invariant, &mut before, &mut ann, "put x 2"), Ok(()));
-        let second = std::rc::Rc::clone(before.log.values().next_back().expect("two"));
+        let second = Rc::clone(before.log.values().next_back().expect("two"));
         let mut reborn = node(0, None);
         let mut sees = |node: &Node, effects: &[_]| {
             invariant.observe(&Step { incarnation: 1, ..step(0, &**node, effects) })
@@ -297,7 +297,7 @@ mod tests {
         let (mut ann, mut fresh) = (Client::default(), node(2, Some(Flaw::ShowsAtOnce)));
         assert_eq!(does(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
         assert_eq!(does(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
-        let last = std::rc::Rc::clone(here.log.values().next_back().expect("two"));
+        let last = Rc::clone(here.log.values().next_back().expect("two"));
         for (node, says) in [(&mut there, None), (&mut fresh, Some("n2 shows y = 2 (2/n0)"))] {
             let mut cx = Context::bare(node.me, 3);
             node.on_message(&mut cx, NodeId(0), Message::Writes([last.clone()].into()));

@@ -156,7 +156,7 @@ mod tests {
         assert_eq!(ann.does(&mut node, "put y 3"), "3");
         assert_eq!(bob.does(&mut node, "get y"), "3");
         assert_eq!(bob.does(&mut node, "put x 4"), "4");
-        let last = &node.log[&(sim_core::NodeId(0), 4)];
+        let last = &node.log[&(NodeId(0), 4)];
         assert_eq!(format!("{last:?}"), "x = 4 (4/n0) after 3/n0");
         // Ann knows of 1 alone.
         assert_eq!(ann.does(&mut node, "put x 5"), "4 and 5");
@@ -169,7 +169,7 @@ mod tests {
         ann.does(&mut nodes[0], "put x 1");
         let told = nodes[1].asked(2, ann.asks("get y"));
         assert_eq!(told, ["reached behind", "-> * Known()"]);
-        let write = Rc::clone(&nodes[0].log[&(sim_core::NodeId(0), 1)]);
+        let write = Rc::clone(&nodes[0].log[&(NodeId(0), 1)]);
         let told = nodes[1].hears(0, Message::Writes([write].into()));
         assert_eq!(told, ["write x = 1 (1/n0)", "flush", "=> c1#2 nothing"]);
     }

@@ -121,10 +121,7 @@ const PROPERTIES: &[Property<CausallyConsistent>] = &[
         "the history is causally consistent: a read misses no write that led to it, of any key",
         || promises(Level::Causal),
     ),
-    Property::eventually::<SameCopies<_>>(
-        "same_copies",
-        "all nodes that are up have equal replicas",
-    ),
+    Property::goal::<SameCopies<_>>(),
 ];
 
 #[cfg(test)]

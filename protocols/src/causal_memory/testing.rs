@@ -24,11 +24,11 @@ pub(super) fn parsed(command: &str) -> Command {
 }
 
 /// A write of `x` with the first stamp, whose client knew nothing.
-pub(super) fn write(by: u32, number: u64, value: Option<u64>) -> std::rc::Rc<Write> {
+pub(super) fn write(by: u32, number: u64, value: Option<u64>) -> Rc<Write> {
     let dot = Dot { number, by: NodeId(by) };
     let (after, over) = Default::default();
     let id = RequestId { client: ClientId(by), number: 1 };
-    std::rc::Rc::new(Write { dot, id, key: Key(0), value, after, over, at: 1 })
+    Rc::new(Write { dot, id, key: Key(0), value, after, over, at: 1 })
 }
 
 /// A client with its session. It asks a node without an engine, which replies at once.

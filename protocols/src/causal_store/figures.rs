@@ -80,6 +80,5 @@ pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
 
 /// The sums of two counts over all nodes.
 fn share(run: &RunOf<CausalKv>, counts: fn(&CausalStore) -> [u64; 2]) -> (u64, u64) {
-    let nodes = run.processes();
-    nodes.map(counts).fold((0, 0), |(part, whole), [more, of]| (part + more, whole + of))
+    run.processes().map(counts).fold((0, 0), |(part, whole), [more, of]| (part + more, whole + of))
 }

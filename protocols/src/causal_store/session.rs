@@ -55,7 +55,6 @@ impl fmt::Debug for Told {
         if self.values.is_empty() {
             return f.write_str("nothing");
         }
-        let mut values = self.values.iter().map(ToString::to_string);
-        f.write_str(&values.join(" and "))
+        f.write_str(&self.values.iter().join(" and "))
     }
 }

@@ -101,10 +101,7 @@ const PROPERTIES: &[Property<CausalKv>] = &[
         "a read covers all writes that its client has made or read before, at any node",
         || Box::new(ShowsWhatWasSeen),
     ),
-    Property::eventually::<SameCopies<_>>(
-        "same_copies",
-        "all nodes that are up have equal replicas",
-    ),
+    Property::goal::<SameCopies<_>>(),
 ];
 
 #[cfg(test)]

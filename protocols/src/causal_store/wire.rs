@@ -15,14 +15,17 @@ pub struct Request {
 }
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// The copies of some keys.
+    #[debug("Copies({_0:?})")]
     Copies(Rc<BTreeMap<Key, Siblings>>),
     /// The hashes of some branches. A receiver with other hashes replies.
+    #[debug("Hashes({})", _0.iter().map(|(branch, hash)| format!("{branch:?} {hash:016x}")).join(", "))]
     Hashes(Rc<[(Branch, u64)]>),
     /// All copies in a leaf where two nodes differ. The receiver replies with the copies that the
     /// sender lacks.
+    #[debug("Leaf({branch:?}, {copies:?})")]
     Leaf {
         /// The leaf.
         branch: Branch,
@@ -65,21 +68,6 @@ impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.command)?;
         if self.seen.is_empty() { Ok(()) } else { write!(f, " (seen {:?})", self.seen) }
-    }
-}
-
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = self.name();
-        match self {
-            Self::Copies(copies) => write!(f, "{name}({copies:?})"),
-            Self::Hashes(hashes) => {
-                let mut branches =
-                    hashes.iter().map(|(branch, hash)| format!("{branch:?} {hash:016x}"));
-                write!(f, "{name}({})", branches.join(", "))
-            }
-            Self::Leaf { branch, copies } => write!(f, "{name}({branch:?}, {copies:?})"),
-        }
     }
 }
 

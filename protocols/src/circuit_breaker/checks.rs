@@ -21,6 +21,14 @@ fn call(step: &Step<'_, Shielded>) -> Option<Attempt> {
     })
 }
 
+/// The calls that the service answered in a step.
+fn answered<'a>(step: &Step<'a, Shielded>) -> impl Iterator<Item = Attempt> + use<'a> {
+    step.messages().filter_map(|message| match message {
+        Message::Paid(attempt) => Some(*attempt),
+        Message::Pay(_) => None,
+    })
+}
+
 /// `paid_once`: no confirmed payment is made again.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PaidOnce {
@@ -34,11 +42,7 @@ impl Invariant<Shielded> for PaidOnce {
                 return Err(format!("{id} was paid and confirmed, and is paid again"));
             }
         }
-        for message in step.messages() {
-            if let Message::Paid(attempt) = message {
-                self.confirmed.insert(attempt.id);
-            }
-        }
+        self.confirmed.extend(answered(step).map(|attempt| attempt.id));
         Ok(())
     }
 }
@@ -116,26 +120,18 @@ pub struct ClosesWhenAnswered {
 
 impl Invariant<Shielded> for ClosesWhenAnswered {
     fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
-        for message in step.messages() {
-            if let Message::Paid(attempt) = message {
-                self.answered.insert(*attempt);
-            }
-        }
+        self.answered.extend(answered(step));
         let before = self.callers.before(step);
         self.callers.see(step);
         let is_closed = caller(step).is_some() && self.callers.before(step).is_none();
-        match before {
-            Some(OpenCircuit { call, .. }) if is_closed => match call {
-                Some(call) if self.answered.contains(&call) => Ok(()),
-                Some(call) => Err(format!(
-                    "{} closed its circuit, but its call ({call:?}) was not answered",
-                    step.node
-                )),
-                None => {
-                    Err(format!("{} closed its circuit without a call to the service", step.node))
-                }
-            },
-            _ => Ok(()),
+        let Some(OpenCircuit { call, .. }) = before.filter(|_| is_closed) else { return Ok(()) };
+        let node = step.node;
+        match call {
+            Some(call) if self.answered.contains(&call) => Ok(()),
+            Some(call) => {
+                Err(format!("{node} closed its circuit, but its call ({call:?}) was not answered"))
+            }
+            None => Err(format!("{node} closed its circuit without a call to the service")),
         }
     }
 }
@@ -222,10 +218,7 @@ pub struct OutcomeIsTrue {
 
 impl Invariant<Shielded> for OutcomeIsTrue {
     fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
-        self.made.extend(step.messages().filter_map(|message| match message {
-            Message::Paid(attempt) => Some(attempt.id),
-            Message::Pay(_) => None,
-        }));
+        self.made.extend(answered(step).map(|attempt| attempt.id));
         let (node, incarnation) = (step.node, step.incarnation);
         self.called.extend(call(step).map(|Attempt { id, .. }| (node, incarnation, id)));
         for (id, outcome) in step.replies() {

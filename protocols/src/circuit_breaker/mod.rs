@@ -53,6 +53,7 @@ mod testing;
 mod wire;
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::turns::in_turn;
 
 pub use self::breaker::{Breaker, Circuit};
 pub use self::caller::Caller;
@@ -140,7 +141,7 @@ impl Protocol for Shielded {
 
     fn restore(&mut self, found: Recovered<Record>) {
         if let Self::Service(service) = self {
-            found.records().for_each(|Record::Paid(id)| service.restore(id));
+            service.paid.extend(found.records().map(|Record::Paid(id)| id));
         }
     }
 
@@ -167,10 +168,7 @@ impl Protocol for Shielded {
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, Pay: Pay) {
         match self {
             Self::Caller(caller) => caller.on_request(cx, id),
-            Self::Service(_) => {
-                let callers = cx.peers().into_iter().count();
-                cx.redirect(id, cx.peers().into_iter().nth(id.client.index() % callers.max(1)));
-            }
+            Self::Service(_) => cx.redirect(id, in_turn(cx, SERVICE, id.client.index())),
         }
     }
 

@@ -46,10 +46,6 @@ impl Service {
             cx.set_timer(Timer::Work, self.config.work);
         }
     }
-
-    pub(super) fn restore(&mut self, id: RequestId) {
-        self.paid.insert(id);
-    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Circuit breakers as a subject of scenarios: payments at a service that can be overloaded.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -41,8 +42,7 @@ const QUANTITIES: &[Quantity<Payments>] = &[Quantity {
 }];
 
 fn pauses(run: &RunOf<Payments>) -> Vec<Duration> {
-    let nodes = run.processes();
-    let callers = nodes.filter_map(|node| match node {
+    let callers = run.processes().filter_map(|node| match node {
         Shielded::Caller(caller) => Some(caller),
         Shielded::Service(_) => None,
     });
@@ -56,12 +56,7 @@ const OPERATIONS: OperationsOf<Payments> = Operations {
         "pay" => Ok(Pay),
         _ => Err("write `pay`: each is a payment of its own".into()),
     },
-    parse_told: |text| match text.trim() {
-        "paid" => Ok(Outcome::Paid),
-        "turned_away" => Ok(Outcome::TurnedAway),
-        "unanswered" => Ok(Outcome::Unanswered),
-        _ => Err("write `paid`, `turned_away` or `unanswered`".into()),
-    },
+    parse_told: |text| parse_word(text, &[Outcome::Paid, Outcome::TurnedAway, Outcome::Unanswered]),
     ..Operations::NONE
 };
 

@@ -54,15 +54,9 @@ pub enum Timer {
 }
 
 /// A record on disk.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// The service has made a payment.
+    #[debug("Paid({_0})")]
     Paid(RequestId),
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self::Paid(id) = self;
-        write!(f, "Paid({id})")
-    }
 }

@@ -3,6 +3,7 @@
 #![expect(clippy::float_arithmetic, reason = "this is a law about probabilities")]
 
 use sim_core::world::World;
+use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, LogicalClocks};
@@ -60,10 +61,6 @@ fn is_plain(world: &World, cluster: &Cluster<Config>) -> bool {
         // No wall clock shows a time before the beginning of the run.
         && world.clients.from >= Time::ZERO + skew
         && (0..cluster.size()).all(hears_all)
-}
-
-fn seconds(length: Duration) -> f64 {
-    length.as_nanos() as f64 / 1e9
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The subject `clocks`.
 
 use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
@@ -40,16 +41,11 @@ const OPERATIONS: OperationsOf<LogicalClocks> = Operations {
     names: &["work", "send"],
     draw: |operation, scope, _, draw| match operation {
         0 => Request::Work,
-        _ => {
-            let to = u32::try_from(draw.below(u64::from(scope.nodes))).expect("below a u32");
-            Request::Send(NodeId(to))
-        }
+        _ => Request::Send(node_after(0, scope, draw)),
     },
     parse: |text, node| match text.split_whitespace().collect::<Vec<_>>()[..] {
         ["work"] => Ok(Request::Work),
-        ["send", name] => {
-            node(name).map(Request::Send).ok_or_else(|| format!("there is no node `{name}`"))
-        }
+        ["send", name] => parse_node(name, node).map(Request::Send),
         _ => Err("write `work` or `send B`".into()),
     },
     parse_told: |_| Err("the reply is a stamp, which depends on the run: write `ok`".into()),

@@ -21,7 +21,8 @@ use sim_protocol_parts::prelude::*;
 /// assert_eq!(format!("{both:?}"), "[2, 0, 1]");
 /// assert!(one < both && other < both);
 /// ```
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{_0:?}")]
 pub struct Vector(pub(super) Vec<u64>);
 
 impl Vector {
@@ -59,12 +60,6 @@ impl PartialOrd for Vector {
             (Ordering::Equal, order) | (order, Ordering::Equal) => Some(order),
             (so_far, entry) => (so_far == entry).then_some(entry),
         })
-    }
-}
-
-impl fmt::Debug for Vector {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_list().entries(&self.0).finish()
     }
 }
 

@@ -1,5 +1,6 @@
 //! The subject `consistent_hashing`: a ring that clients change and ask.
 
+use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
 
@@ -39,12 +40,9 @@ impl Subject for ConsistentHashing {
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Request {
     let server = format!("server{}", 1 + draw.below(8));
     match operation {
-        0 => {
-            let halves = u32::try_from(1 + draw.below(4)).expect("below a u32");
-            Request::Add(server, Weight { thousandths: 500 * halves })
-        }
+        0 => Request::Add(server, Weight { thousandths: 500 * (1 + below(4, draw)) }),
         1 => Request::Remove(server),
-        2 => Request::Replicas(format!("key_{}", draw.below(u64::from(scope.keys.max(1))))),
+        2 => Request::Replicas(format!("key_{}", below(scope.keys, draw))),
         _ => Request::Distribution,
     }
 }

@@ -19,20 +19,26 @@ pub enum Request {
 }
 
 /// The reply to a request.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
     /// The ring has changed, and so many keys of the sample have other servers than before.
+    #[debug("affects {_0} keys")]
     Affects(usize),
     /// The server is on the ring already.
+    #[debug("exists")]
     Exists,
     /// The server is not on the ring.
+    #[debug("unknown")]
     Unknown,
     /// The ring has no server.
+    #[debug("empty")]
     Empty,
     /// The servers of a key, clockwise.
+    #[debug("on {}", _0.join(", "))]
     Replicas(Vec<String>),
     /// The number of keys of each server, in the order of their names.
+    #[debug("{}", _0.iter().map(|(server, keys)| format!("{server} has {keys}")).join(", "))]
     Distribution(Vec<(String, usize)>),
 }
 
@@ -125,22 +131,6 @@ impl FromStr for Reply {
              `server1 has 3, server2 has 7`"
                 .into()
         })
-    }
-}
-
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Affects(keys) => write!(f, "affects {keys} keys"),
-            Self::Exists => f.write_str("exists"),
-            Self::Unknown => f.write_str("unknown"),
-            Self::Empty => f.write_str("empty"),
-            Self::Replicas(servers) => write!(f, "on {}", servers.join(", ")),
-            Self::Distribution(shares) => {
-                let mut shares = shares.iter().map(|(server, keys)| format!("{server} has {keys}"));
-                f.write_str(&shares.join(", "))
-            }
-        }
     }
 }
 

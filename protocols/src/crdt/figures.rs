@@ -3,6 +3,7 @@
 #![expect(clippy::float_arithmetic, reason = "a law says how long something takes on average")]
 
 use sim_core::world::World;
+use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, ReplicatedData};
@@ -96,8 +97,7 @@ fn epidemic(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
     }
     let harmonic: f64 = (1..cluster.size()).map(|k| 1.0 / f64::from(k)).sum();
     let nodes = f64::from(cluster.size());
-    let mean = mean.as_nanos() as f64 / 1e9;
-    Some(2.0 * (nodes - 1.0) * harmonic * mean / nodes)
+    Some(2.0 * (nodes - 1.0) * harmonic * seconds(mean) / nodes)
 }
 
 #[cfg(test)]

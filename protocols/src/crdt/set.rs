@@ -96,10 +96,8 @@ impl OrSet {
 impl fmt::Debug for OrSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let element = |(element, additions): (&Key, &BTreeSet<Dot>)| {
-            let additions: Vec<String> = additions.iter().map(|dot| format!("{dot:?}")).collect();
-            format!("{element:?}({})", additions.join(" "))
+            format!("{element:?}({:?})", additions.iter().format(" "))
         };
-        let all: Vec<String> = self.elements.iter().map(element).collect();
-        f.write_str(&all.join(" "))
+        f.write_str(&self.elements.iter().map(element).join(" "))
     }
 }

@@ -3,6 +3,7 @@
 use sim_core::history::{Access, Reading, Value};
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::kv::{parse_key, value_of};
+use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
 
@@ -53,13 +54,12 @@ const OPERATIONS: OperationsOf<ReplicatedData> = Operations {
 
 /// A random operation of a kind. Amounts are small, and what it writes, no other request writes.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
-    let mut number = |below| u32::try_from(draw.below(below)).expect("below a u32");
     match OPERATIONS.names[operation] {
-        "increment" => Command::Increment(1 + number(9)),
-        "decrement" => Command::Decrement(1 + number(9)),
+        "increment" => Command::Increment(1 + below(9, draw)),
+        "decrement" => Command::Decrement(1 + below(9, draw)),
         "count" => Command::Count,
-        "add" => Command::Add(Key(number(scope.keys.max(1).into()))),
-        "remove" => Command::Remove(Key(number(scope.keys.max(1).into()))),
+        "add" => Command::Add(Key(below(scope.keys, draw))),
+        "remove" => Command::Remove(Key(below(scope.keys, draw))),
         "members" => Command::Members,
         "write" => Command::Write(value_of(id).cast_signed()),
         _ => Command::Read,
@@ -93,20 +93,16 @@ fn command(text: &str) -> Result<Command, String> {
 /// A reply as a script expects it.
 fn told(text: &str) -> Result<Reply, String> {
     const HELP: &str = "write `done`, `nothing`, a number such as `11`, or elements such as `x y`";
-    match text.trim() {
-        "done" => Ok(Reply::Done),
-        "nothing" => Ok(Reply::Nothing),
-        text => match text.parse() {
-            Ok(value) => Ok(Reply::Number(value)),
-            Err(_) => {
-                let elements =
-                    text.split_whitespace().map(parse_key).collect::<Result<Vec<_>, _>>();
-                let mut elements = elements.map_err(|_| HELP)?;
-                elements.sort_unstable();
-                elements.dedup();
-                if elements.is_empty() { Err(HELP.into()) } else { Ok(Reply::Members(elements)) }
-            }
-        },
+    match (text.trim(), text.trim().parse()) {
+        ("done", _) => Ok(Reply::Done),
+        ("nothing", _) => Ok(Reply::Nothing),
+        ("", _) => Err(HELP.into()),
+        (_, Ok(value)) => Ok(Reply::Number(value)),
+        (elements, Err(_)) => {
+            let elements: Result<BTreeSet<Key>, _> =
+                elements.split_whitespace().map(parse_key).collect();
+            Ok(Reply::Members(elements.map_err(|_| HELP)?.into_iter().collect()))
+        }
     }
 }
 

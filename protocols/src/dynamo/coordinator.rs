@@ -94,15 +94,11 @@ impl Dynamo {
 
     /// Finds a write of this node on the disk: its client may retry it.
     pub(super) fn resume_after_restart(&mut self, key: Key, copy: &Rc<Siblings>, write: Write) {
-        let (id, level, holders) = (write.id, write.level, NodeSet::new());
+        let id = write.id;
         self.clients.insert(id.client, Client { latest: id.number, reply: None });
         self.given.insert(key, write.dot.number);
         self.open.retain(|open, _| open.client != id.client);
-        let (stage, reports, copy) = (Stage::Store, BTreeMap::new(), copy.clone());
-        let write = Some(write);
-        let operation =
-            Operation { key, level, write, stage, reports, copy, holders, substitutes: 0 };
-        self.open.insert(id, operation);
+        self.open.insert(id, Operation::new(key, write.level, Some(write), copy.clone()));
     }
 
     pub(super) fn read_replicas(
@@ -112,13 +108,10 @@ impl Dynamo {
         key: Key,
         level: Level,
     ) {
-        let mut reports = BTreeMap::new();
+        let mut operation = Operation::new(key, level, None, Rc::default());
         if self.placement.is_replica(self.me, key) {
-            reports.insert(self.me, self.copy_of(key));
+            operation.reports.insert(self.me, self.copy_of(key));
         }
-        let (stage, copy, holders) = (Stage::Query, Rc::default(), NodeSet::new());
-        let (write, substitutes) = (None, 0);
-        let operation = Operation { key, level, write, stage, reports, copy, holders, substitutes };
         self.open.insert(id, operation);
         self.take_stock(cx, id);
         match self.open.get(&id).map(|it| it.stage) {
@@ -149,10 +142,8 @@ impl Dynamo {
         cx.write(Record::Copy { key, copy: copy.clone(), write: Some(write.clone()) });
         self.sync(cx);
         self.keep(key, copy.clone());
-        let (stage, reports, holders) =
-            (Stage::Store, BTreeMap::new(), NodeSet::from_iter([self.me]));
-        let (write, substitutes) = (Some(write), 0);
-        let operation = Operation { key, level, write, stage, reports, copy, holders, substitutes };
+        let mut operation = Operation::new(key, level, Some(write), copy);
+        operation.holders.insert(self.me);
         self.open.insert(id, operation);
         self.ask(cx, id);
         self.take_stock(cx, id);
@@ -374,6 +365,13 @@ impl Dynamo {
 }
 
 impl Operation {
+    /// A read begins with a query; a write has its result from the start.
+    fn new(key: Key, level: Level, write: Option<Write>, copy: Rc<Siblings>) -> Self {
+        let stage = if write.is_some() { Stage::Store } else { Stage::Query };
+        let (reports, holders) = (BTreeMap::new(), NodeSet::new());
+        Self { key, level, write, stage, reports, copy, holders, substitutes: 0 }
+    }
+
     fn has_answered(&self, node: NodeId) -> bool {
         match self.stage {
             Stage::Query => self.reports.contains_key(&node),

@@ -54,8 +54,7 @@ impl Dynamo {
 type Run = RunOf<ReplicatedRing>;
 
 fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
-    let nodes = run.processes();
-    nodes.map(|node: &Dynamo| &node.figures)
+    run.processes().map(|node| &node.figures)
 }
 
 pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
@@ -79,8 +78,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "lost_updates",
         about: "the share of the acknowledged writes that are lost if each stores one more than its client had read",
         gauge: Gauge::Share(|run| {
-            let nodes = run.processes();
-            let copies = nodes.flat_map(|node: &Dynamo| &node.copies);
+            let copies = run.processes().flat_map(Dynamo::copies);
             let values =
                 copies.flat_map(|(key, copy)| copy.values().values().map(|value| (*key, *value)));
             lost_updates(run.history(), values)
@@ -90,8 +88,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
         name: "still_open",
         about: "the share of the requests that their coordinators still keep at the end",
         gauge: Gauge::Share(|run| {
-            let nodes = run.processes();
-            let open = nodes.map(|node: &Dynamo| node.open.len() as u64).sum();
+            let open = run.processes().map(|node: &Dynamo| node.open.len() as u64).sum();
             (open, run.history().operations().len() as u64)
         }),
     },
@@ -150,10 +147,8 @@ pub(super) const LAWS: &[Law<ReplicatedRing>] = &[
         of: "fullest",
         source: "the spacings of random points",
         says: |_, cluster| {
-            let nodes = random(cluster)?.filter(|(_, config)| config.member);
-            Some(largest_share(
-                &nodes.map(|(_, config)| config.places_by_weight()).collect::<Vec<_>>(),
-            ))
+            let members = random(cluster)?.filter(|config| config.member);
+            Some(largest_share(&members.map(Config::places_by_weight).collect::<Vec<_>>()))
         },
     },
     Law {
@@ -172,24 +167,18 @@ pub(super) const LAWS: &[Law<ReplicatedRing>] = &[
 ];
 
 /// All nodes, if their places are drawn anew in each run. A single ring deviates from the mean of all.
-fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = (NodeId, &Config)>> {
-    let nodes = (0..cluster.size()).map(NodeId);
-    let is_random =
-        cluster.config(NodeId(0)).random_places && cluster.config(NodeId(0)).flaw.is_none();
-    is_random.then(|| nodes.map(|node| (node, cluster.config(node))))
+fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
+    let first = cluster.config(NodeId(0));
+    let configs = (0..cluster.size()).map(|node| cluster.config(NodeId(node)));
+    (first.random_places && first.flaw.is_none()).then_some(configs)
 }
 
 /// The number of equal nodes on the larger of two rings that differ in one node, if no other change can happen: the one
 /// node outside joins, or one of the members leaves.
 fn one_comes_or_goes(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
-    let places: BTreeMap<u32, usize> =
-        random(cluster)?.fold(BTreeMap::new(), |mut places, (_, config)| {
-            *places.entry(config.places_by_weight()).or_default() += 1;
-            places
-        });
-    let outside = random(cluster)?.filter(|(_, config)| !config.member).count();
-    (places.len() == 1 && outside <= 1 && world.faults.is_empty())
-        .then(|| f64::from(cluster.size()))
+    let are_equal = random(cluster)?.map(Config::places_by_weight).all_equal();
+    let outside = random(cluster)?.filter(|config| !config.member).count();
+    (are_equal && outside <= 1 && world.faults.is_empty()).then(|| f64::from(cluster.size()))
 }
 
 /// The expected share of the largest node on a ring with random places.

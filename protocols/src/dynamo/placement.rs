@@ -37,11 +37,8 @@ impl Placement {
         let ring = |members: &BTreeMap<NodeId, u32>| -> Places {
             rules::ring(members.iter().flat_map(of), config.flaw)
         };
-        let rings: Vec<Places> = [Some(&membership.members), membership.next.as_ref()]
-            .into_iter()
-            .flatten()
-            .map(ring)
-            .collect();
+        let rings = std::iter::once(&membership.members).chain(&membership.next);
+        let rings: Vec<Places> = rings.map(ring).collect();
         let (replicas, digest) = (config.replicas.get() as usize, content(&rings));
         let (gains, sloppy, flaw) = (BTreeMap::new(), config.sloppy, config.flaw);
         let mut placement = Self { membership, rings, replicas, gains, sloppy, digest, flaw };

@@ -110,10 +110,7 @@ impl fmt::Debug for Told {
         match self.values().as_deref() {
             None => f.write_str("done"),
             Some([]) => f.write_str("nothing"),
-            Some(values) => {
-                let values: Vec<String> = values.iter().map(ToString::to_string).collect();
-                f.write_str(&values.join(" and "))
-            }
+            Some(values) => f.write_str(&values.iter().join(" and ")),
         }
     }
 }

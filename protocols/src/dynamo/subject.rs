@@ -3,6 +3,7 @@
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::kv;
+use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 
 use super::figures::{LAWS, QUANTITIES};
@@ -66,13 +67,9 @@ impl Subject for ReplicatedRing {
 
 /// A random operation. A random order never removes the first node.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Ask {
-    let mut other = || {
-        let others = u64::from(scope.nodes.saturating_sub(1).max(1));
-        NodeId(1 + u32::try_from(draw.below(others)).expect("below a u32"))
-    };
     let (name, level) = match ReplicatedRing::OPERATIONS.names[operation] {
-        "add" => return Ask::Add(other()),
-        "remove" => return Ask::Remove(other()),
+        "add" => return Ask::Add(node_after(1, scope, draw)),
+        "remove" => return Ask::Remove(node_after(1, scope, draw)),
         name => split_level(name).unwrap_or((name, Level::Quorum)),
     };
     let kind = kv::OPERATIONS.names.iter().position(|known| *known == name);
@@ -91,14 +88,13 @@ fn split_level(text: &str) -> Option<(&str, Level)> {
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
     const HELP: &str = "write `put x 1`, `get x` or `delete x`, with `at one`, `at quorum` or `at all` behind it, or \
                         `add D` or `remove A`";
-    let one = |name: &str| node(name).ok_or_else(|| format!("there is no node `{name}`"));
     let (order, level) = match text.contains(" at ") {
         true => split_level(text).ok_or(HELP)?,
         false => (text, Level::Quorum),
     };
     match *order.split_whitespace().collect::<Vec<_>>() {
-        ["add", name] if order == text => one(name).map(Ask::Add),
-        ["remove", name] if order == text => one(name).map(Ask::Remove),
+        ["add", name] if order == text => parse_node(name, node).map(Ask::Add),
+        ["remove", name] if order == text => parse_node(name, node).map(Ask::Remove),
         ["put", _, _] | ["get" | "delete", _] => {
             Ok(Ask::Command { command: kv::parse_command(order)?, level })
         }
@@ -177,7 +173,7 @@ mod tests {
     #[test]
     fn random_operations_are_those_of_the_names() {
         let scope = Scope { keys: 1, nodes: 3 };
-        let id = RequestId { client: sim_core::id::ClientId(0), number: 1 };
+        let id = RequestId { client: ClientId(0), number: 1 };
         let mut chance = sim_core::rng::Key::new(1).draw();
         let drawn: Vec<String> = (0..ReplicatedRing::OPERATIONS.usual())
             .map(|kind| format!("{:?}", draw(kind, scope, id, &mut chance)))

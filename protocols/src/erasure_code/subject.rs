@@ -45,11 +45,7 @@ const POINTS: &[Point] = &[
 
 const PROPERTIES: &[Property<ErasureCode>] = &[
     Property::invariant::<Restorable>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Kv::linearizable,
-    ),
+    kv::linearizability(Kv::linearizable),
     Property::eventually::<SameCopies<_>>(
         "healed",
         "each disk that is up has its shard of the newest version of each object",

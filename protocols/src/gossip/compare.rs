@@ -90,7 +90,7 @@ mod tests {
                 to.on_message(&mut cx, NodeId(from), message);
             }
             messages.extend(cx.take_effects().into_iter().filter_map(|effect| match effect {
-                sim_core::context::Effect::Send { message, .. } => Some(message),
+                Effect::Send { message, .. } => Some(message),
                 _ => None,
             }));
             from = 1 - from;

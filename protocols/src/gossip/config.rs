@@ -78,6 +78,18 @@ pub enum Stop {
     BlindCoin,
 }
 
+impl Spread {
+    /// Whether digests push and pull, if news spreads by digests.
+    pub(super) const fn ways(self) -> Option<[bool; 2]> {
+        match self {
+            Self::Push => Some([true, false]),
+            Self::Pull => Some([false, true]),
+            Self::PushPull => Some([true, true]),
+            Self::Rumours => None,
+        }
+    }
+}
+
 impl Stop {
     /// Whether a node wants to be told that its rumour was no news.
     #[must_use]

@@ -3,6 +3,7 @@
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
 use sim_core::world::World;
+use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, GossipMap, Spread, Stop};
@@ -143,7 +144,7 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
         says: |world, cluster| {
             let config = plain(world, cluster)?;
             let Delay::Exponential { mean, max } = config.round else { return None };
-            let [push, pull] = ways(config.spread)?;
+            let [push, pull] = config.spread.ways()?;
             let is_cut = seconds(max) < 20.0 * seconds(mean);
             let rounds = rounds_at_random_times(cluster.size(), config.fanout.get(), push, pull);
             (!is_cut).then_some(rounds * seconds(mean))
@@ -155,15 +156,11 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
         says: |world, cluster| {
             let config = plain(world, cluster)?;
             let Delay::Fixed(_) = config.round else { return None };
-            let [push, pull] = ways(config.spread)?;
+            let [push, pull] = config.spread.ways()?;
             Some(rounds_together(cluster.size(), config.fanout.get(), push, pull))
         },
     },
-    Law {
-        of: "residue",
-        source: "Demers et al. 1987",
-        says: |world, cluster| missed(world, cluster),
-    },
+    Law { of: "residue", source: "Demers et al. 1987", says: missed },
     Law {
         of: "traffic",
         source: "Demers et al. 1987",
@@ -171,16 +168,6 @@ pub(super) const LAWS: &[Law<GossipMap>] = &[
         says: |world, cluster| missed(world, cluster).map(|residue| -libm::log(residue)),
     },
 ];
-
-/// Whether digests push and pull, if news spreads by digests.
-const fn ways(spread: Spread) -> Option<[bool; 2]> {
-    match spread {
-        Spread::Push => Some([true, false]),
-        Spread::Pull => Some([false, true]),
-        Spread::PushPull => Some([true, true]),
-        Spread::Rumours => None,
-    }
-}
 
 /// The residue, where nothing but rumours reaches anyone.
 fn missed(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
@@ -197,10 +184,6 @@ fn missed(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
         .then(|| residue(config.contacts.get(), config.stop.is_blind()))
         // Where each node tells one other, the rumour ends with the first that knows it.
         .filter(|residue| *residue < 0.9)
-}
-
-fn seconds(length: Duration) -> f64 {
-    length.as_nanos() as f64 / 1e9
 }
 
 /// The config of all nodes, where nothing is lost and messages take no time compared with a round.

@@ -117,12 +117,7 @@ impl Gossip {
     }
 
     fn round(&mut self, cx: &mut Context<Self>) {
-        let ways = match self.config.spread {
-            Spread::Rumours => return self.tell_rumours(cx),
-            Spread::Push => [true, false],
-            Spread::Pull => [false, true],
-            Spread::PushPull => [true, true],
-        };
+        let Some(ways) = self.config.spread.ways() else { return self.tell_rumours(cx) };
         self.compare(cx, self.config.fanout.get(), ways);
     }
 }

@@ -3,6 +3,7 @@
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::kv;
+use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
 
@@ -52,24 +53,19 @@ impl Subject for GossipMap {
 
 /// A random request. A random order never removes the first node, so that one member is left.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request {
-    let mut other = || {
-        let others = u64::from(scope.nodes.saturating_sub(1).max(1));
-        NodeId(1 + u32::try_from(draw.below(others)).expect("below a u32"))
-    };
     match GossipMap::OPERATIONS.names[operation] {
-        "add" => Request::Add(other()),
-        "remove" => Request::Remove(other()),
+        "add" => Request::Add(node_after(1, scope, draw)),
+        "remove" => Request::Remove(node_after(1, scope, draw)),
         _ => Request::Command(kv::draw(operation, scope, id, draw)),
     }
 }
 
 /// A request as a script writes it.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
-    let one = |name: &str| node(name).ok_or_else(|| format!("there is no node `{name}`"));
     let words: Vec<&str> = text.split_whitespace().collect();
     match *words.as_slice() {
-        ["add", name] => one(name).map(Request::Add),
-        ["remove", name] => one(name).map(Request::Remove),
+        ["add", name] => parse_node(name, node).map(Request::Add),
+        ["remove", name] => parse_node(name, node).map(Request::Remove),
         ["put" | "get" | "delete", ..] => kv::parse_command(text).map(Request::Command),
         _ => Err("write `put x 1`, `get x`, `delete x`, `add D` or `remove A`".into()),
     }

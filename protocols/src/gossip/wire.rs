@@ -75,9 +75,10 @@ impl Hash for Digest {
 pub type Copies = Rc<[(Item, Stored)]>;
 
 /// A message between nodes.
-#[derive(Clone, PartialEq, Eq, Hash, Named)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
     /// Compare with this what you have.
+    #[debug("Digest({digest:?})")]
     Digest {
         /// Send me what I lack.
         pull: bool,
@@ -87,12 +88,16 @@ pub enum Message {
         digest: Rc<Digest>,
     },
     /// Send me these.
+    #[debug("Wanted({:?})", _0.iter().format(", "))]
     Wanted(Rc<[Item]>),
     /// Copies that the receiver lacks.
+    #[debug("Delta({})", list(_0.iter().copied(), " = "))]
     Delta(Copies),
     /// News that the sender tells every node that it contacts.
+    #[debug("Rumours({})", list(_0.iter().copied(), " = "))]
     Rumours(Copies),
     /// These rumours were no news.
+    #[debug("Known({})", list(_0.iter().copied(), " "))]
     Known(Rc<[(Item, Version)]>),
 }
 
@@ -135,29 +140,14 @@ impl fmt::Debug for Stored {
 /// `x 3/n1, y 2/n0`
 impl fmt::Debug for Digest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        list(f, self.versions.iter().map(|(item, (version, _))| format!("{item:?} {version:?}")))
+        let versions = self.versions.iter().map(|(item, (version, _))| (*item, version));
+        f.write_str(&list(versions, " "))
     }
 }
 
-impl fmt::Debug for Message {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}(", self.name())?;
-        match self {
-            Self::Digest { digest, .. } => write!(f, "{digest:?}")?,
-            Self::Wanted(items) => list(f, items.iter().map(|item| format!("{item:?}")))?,
-            Self::Delta(copies) | Self::Rumours(copies) => {
-                list(f, copies.iter().map(|(item, stored)| format!("{item:?} = {stored:?}")))?;
-            }
-            Self::Known(versions) => {
-                list(f, versions.iter().map(|(item, version)| format!("{item:?} {version:?}")))?;
-            }
-        }
-        f.write_str(")")
-    }
-}
-
-fn list(f: &mut fmt::Formatter<'_>, parts: impl Iterator<Item = String>) -> fmt::Result {
-    write!(f, "{}", parts.format(", "))
+/// Items, each with a sign and what is said of it.
+fn list(items: impl Iterator<Item = (Item, impl fmt::Debug)>, sign: &str) -> String {
+    items.map(|(item, what)| format!("{item:?}{sign}{what:?}")).join(", ")
 }
 
 impl fmt::Debug for Record {

@@ -2,6 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::kv::{self, Command};
+use sim_protocol_parts::operations::node_after;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::{self, Store};
 
@@ -40,13 +41,9 @@ impl Subject for ShardedKv {
 
 /// A random request. A random order never removes the first server, so that the ring is not empty.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Request<Command> {
-    let mut server = |first: u32| {
-        let servers = u64::from(scope.nodes.saturating_sub(first).max(1));
-        NodeId(first + u32::try_from(draw.below(servers)).expect("below a u32"))
-    };
     match ShardedKv::OPERATIONS.names[operation] {
-        "add" => Request::Order(Order::Add(server(1))),
-        "remove" => Request::Order(Order::Remove(server(2))),
+        "add" => Request::Order(Order::Add(node_after(1, scope, draw))),
+        "remove" => Request::Order(Order::Remove(node_after(2, scope, draw))),
         _ => Request::Command(kv::draw(operation, scope, id, draw)),
     }
 }
@@ -72,11 +69,7 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<ShardedKv>] = &[
     Property::invariant::<OneAtATime>(),
     Property::invariant::<MovesLittle>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Store::linearizable,
-    ),
+    kv::linearizability(Store::linearizable),
     Property::goal::<Settled>(),
 ];
 

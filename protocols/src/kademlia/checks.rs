@@ -23,16 +23,9 @@ impl Invariant<Kademlia> for BucketsInOrder {
                 || !contacts.is_sorted_by_key(|seen| seen.at)
                 || contacts.iter().any(|seen| seen.contact == node.me)
         };
-        match node.table.buckets().iter().find(is_wrong) {
-            Some(Bucket { contacts, .. }) => {
-                let list = contacts
-                    .iter()
-                    .map(|seen| format!("{} at {}", seen.contact.node, seen.at))
-                    .join(", ");
-                Err(format!("{} has a bucket with the contacts {list}", step.node))
-            }
-            None => Ok(()),
-        }
+        let Some(bucket) = node.table.buckets().iter().find(is_wrong) else { return Ok(()) };
+        let mut list = bucket.contacts.iter().map(|it| format!("{} at {}", it.contact.node, it.at));
+        Err(format!("{} has a bucket with the contacts {}", step.node, list.join(", ")))
     }
 }
 
@@ -204,8 +197,8 @@ impl Invariant<Kademlia> for ClosestAreAsked {
     fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
-            let closest = by_distance(lookup).into_iter().take(node.config.k());
-            if let Some(open) = closest.into_iter().find(|it| it.progress != Progress::Answered) {
+            let mut closest = by_distance(lookup).into_iter().take(node.config.k());
+            if let Some(open) = closest.find(|it| it.progress != Progress::Answered) {
                 let (me, target, other) = (step.node, lookup.target, open.contact.node);
                 return Err(format!("{me} ended its lookup of {target:?} without {other}"));
             }

@@ -30,8 +30,7 @@ fn copies(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
 }
 
 fn hops(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
-    let nodes = run.processes();
-    let hops = nodes.flat_map(|node| node.hops.iter());
+    let hops = run.processes().flat_map(|node| node.hops.iter());
     hops.map(|hops| Duration::from_secs(u64::from(*hops))).collect()
 }
 

@@ -13,6 +13,11 @@ use super::wire::{Reply, Request};
 #[derive(Clone, Default, Hash, Debug)]
 pub struct OfBrokers<I>(I);
 
+impl<I: Described> Described for OfBrokers<I> {
+    const NAME: &'static str = I::NAME;
+    const ABOUT: &'static str = I::ABOUT;
+}
+
 impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
     fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
         let Some(Kraft::Broker(broker)) = step.state else { return Ok(()) };

@@ -89,26 +89,11 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<ControlledPartition>] = &[
-    Property::always::<OfBrokers<OneLeaderPerEpoch>>(
-        "one_leader_per_epoch",
-        "no two brokers lead in the same epoch",
-    ),
-    Property::always::<OfBrokers<AcknowledgedIsKept>>(
-        "acknowledged_is_kept",
-        "an acknowledged record is in the log of every later leader",
-    ),
-    Property::always::<OfBrokers<ReadIsKept>>(
-        "read_is_kept",
-        "a record that a consumer has read is in the log of every later leader",
-    ),
-    Property::always::<OfBrokers<SameBelowHighWatermark>>(
-        "same_below_high_watermark",
-        "logs agree up to the high watermark",
-    ),
-    Property::always::<OfBrokers<AppendedOnce>>(
-        "appended_once",
-        "no request has two committed records",
-    ),
+    Property::invariant::<OfBrokers<OneLeaderPerEpoch>>(),
+    Property::invariant::<OfBrokers<AcknowledgedIsKept>>(),
+    Property::invariant::<OfBrokers<ReadIsKept>>(),
+    Property::invariant::<OfBrokers<SameBelowHighWatermark>>(),
+    Property::invariant::<OfBrokers<AppendedOnce>>(),
     Property::invariant::<OnlyReplicasStore>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",

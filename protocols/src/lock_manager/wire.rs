@@ -118,7 +118,7 @@ pub enum Record {
     /// An owner has no locks any more.
     Freed(Owner),
     /// The store has seen these tokens.
-    #[debug("Fenced({})", Held(_0))]
+    #[debug("Fenced({})", listed(_0))]
     Fenced(Locks),
     /// The store executed a transaction.
     #[debug("Written({id}, {values:?})")]
@@ -140,29 +140,23 @@ impl fmt::Debug for Message {
                 write!(f, "{name}({id}, {key:?})")
             }
             Self::Acquire { id, locks, key } => {
-                write!(f, "{name}({id}, {key:?} with {})", Held(locks))
+                write!(f, "{name}({id}, {key:?} with {})", listed(locks))
             }
             Self::Granted { id, key, token } => write!(f, "{name}({id}, {key:?} {token:?})"),
             Self::Denied { id } | Self::Release { id } | Self::Fenced { id } => {
                 write!(f, "{name}({id})")
             }
-            Self::Read { id, locks } => write!(f, "{name}({id}, {})", Held(locks)),
+            Self::Read { id, locks } => write!(f, "{name}({id}, {})", listed(locks)),
             Self::Values { id, token, found } => write!(f, "{name}({id}, {token:?}: {found:?})"),
             Self::Done { id, found } => write!(f, "{name}({id}, {found:?})"),
             Self::Write { id, locks, values, .. } => {
-                write!(f, "{name}({id}, {}: {values:?})", Held(locks))
+                write!(f, "{name}({id}, {}: {values:?})", listed(locks))
             }
         }
     }
 }
 
 /// `x #3, y #4`
-struct Held<'a>(&'a Locks);
-
-impl fmt::Display for Held<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let locks: Vec<String> =
-            self.0.iter().map(|(key, token)| format!("{key:?} {token:?}")).collect();
-        f.write_str(&locks.join(", "))
-    }
+fn listed(locks: &Locks) -> String {
+    locks.iter().map(|(key, token)| format!("{key:?} {token:?}")).join(", ")
 }

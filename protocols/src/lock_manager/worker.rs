@@ -208,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_transaction_locks_one_key_after_the_other_reads_and_writes() {
-        let mut node = testing::node(sim_core::NodeId(2), None);
+        let mut node = testing::node(NodeId(2), None);
         let retry = "timer Retry(c1#7) in 50ms";
         assert_eq!(node.asked(7, APPEND()), ["-> n0 Acquire(c1#7, x)", retry]);
         assert_eq!(granted(&mut node, X, 1), ["-> n0 Acquire(c1#7, y with x #1)", retry]);
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn a_transaction_whose_client_has_gone_on_is_dropped() {
-        let mut node = testing::node(sim_core::NodeId(2), None);
+        let mut node = testing::node(NodeId(2), None);
         node.asked(7, APPEND());
         let next = node.asked(8, APPEND());
         assert_eq!(next[..2], ["cancel Retry(c1#7)", "-> n0 Release(c1#7)"]);
@@ -235,7 +235,7 @@ mod tests {
 
     #[test]
     fn a_fenced_transaction_begins_again_and_ignores_earlier_reads() {
-        let mut node = testing::node(sim_core::NodeId(2), None);
+        let mut node = testing::node(NodeId(2), None);
         node.asked(7, APPEND());
         granted(&mut node, X, 1);
         granted(&mut node, Y, 2);

@@ -3,22 +3,28 @@
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
 use sim_protocol_parts::kv::parse_key;
+use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
-use super::wire::{Reply, Request, Token, WORDS};
+use super::wire::{Reply, Request, Token};
 use super::{LockService, STORE};
 
-/// An operation of a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+/// An operation of a client. It is printed as scripts write it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Operation {
     /// Acquires a lock, writes the key, and releases the lock.
+    #[debug("update {_0:?}")]
     Update(Key),
     /// Acquires a lock, and waits for it no longer than this.
+    #[debug("acquire {_0:?}{}", _1.map_or_else(String::new, |it| format!(" within {it}")))]
     Acquire(Key, Option<Duration>),
     /// Releases a lock, once.
+    #[debug("release {_0:?}")]
     Release(Key),
     /// Writes a key, with the token of its lock.
+    #[debug("write {_0:?}")]
     Write(Key),
 }
 
@@ -192,8 +198,7 @@ impl Holder {
 }
 
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Operation {
-    let key = u32::try_from(draw.below(u64::from(scope.keys.max(1)))).expect("below a u32");
-    let key = Key(key);
+    let key = Key(below(scope.keys, draw));
     match OPERATIONS.names[operation] {
         "update" => Operation::Update(key),
         "acquire" => {
@@ -221,6 +226,16 @@ fn parse(text: &str) -> Result<Operation, String> {
     }
 }
 
+/// The replies without a token.
+const WORDS: &[Reply] = &[
+    Reply::Released,
+    Reply::NotHeld,
+    Reply::TimedOut,
+    Reply::Deadlock,
+    Reply::Written,
+    Reply::Fenced,
+];
+
 fn parse_told(text: &str) -> Result<Reply, String> {
     const HELP: &str = "write `#1 held 2` for a lock with token 1 that was acquired twice, or `released`, `not held`, \
                         `timed out`, `deadlock`, `written` or `fenced`";
@@ -228,19 +243,5 @@ fn parse_told(text: &str) -> Result<Reply, String> {
         let (token, times) = text.strip_prefix('#')?.split_once(" held ")?;
         Some(Reply::Held { token: Token(token.parse().ok()?), times: times.parse().ok()? })
     };
-    let word = WORDS.iter().find(|(word, _)| *word == text.trim()).map(|(_, reply)| *reply);
-    word.or_else(held).ok_or_else(|| HELP.into())
-}
-
-/// The format of scripts.
-impl fmt::Debug for Operation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Update(key) => write!(f, "update {key:?}"),
-            Self::Acquire(key, None) => write!(f, "acquire {key:?}"),
-            Self::Acquire(key, Some(limit)) => write!(f, "acquire {key:?} within {limit}"),
-            Self::Release(key) => write!(f, "release {key:?}"),
-            Self::Write(key) => write!(f, "write {key:?}"),
-        }
-    }
+    parse_word(text, WORDS).ok().or_else(held).ok_or_else(|| HELP.into())
 }

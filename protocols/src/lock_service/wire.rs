@@ -10,10 +10,11 @@ use super::table::Table;
 pub struct Token(pub u64);
 
 /// A client's request.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Request {
     /// Asks a manager for a lock.
+    #[debug("acquire {key:?}{}", within.map_or_else(String::new, |it| format!(" within {it}")))]
     Acquire {
         /// The key.
         key: Key,
@@ -21,11 +22,13 @@ pub enum Request {
         within: Option<Duration>,
     },
     /// Releases a lock, once.
+    #[debug("release {key:?}")]
     Release {
         /// The key.
         key: Key,
     },
     /// Asks the store to write a key.
+    #[debug("write {key:?} with {token:?}")]
     Write {
         /// The key.
         key: Key,
@@ -34,11 +37,12 @@ pub enum Request {
     },
 }
 
-/// The reply to a request.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+/// The reply to a request. It is printed as scripts write it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
     /// The client holds the lock.
+    #[debug("{token:?} held {times}")]
     Held {
         /// Its fencing token.
         token: Token,
@@ -46,28 +50,24 @@ pub enum Reply {
         times: u32,
     },
     /// The client does not hold the lock any more.
+    #[debug("released")]
     Released,
     /// The client did not hold the lock, or its lease was over. The store replies so to a client that never held it.
+    #[debug("not held")]
     NotHeld,
     /// The client did not get the lock in time.
+    #[debug("timed out")]
     TimedOut,
     /// The client was not queued: the holder of the lock waits for it, directly or through others.
+    #[debug("deadlock")]
     Deadlock,
     /// The store wrote the key.
+    #[debug("written")]
     Written,
     /// The store refused the write: the token is stale.
+    #[debug("fenced")]
     Fenced,
 }
-
-/// The replies without a token, as scripts write them.
-pub(super) const WORDS: [(&str, Reply); 6] = [
-    ("released", Reply::Released),
-    ("not held", Reply::NotHeld),
-    ("timed out", Reply::TimedOut),
-    ("deadlock", Reply::Deadlock),
-    ("written", Reply::Written),
-    ("fenced", Reply::Fenced),
-];
 
 /// The timers of a manager.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
@@ -102,28 +102,4 @@ pub enum Record {
         /// The request, which is also the new value.
         id: RequestId,
     },
-}
-
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Acquire { key, within: None } => write!(f, "acquire {key:?}"),
-            Self::Acquire { key, within: Some(limit) } => {
-                write!(f, "acquire {key:?} within {limit}")
-            }
-            Self::Release { key } => write!(f, "release {key:?}"),
-            Self::Write { key, token } => write!(f, "write {key:?} with {token:?}"),
-        }
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Self::Held { token, times } = self {
-            return write!(f, "{token:?} held {times}");
-        }
-        let word = WORDS.iter().find(|(_, reply)| reply == self);
-        f.write_str(word.map_or("", |(word, _)| word))
-    }
 }

@@ -4,6 +4,7 @@
 use sim_paxos::Ballot;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Seen;
+use sim_protocol_parts::rows::grow_to;
 
 use super::wire::{Message, Proposal, Record, Slot};
 use super::{Config, MultiPaxos, Role};
@@ -49,11 +50,7 @@ impl<C: Clone + Eq> Acceptances<C> {
         let found = (1..).map(Slot).zip(found);
         let found = found.filter_map(|(slot, proposal)| Some((slot, proposal.as_ref()?)));
         found.chain(accepted(step)).filter(move |(slot, proposal)| {
-            let row = slot.row();
-            if self.slots.len() <= row {
-                self.slots.resize_with(row + 1, Vec::new);
-            }
-            let slot = &mut self.slots[row];
+            let slot = grow_to(&mut self.slots, slot.row());
             let place = slot.iter().position(|(known, _)| known == *proposal);
             let place = place.unwrap_or_else(|| {
                 slot.push(((*proposal).clone(), NodeSet::new()));
@@ -66,7 +63,7 @@ impl<C: Clone + Eq> Acceptances<C> {
 }
 
 /// `agreement`: at most one entry is ever chosen in each slot.
-#[derive(Clone, Hash, Debug)]
+#[derive(Clone, Hash, Debug, Described)]
 pub struct Agreement<C> {
     acceptances: Acceptances<C>,
     chosen: Vec<Option<Proposal<C>>>,
@@ -81,10 +78,7 @@ impl<C: Clone + Eq> Agreement<C> {
 impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         for (slot, new) in self.acceptances.newly_chosen(step) {
-            if self.chosen.len() <= slot.row() {
-                self.chosen.resize(slot.row() + 1, None);
-            }
-            let first = self.chosen[slot.row()].get_or_insert_with(|| new.clone());
+            let first = grow_to(&mut self.chosen, slot.row()).get_or_insert_with(|| new.clone());
             if first.entry != new.entry {
                 return Err(format!("in slot {slot} {first:?} was chosen, and {new:?}"));
             }
@@ -123,7 +117,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for OneLog {
 }
 
 /// `acknowledged_is_chosen`: a client gets a reply only when its command is chosen.
-#[derive(Clone, Hash, Debug)]
+#[derive(Clone, Hash, Debug, Described)]
 pub struct AcknowledgedIsChosen<C> {
     acceptances: Acceptances<C>,
     chosen: BTreeSet<RequestId>,

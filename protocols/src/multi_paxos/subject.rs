@@ -51,17 +51,13 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<MultiPaxosKv>] = &[
-    Property {
-        name: "agreement",
-        about: "at most one entry is ever chosen in each slot",
-        check: Check::Invariant(|cluster| Box::new(Agreement::among(cluster))),
-    },
+    Property::of::<Agreement<kv::Command>>(Check::Invariant(|cluster| {
+        Box::new(Agreement::among(cluster))
+    })),
     Property::invariant::<OneLog>(),
-    Property {
-        name: "acknowledged_is_chosen",
-        about: "a client gets a reply only when its command is chosen",
-        check: Check::Invariant(|cluster| Box::new(AcknowledgedIsChosen::among(cluster))),
-    },
+    Property::of::<AcknowledgedIsChosen<kv::Command>>(Check::Invariant(|cluster| {
+        Box::new(AcknowledgedIsChosen::among(cluster))
+    })),
     Property::invariant::<CountsItsOwnBallot>(),
     Property::invariant::<PromisesAreKept>(),
     Property::of_the_history(

@@ -6,7 +6,6 @@ use sim_protocol_parts::prelude::*;
 /// The index of a place in the log, from one. Paxos decides the entry of each.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0:?}")]
-#[display("{_0}")]
 pub struct Slot(pub u64);
 
 /// An entry of the log.

@@ -89,8 +89,8 @@ impl Invariant<Mvcc> for NoFalseConflict {
         }
         for (id, reply) in step.replies() {
             let Reply::Conflict { key, start } = reply else { continue };
-            let last = self.last.get(key).into_iter().flatten().flatten();
-            if !last.into_iter().any(|(at, other)| at > start && *other != id) {
+            let mut last = self.last.get(key).into_iter().flatten().flatten();
+            if !last.any(|(at, other)| at > start && *other != id) {
                 return Err(format!(
                     "{id} was refused, and no other transaction wrote {key:?} since {start:?}"
                 ));
@@ -123,7 +123,7 @@ impl Invariant<Mvcc> for OpenSnapshotsAreKept {
                 Reply::Begun(start) => {
                     self.open.insert(id.client, (id.number, *start, step.time));
                 }
-                _ if primary.outcome(id).is_some() => drop(self.open.remove(&id.client)),
+                _ if primary.outcomes.output(id).is_some() => drop(self.open.remove(&id.client)),
                 _ => {}
             }
         }
@@ -158,7 +158,7 @@ impl Accountable for Mvcc {
                 primary.open().any(|open| open == (id.client, *start))
             }
             (Self::Primary(primary), Request::Commit { .. } | Request::Abort, reply) => {
-                primary.outcome(id) == Some(reply)
+                primary.outcomes.output(id) == Some(reply)
             }
             _ => false,
         };
@@ -201,7 +201,7 @@ impl Goal<Mvcc> for Collected {
     }
 
     fn waiting_for(&self) -> String {
-        let nodes: Vec<String> = self.waiting.nodes().map(|(node, ())| node.to_string()).collect();
-        format!("old versions are still kept by {}", nodes.join(", "))
+        let nodes = self.waiting.nodes().map(|(node, ())| node).join(", ");
+        format!("old versions are still kept by {nodes}")
     }
 }

@@ -3,48 +3,64 @@
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
 use sim_protocol_parts::kv::{self, parse_key};
+use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
 use super::wire::{Reply, Request, Timestamp, Value};
 use super::{Mvcc, PRIMARY};
 
 /// A step of a client. The first one begins a transaction.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Operation {
     /// Begins a transaction, if none is open.
+    #[debug("begin")]
     Begin,
     /// Reads a key in the transaction.
+    #[debug("get {_0:?}")]
     Get(Key),
     /// Reads a key as of a time, outside of any transaction.
+    #[debug("get {_0:?} at {}", _1.0)]
     GetAt(Key, Timestamp),
     /// Writes a key.
+    #[debug("put {_0:?} {_1}")]
     Put(Key, u64),
     /// Deletes a key.
+    #[debug("delete {_0:?}")]
     Delete(Key),
     /// Commits the transaction.
+    #[debug("commit")]
     Commit,
     /// Ends the transaction without any effect.
+    #[debug("abort")]
     Abort,
 }
 
 /// The result of a step.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Told {
     /// The transaction reads as of this time.
+    #[debug("as of {}", _0.0)]
     Began(Timestamp),
     /// The value of the key.
+    #[debug("{}", _0.map_or_else(|| "absent".into(), |it| it.to_string()))]
     Value(Value),
     /// The write will take effect with the commit, or the transaction is aborted.
+    #[debug("done")]
     Done,
     /// The transaction is committed at this time.
+    #[debug("committed at {}", _0.0)]
     Committed(Timestamp),
     /// The transaction has no effect: another one has written the same key since its start.
+    #[debug("conflict")]
     Conflict,
     /// The transaction has no effect, or the read no result: its snapshot is older than all that are kept.
+    #[debug("expired")]
     Expired,
     /// There is no commit of that time yet.
+    #[debug("early")]
     Early,
 }
 
@@ -209,8 +225,7 @@ impl Session {
 }
 
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Operation {
-    let key = u32::try_from(draw.below(u64::from(scope.keys.max(1)))).expect("below a u32");
-    let key = Key(key);
+    let key = Key(below(scope.keys, draw));
     match OPERATIONS.names[operation] {
         "get" => Operation::Get(key),
         "put" => Operation::Put(key, kv::value_of(id)),
@@ -236,54 +251,19 @@ fn parse(text: &str) -> Result<Operation, String> {
     }
 }
 
-/// The results without a number, as scripts write them.
-const WORDS: [(&str, Told); 5] = [
-    ("absent", Told::Value(None)),
-    ("done", Told::Done),
-    ("conflict", Told::Conflict),
-    ("expired", Told::Expired),
-    ("early", Told::Early),
-];
+/// The results without a number.
+const WORDS: &[Told] = &[Told::Value(None), Told::Done, Told::Conflict, Told::Expired, Told::Early];
 
 fn parse_told(text: &str) -> Result<Told, String> {
     const HELP: &str = "write a value, `absent`, `done`, `as of 3`, `committed at 4`, `conflict`, `expired` or `early`";
     let number = |text: &str| text.parse().map_err(|_| HELP.to_owned());
-    if let Some((_, told)) = WORDS.iter().find(|(word, _)| *word == text.trim()) {
-        Ok(*told)
+    if let Ok(told) = parse_word(text, WORDS) {
+        Ok(told)
     } else if let Some(time) = text.strip_prefix("as of ") {
         Ok(Told::Began(Timestamp(number(time)?)))
     } else if let Some(time) = text.strip_prefix("committed at ") {
         Ok(Told::Committed(Timestamp(number(time)?)))
     } else {
         Ok(Told::Value(Some(number(text)?)))
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Operation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Begin => f.write_str("begin"),
-            Self::Get(key) => write!(f, "get {key:?}"),
-            Self::GetAt(key, Timestamp(time)) => write!(f, "get {key:?} at {time}"),
-            Self::Put(key, value) => write!(f, "put {key:?} {value}"),
-            Self::Delete(key) => write!(f, "delete {key:?}"),
-            Self::Commit => f.write_str("commit"),
-            Self::Abort => f.write_str("abort"),
-        }
-    }
-}
-
-/// The format of scripts.
-impl fmt::Debug for Told {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Began(Timestamp(time)) => write!(f, "as of {time}"),
-            Self::Committed(Timestamp(time)) => write!(f, "committed at {time}"),
-            Self::Value(Some(value)) => write!(f, "{value}"),
-            told => {
-                f.write_str(WORDS.iter().find(|(_, it)| it == told).map_or("", |(word, _)| word))
-            }
-        }
     }
 }

@@ -51,7 +51,7 @@ fn an_open_transaction_keeps_its_versions() {
     let mut primary = node(0, None);
     primary.asked(1, commit(0, &[(X, Some(1))]));
     assert_eq!(told(&primary.asked(2, Request::Begin), 2), "Begun(@1)");
-    let other = sim_core::id::RequestId { client: sim_core::id::ClientId(1), number: 1 };
+    let other = RequestId { client: ClientId(1), number: 1 };
     primary.does(|node, cx| {
         let Mvcc::Primary(node) = node else { return };
         node.on_commit(cx, other, Timestamp(1), [(X, None)].into());

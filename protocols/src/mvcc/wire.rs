@@ -37,12 +37,14 @@ pub enum Request {
 }
 
 /// A node's reply to a client.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[non_exhaustive]
 pub enum Reply {
     /// The transaction has begun, with the snapshot of this time.
+    #[debug("Begun({_0:?})")]
     Begun(Timestamp),
     /// The value of a key at a time.
+    #[debug("Found({key:?} {at:?}: {})", value.map_or_else(|| "absent".into(), |it| it.to_string()))]
     Found {
         /// The key.
         key: Key,
@@ -52,8 +54,10 @@ pub enum Reply {
         value: Value,
     },
     /// The transaction is committed at this time.
+    #[debug("Committed({_0:?})")]
     Committed(Timestamp),
     /// The transaction has no effect: another one has written this key since its start.
+    #[debug("Conflict({key:?} since {start:?})")]
     Conflict {
         /// The key.
         key: Key,
@@ -105,23 +109,6 @@ pub enum Timer {
     /// A transaction of this client has lasted too long.
     #[debug("Age({_0})")]
     Age(ClientId),
-}
-
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Begun(at) => write!(f, "Begun({at:?})"),
-            Self::Found { key, at, value: Some(value) } => {
-                write!(f, "Found({key:?} {at:?}: {value})")
-            }
-            Self::Found { key, at, value: None } => write!(f, "Found({key:?} {at:?}: absent)"),
-            Self::Committed(at) => write!(f, "Committed({at:?})"),
-            Self::Conflict { key, start } => write!(f, "Conflict({key:?} since {start:?})"),
-            Self::Expired => f.write_str("Expired"),
-            Self::Early => f.write_str("Early"),
-            Self::Aborted => f.write_str("Aborted"),
-        }
-    }
 }
 
 impl fmt::Debug for Commit {

@@ -11,25 +11,18 @@ fn honest<'a>(step: &Step<'a, Nakamoto>) -> Option<&'a Nakamoto> {
     step.state.filter(|state| state.config().strategy == Strategy::Honest)
 }
 
-fn records<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = &'a Record> + use<'a> {
+/// The blocks that a node accepted in a step, parents first.
+fn blocks<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = &'a Rc<Block>> + use<'a> {
     step.effects.iter().filter_map(|effect| match effect {
-        Effect::Write { record } => Some(record),
+        Effect::Write { record: Record::Block(block) } => Some(block),
         _ => None,
     })
 }
 
-/// The blocks that a node accepted in a step, parents first.
-fn blocks<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = &'a Rc<Block>> + use<'a> {
-    records(step).filter_map(|record| match record {
-        Record::Block(block) => Some(block),
-        Record::Shipped(_) => None,
-    })
-}
-
 fn shipped<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = Payment> + use<'a> {
-    records(step).filter_map(|record| match record {
-        Record::Shipped(payment) => Some(*payment),
-        Record::Block(_) => None,
+    step.effects.iter().filter_map(|effect| match effect {
+        Effect::Write { record: Record::Shipped(payment) } => Some(*payment),
+        _ => None,
     })
 }
 
@@ -315,9 +308,7 @@ pub struct OneChain {
 
 impl OneChain {
     fn look(&mut self, time: Time) {
-        let mut tips = self.tips.values();
-        let first = tips.next();
-        let is_one = first.is_some() && tips.all(|tip| Some(tip) == first);
+        let is_one = self.tips.values().all_equal_value().is_ok();
         self.since = is_one.then(|| self.since.unwrap_or(time));
     }
 }

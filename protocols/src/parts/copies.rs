@@ -15,7 +15,7 @@ pub trait HasCopy: Protocol {
 }
 
 /// `same_copies`: all nodes that are up have equal replicas.
-#[derive(Clone, Hash, Debug)]
+#[derive(Clone, Hash, Debug, Described)]
 pub struct SameCopies<C> {
     nodes: BTreeMap<NodeId, C>,
     since: Option<Time>,

@@ -118,9 +118,8 @@ impl FromIterator<Dot> for Dots {
 impl fmt::Debug for Dots {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counted = self.up_to.iter().map(|(by, last)| format!("..{last}/{by}"));
-        let all: Vec<String> =
-            counted.chain(self.apart.iter().map(|dot| format!("{dot:?}"))).collect();
-        f.write_str(&all.join(" "))
+        let apart = self.apart.iter().map(|dot| format!("{dot:?}"));
+        f.write_str(&counted.chain(apart).join(" "))
     }
 }
 

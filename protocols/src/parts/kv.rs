@@ -12,6 +12,7 @@ pub use sim_core::check::linearizable::judge as linearizable;
 use sim_core::history::{Access, Reading, Value};
 
 use crate::client::MayBeRead;
+use crate::operations::below;
 
 /// A key. Printed `x`, `y`, `z`, then `k3`, `k4` and so on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -70,7 +71,8 @@ pub enum Output {
 }
 
 /// The store: one value per key.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("{values:?}")]
 pub struct Kv {
     values: BTreeMap<Key, u64>,
 }
@@ -84,6 +86,13 @@ pub const OPERATIONS: Operations<Command, Command, Output> = Operations {
     reading: |_, command, output| Some(reading(command, output)),
     ..Operations::NONE
 };
+
+/// The property `linearizable`, by a judge such as [`Kv::linearizable`].
+#[must_use]
+pub const fn linearizability<S: Subject>(judge: fn() -> subject::JudgeOf<S>) -> Property<S> {
+    let about = "every operation takes effect at one instant between its request and its answer";
+    Property::of_the_history("linearizable", about, judge)
+}
 
 impl Kv {
     /// [`linearizable`] for this store: compiled here, and not again in each protocol that uses it.
@@ -195,8 +204,7 @@ impl Command {
 /// If there is no such operation.
 #[must_use]
 pub fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
-    let key = u32::try_from(draw.below(u64::from(scope.keys.max(1)))).expect("below a u32");
-    let key = Key(key);
+    let key = Key(below(scope.keys, draw));
     match OPERATIONS.names[operation] {
         "put" => Command::Put { key, value: value_of(id) },
         "get" => Command::Get { key },
@@ -316,12 +324,6 @@ impl fmt::Debug for Key {
             2 => f.write_str("z"),
             number => write!(f, "k{number}"),
         }
-    }
-}
-
-impl fmt::Debug for Kv {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_map().entries(&self.values).finish()
     }
 }
 

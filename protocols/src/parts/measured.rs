@@ -1,8 +1,15 @@
-//! Measurements that a node makes for the quantities of a sweep.
+//! Measurements that a node makes for the quantities of a sweep, and the unit of laws.
 
 use std::ops::{Deref, DerefMut};
 
 use crate::prelude::*;
+
+/// A length in seconds.
+#[must_use]
+#[expect(clippy::float_arithmetic, reason = "a law is an expected value")]
+pub fn seconds(length: Duration) -> f64 {
+    length.as_nanos() as f64 / 1e9
+}
 
 /// Measurements of a node. Nothing that the node does depends on them, so two nodes that differ in nothing else are
 /// equal, and have the same hash.

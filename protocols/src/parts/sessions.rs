@@ -2,6 +2,7 @@
 //! it is sent (Raft dissertation §6.3).
 
 use crate::prelude::*;
+use crate::rows::grow_to;
 
 /// The latest request of each client, and its output; replicated with the state machine. One
 /// request per client is enough: a client has one operation at a time, so it never retries an
@@ -57,11 +58,8 @@ impl<O> Sessions<O> {
         if self.is_past(id) {
             return;
         }
-        let row = id.client.index();
-        if self.clients.len() <= row {
-            self.clients.resize_with(row + 1, || None);
-        }
-        self.clients[row] = Some(Session { number: id.number, output });
+        *grow_to(&mut self.clients, id.client.index()) =
+            Some(Session { number: id.number, output });
     }
 
     /// The latest request of each client, with the answer.

@@ -49,8 +49,8 @@ impl Acceptances {
     }
 }
 
-/// `agreement`: at most one value is ever chosen.
-#[derive(Clone, Hash, Debug)]
+/// `agreement`: at most one value is ever accepted by a majority in one ballot.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct Agreement {
     acceptances: Acceptances,
     chosen: Option<Proposal>,
@@ -130,10 +130,11 @@ impl Invariant<Paxos> for PromisesKept {
     }
 }
 
-/// `chosen_stays`: once a value is chosen, each proposal in a higher ballot has that value (Paxos
-/// Made Simple, P2b). A proposer that breaks this is wrong even if no majority accepts its
+/// `chosen_stays`: once a value is chosen, no other is proposed in a higher ballot.
+///
+/// See Paxos Made Simple, P2b. A proposer that breaks this is wrong even if no majority accepts its
 /// proposal.
-#[derive(Clone, Hash, Debug)]
+#[derive(Clone, Hash, Debug, Described)]
 pub struct ChosenStays {
     acceptances: Acceptances,
     proposed: BTreeMap<Ballot, Value>,
@@ -173,8 +174,8 @@ impl Invariant<Paxos> for ChosenStays {
     }
 }
 
-/// `answered_is_chosen`: each value in a reply to a client is chosen.
-#[derive(Clone, Hash, Debug)]
+/// `answered_is_chosen`: each value that a client is told is chosen.
+#[derive(Clone, Hash, Debug, Described)]
 pub struct AnsweredIsChosen {
     acceptances: Acceptances,
     chosen: BTreeSet<Value>,
@@ -223,7 +224,7 @@ impl Judge<Request, Value> for Validity {
 }
 
 /// `learned`: every learner that is up knows the chosen value.
-#[derive(Clone, Hash, Debug)]
+#[derive(Clone, Hash, Debug, Described)]
 pub struct Learned {
     learners: NodeSet,
     /// Whether each learner that is up knows the value.
@@ -300,7 +301,7 @@ mod tests {
     }
 
     fn says(message: Message) -> Effect<Paxos> {
-        Effect::Send { to: sim_core::context::Destination::One(NodeId(2)), message }
+        Effect::Send { to: Destination::One(NodeId(2)), message }
     }
 
     #[test]

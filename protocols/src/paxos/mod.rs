@@ -108,16 +108,12 @@ struct Roles {
 
 impl Roles {
     fn of(cluster: &Cluster<Config>) -> Self {
-        let [mut proposers, mut acceptors, mut learners] = [const { NodeSet::new() }; 3];
-        for node in (0..cluster.size()).map(NodeId) {
-            for role in &cluster.config(node).roles {
-                match role {
-                    Role::Proposer => proposers.insert(node),
-                    Role::Acceptor => acceptors.insert(node),
-                    Role::Learner => learners.insert(node),
-                };
-            }
-        }
+        let with = |role| {
+            let nodes = (0..cluster.size()).map(NodeId);
+            nodes.filter(|&node| cluster.config(node).roles.contains(&role)).collect()
+        };
+        let [proposers, acceptors, learners] =
+            [Role::Proposer, Role::Acceptor, Role::Learner].map(with);
         Self { proposers, acceptors, learners }
     }
 }

@@ -84,29 +84,15 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<SingleDecree>] = &[
-    Property {
-        name: "agreement",
-        about: "at most one value is ever accepted by a majority in one ballot",
-        check: Check::Invariant(|cluster| Box::new(Agreement::among(cluster))),
-    },
+    Property::of::<Agreement>(Check::Invariant(|cluster| Box::new(Agreement::among(cluster)))),
     Property::invariant::<OneValuePerBallot>(),
     Property::invariant::<PromisesKept>(),
-    Property {
-        name: "chosen_stays",
-        about: "once a value is chosen, no other is proposed in a higher ballot",
-        check: Check::Invariant(|cluster| Box::new(ChosenStays::among(cluster))),
-    },
-    Property {
-        name: "answered_is_chosen",
-        about: "each value that a client is told is chosen",
-        check: Check::Invariant(|cluster| Box::new(AnsweredIsChosen::among(cluster))),
-    },
+    Property::of::<ChosenStays>(Check::Invariant(|cluster| Box::new(ChosenStays::among(cluster)))),
+    Property::of::<AnsweredIsChosen>(Check::Invariant(|cluster| {
+        Box::new(AnsweredIsChosen::among(cluster))
+    })),
     Property::of_the_history("validity", "each value that a client is told was proposed", || {
         Box::new(Validity)
     }),
-    Property {
-        name: "learned",
-        about: "every learner that is up knows the chosen value",
-        check: Check::Goal(|cluster| Box::new(Learned::among(cluster))),
-    },
+    Property::of::<Learned>(Check::Goal(|cluster| Box::new(Learned::among(cluster)))),
 ];

@@ -17,7 +17,6 @@ pub struct Ballot {
 /// A value to agree on.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0}")]
-#[display("{self:?}")]
 pub struct Value(pub u32);
 
 /// A value, and the ballot in which it is proposed.

@@ -26,9 +26,6 @@ impl Progress {
         let Some(state) = step.state else { return (0, &[]) };
         let executions = state.executions();
         let now = (step.incarnation, executions.after, executions.done.len());
-        if self.0.is_last(step.seat.index(), now) {
-            return (now.2, &[]);
-        }
         let before = self.0.note(step.seat.index(), now);
         let known = if (before.0, before.1) == (now.0, now.1) { before.2 } else { 0 };
         (known, &executions.done[known..])
@@ -251,14 +248,8 @@ impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
 /// prepared.
 ///
 /// Each replica has a double here, which restores what the replica writes.
-#[derive(Clone, Hash, Described)]
+#[derive(Clone, Default, Hash, Described)]
 pub(super) struct PromisesAreDurable<M: Machine>(BTreeMap<NodeId, (u32, Pbft<M>)>);
-
-impl<M: Machine> Default for PromisesAreDurable<M> {
-    fn default() -> Self {
-        Self(BTreeMap::new())
-    }
-}
 
 impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {

@@ -7,13 +7,11 @@ use super::authenticator::{Sealed, Statement};
 /// A view: the period of one primary. The first is 0.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0:?}")]
-#[display("{_0}")]
 pub struct View(pub u64);
 
 /// A sequence number: a place in the order of execution. The first is 1.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[debug("{_0:?}")]
-#[display("{_0}")]
 pub struct Sequence(pub u64);
 
 /// The digest of a batch or a state. Digests do not collide.
@@ -73,7 +71,9 @@ pub struct Mark {
 }
 
 /// A batch with the primary's `PrePrepare`.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+// Votes have only the digest; the batch is shown here.
+#[debug("(view {}, seq {}: {} = {batch:?})", vote.view, vote.sequence, vote.digest)]
 pub struct Proposal<C> {
     /// The primary's `PrePrepare`.
     pub vote: Sealed<Vote>,
@@ -92,7 +92,8 @@ pub struct Certificate<C> {
 }
 
 /// A replica's message that it wants another primary, with what it knows (§4.4).
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("ViewChange(to {view}, stable {}, {} prepared)", self.stable(), prepared.len())]
 pub struct ViewChange<C> {
     /// The view that it wants.
     pub view: View,
@@ -251,14 +252,6 @@ impl<C: fmt::Debug> fmt::Debug for Batch<C> {
     }
 }
 
-impl<C: fmt::Debug> fmt::Debug for Proposal<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Votes have only the digest; the batch is shown here.
-        let (Vote { view, sequence, digest, .. }, batch) = (*self.vote, &self.batch);
-        write!(f, "(view {view}, seq {sequence}: {digest} = {batch:?})")
-    }
-}
-
 impl<C: fmt::Debug> fmt::Debug for Certificate<C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.about() {
@@ -267,12 +260,5 @@ impl<C: fmt::Debug> fmt::Debug for Certificate<C> {
             }
             None => write!(f, "({:?}, no votes)", self.batch),
         }
-    }
-}
-
-impl<C> fmt::Debug for ViewChange<C> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (stable, prepared) = (self.stable(), self.prepared.len());
-        write!(f, "ViewChange(to {}, stable {stable}, {prepared} prepared)", self.view)
     }
 }

@@ -48,23 +48,14 @@ impl Subject for PbftKv {
 
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[
-    point(
-        "get",
-        "a client believes what f + 1 replicas say alike, so one swapped reply has no effect",
-    ),
-    point(
-        "put",
-        "a client believes what f + 1 replicas say alike, so one swapped reply has no effect",
-    ),
-    point(
-        "delete",
-        "a client believes what f + 1 replicas say alike, so one swapped reply has no effect",
-    ),
-    point(
-        "cas",
-        "a client believes what f + 1 replicas say alike, so one swapped reply has no effect",
-    ),
+    point("get", OUTVOTED),
+    point("put", OUTVOTED),
+    point("delete", OUTVOTED),
+    point("cas", OUTVOTED),
 ];
+
+const OUTVOTED: &str =
+    "a client believes what f + 1 replicas say alike, so one swapped reply has no effect";
 
 const POINTS: &[Point] = &[
     point("answered_again", "a replica answered a repeated request from the client's session"),

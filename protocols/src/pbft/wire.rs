@@ -9,32 +9,46 @@ use super::statements::{
 };
 
 /// A message between nodes. Signed statements count, whichever node forwards them.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+// Votes, checkpoints, view changes and new views print their own names, and no seal.
 pub enum Message<M: Machine> {
     /// A client's request, forwarded to the primary.
+    #[debug("Request({_0:?})")]
     Request(Request<M::Command>),
     /// The primary assigns a sequence number to a batch.
+    #[debug("PrePrepare{_0:?}")]
     PrePrepare(Proposal<M::Command>),
     /// A replica votes for a batch: `Prepare` or `Commit`.
+    #[debug("{:?}", **_0)]
     Vote(Sealed<Vote>),
     /// A replica took a checkpoint.
+    #[debug("{:?}", **_0)]
     Checkpoint(Sealed<Mark>),
     /// A replica wants another primary.
+    #[debug("{:?}", ***_0)]
     ViewChange(Rc<Sealed<ViewChange<M::Command>>>),
     /// A primary begins its view.
+    #[debug("{:?}", ***_0)]
     NewView(Rc<Sealed<NewView<M::Command>>>),
     /// How far a replica is, so that others send it what it missed.
+    #[debug("Status({_0:?})")]
     Status(Status),
     /// The proof that a batch is committed.
+    #[debug("Committed{_0:?}")]
     Committed(Rc<Certificate<M::Command>>),
     /// Asks for a stable checkpoint: the log before it is discarded.
     Fetch,
     /// A stable checkpoint, with its proof.
+    #[debug("State({_0:?})")]
     State(Rc<Stable<M>>),
 }
 
 /// How far a replica is.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[debug(
+    "{}view {view}, executed {executed}, stable {stable}",
+    if *entered { "" } else { "before " }
+)]
 pub struct Status {
     /// The view that it is in or wants.
     pub view: View,
@@ -119,31 +133,5 @@ impl<M: Machine> Message<M> {
             Self::Fetch => Kind(9),
             Self::State(_) => Kind(10),
         }
-    }
-}
-
-impl<M: Machine> fmt::Debug for Message<M> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = MESSAGES[usize::from(self.kind().0)];
-        match self {
-            Self::Request(request) => write!(f, "{name}({request:?})"),
-            Self::PrePrepare(proposal) => write!(f, "{name}{proposal:?}"),
-            // These print their own names.
-            Self::Vote(vote) => fmt::Debug::fmt(&**vote, f),
-            Self::Checkpoint(mark) => fmt::Debug::fmt(&**mark, f),
-            Self::ViewChange(change) => fmt::Debug::fmt(&***change, f),
-            Self::NewView(new_view) => fmt::Debug::fmt(&***new_view, f),
-            Self::Status(status) => write!(f, "{name}({status:?})"),
-            Self::Committed(certificate) => write!(f, "{name}{certificate:?}"),
-            Self::Fetch => f.write_str(name),
-            Self::State(stable) => write!(f, "{name}({stable:?})"),
-        }
-    }
-}
-
-impl fmt::Debug for Status {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let before = if self.entered { "" } else { "before " };
-        write!(f, "{before}view {}, executed {}, stable {}", self.view, self.executed, self.stable)
     }
 }

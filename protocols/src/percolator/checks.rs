@@ -154,10 +154,7 @@ impl Goal<Percolator> for Unlocked {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self
-            .waiting
-            .nodes()
-            .map(|(node, start)| format!("{node} has locks of transaction {start:?}"));
-        told.join(", ")
+        let locks = self.waiting.nodes();
+        locks.map(|(node, start)| format!("{node} has locks of transaction {start:?}")).join(", ")
     }
 }

@@ -19,10 +19,8 @@ impl Invariant<Node> for OutputsExist {
                 Record::Forgotten(run) => drop(self.0.remove(run)),
             }
         }
-        for effect in step.effects {
-            let Effect::Send { message: Message::Collect(run, selected), .. } = effect else {
-                continue;
-            };
+        for message in step.messages() {
+            let Message::Collect(run, selected) = message else { continue };
             let stored = self.0.get(run);
             let is_missing = |it: &&Attempt| !stored.is_some_and(|stored| stored.contains(it));
             if let Some(attempt) = selected.iter().find(is_missing) {

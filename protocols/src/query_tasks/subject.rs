@@ -1,6 +1,7 @@
 //! The query engine as a subject of scenarios.
 
 use sim_core::subject::NodeByName;
+use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
 use super::checks::CountedOnce;
@@ -38,7 +39,7 @@ impl Subject for QueryTasks {
 
 /// A random query over up to 1,000 rows.
 fn draw(_: usize, _: Scope, _: RequestId, draw: &mut Draw) -> Sum {
-    Sum(u32::try_from(draw.below(1_000)).expect("below a u32") + 1)
+    Sum(below(1_000, draw) + 1)
 }
 
 fn parse(text: &str, _: NodeByName<'_>) -> Result<Sum, String> {

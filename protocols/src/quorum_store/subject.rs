@@ -57,13 +57,6 @@ const PROPERTIES: &[Property<QuorumKv>] = &[
     Property::invariant::<AnswersNeverRegress>(),
     Property::invariant::<VersionsNeverRegress>(),
     Property::invariant::<OneValuePerVersion>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Kv::linearizable,
-    ),
-    Property::eventually::<SameCopies<_>>(
-        "same_copies",
-        "all nodes that are up have equal replicas",
-    ),
+    kv::linearizability(Kv::linearizable),
+    Property::goal::<SameCopies<_>>(),
 ];

@@ -33,8 +33,7 @@ impl Configurations {
     /// The configuration that was in force at an index.
     #[must_use]
     pub fn at(&self, index: Index) -> &Rc<Members> {
-        let known = self.later.iter().rev().find(|(at, _)| *at <= index);
-        &known.unwrap_or(&self.first).1
+        &self.in_force(index).1
     }
 
     /// The configurations of which one is the last committed one, if the log is committed at least
@@ -58,9 +57,9 @@ impl Configurations {
     }
 
     /// The configuration that was in force at an index, with its own index.
-    pub(super) fn in_force(&self, index: Index) -> (Index, Rc<Members>) {
+    pub(super) fn in_force(&self, index: Index) -> &(Index, Rc<Members>) {
         let known = self.later.iter().rev().find(|(at, _)| *at <= index);
-        known.unwrap_or(&self.first).clone()
+        known.unwrap_or(&self.first)
     }
 
     /// Replaces all configurations up to an index by that of a snapshot.

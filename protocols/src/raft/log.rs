@@ -26,7 +26,6 @@ use super::members::Members;
     CustomDebug,
     Deserialize,
 )]
-#[display("{_0}")]
 #[debug("{_0:?}")]
 pub struct Term(pub u64);
 
@@ -45,7 +44,6 @@ pub struct Term(pub u64);
     CustomDebug,
     Deserialize,
 )]
-#[display("{_0}")]
 #[debug("{_0:?}")]
 pub struct Index(pub u64);
 

@@ -168,13 +168,13 @@ impl<M: Machine> Raft<M> {
         cx.reached("removed_leader_resigned");
         // Sends the new commit index to the others.
         self.replicate(cx);
-        self.role = Role::Follower;
-        self.leader = None;
         self.stop_leading(cx);
     }
 
     /// Drops the state of a leader, and waits for another one.
     pub(super) fn stop_leading(&mut self, cx: &mut Context<Self>) {
+        self.role = Role::Follower;
+        self.leader = None;
         self.reads = Pending::default();
         self.change = None;
         cx.cancel_timer(Timer::Heartbeat);

@@ -6,9 +6,9 @@
 
 use sim_protocol_parts::prelude::*;
 
+use super::Raft;
 use super::log::Term;
 use super::wire::Timer;
-use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
     /// Starts to count the members that reply within an election timeout.
@@ -36,8 +36,6 @@ impl<M: Machine> Raft<M> {
             return self.count_answers(cx);
         }
         cx.reached("lonely_leader_resigned");
-        self.role = Role::Follower;
-        self.leader = None;
         self.stop_leading(cx);
     }
 }

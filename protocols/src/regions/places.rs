@@ -19,9 +19,7 @@ impl Places {
     pub(super) fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let nodes = (0..cluster.size()).map(NodeId);
         let named: Vec<Option<u16>> = nodes.map(|node| cluster.region(node)).collect();
-        let mut regions: Vec<u16> = named.iter().copied().flatten().collect();
-        regions.sort_unstable();
-        regions.dedup();
+        let regions: Vec<u16> = named.iter().copied().flatten().sorted().dedup().collect();
         if regions.is_empty() {
             return Self::in_turn(me, cluster);
         }

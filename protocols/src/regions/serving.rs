@@ -8,6 +8,11 @@ use super::home::Until;
 use super::replica::index;
 use super::{Ask, Asked, Cx, Message, Reply, Request, Server, Shard, Version, Write};
 
+/// The reply to a write or an order.
+const fn done(version: Version) -> Reply {
+    Reply { output: Output::Done, version }
+}
+
 impl Server {
     /// A client sends a request.
     pub(super) fn ask(&mut self, cx: &mut Cx, id: RequestId, request: Request) {
@@ -59,8 +64,8 @@ impl Server {
         if !has_lease || leaves || until == Some(Until::Outcome) && waits {
             return home.wait(asked);
         }
-        let committed = replica.rows.version.length;
-        let mut pending = (committed + 1..).zip(&replica.log[index(committed)..]);
+        let committed = replica.rows.version;
+        let mut pending = (committed.length + 1..).zip(&replica.log[index(committed.length)..]);
         let pending = pending.find(|(_, entry)| entry.write.request() == Some(id));
         match (ask, pending) {
             (Ask::Get(_) | Ask::GetWithin(..), _) => match until {
@@ -71,7 +76,7 @@ impl Server {
             },
             (Ask::PutAsync(..), Some((length, entry))) => {
                 let version = Version { epoch: entry.epoch, length };
-                self.answer(cx, asked, Reply { output: Output::Done, version });
+                self.answer(cx, asked, done(version));
             }
             (_, Some(_)) => {} // A retry. The first attempt is answered when it is committed.
             (Ask::Put(key, value), None) => {
@@ -80,17 +85,13 @@ impl Server {
             (Ask::PutAsync(key, value), None) => {
                 let version = Version { epoch: replica.accepted, length: replica.length() + 1 };
                 self.append(cx, shard, Write::Put(id, key, value), None);
-                self.answer(cx, asked, Reply { output: Output::Done, version });
+                self.answer(cx, asked, done(version));
             }
             (Ask::PutBoth(one, other, value), None) => self.begin(cx, asked, (one, other), value),
-            (Ask::Move(_, to), None) if to == me => {
-                let version = replica.rows.version;
-                self.answer(cx, asked, Reply { output: Output::Done, version });
-            }
+            (Ask::Move(_, to), None) if to == me => self.answer(cx, asked, done(committed)),
             (Ask::Move(_, to), None) => self.hand_over(cx, shard, to, Some(asked)),
             (Ask::Split(key), None) if Shard(key.0) == shard => {
-                let version = replica.rows.version;
-                self.answer(cx, asked, Reply { output: Output::Done, version });
+                self.answer(cx, asked, done(committed));
             }
             (Ask::Split(key), None) => {
                 home.wait(asked);
@@ -113,7 +114,7 @@ impl Server {
                 home.wait(asked);
             }
         } else if let Some(version) = self.replica(shard).rows.written(id) {
-            self.answer(cx, asked, Reply { output: Output::Done, version });
+            self.answer(cx, asked, done(version));
         }
     }
 

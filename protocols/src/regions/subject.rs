@@ -4,6 +4,7 @@ use sim_core::history::{Access, Reading, Value};
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
+use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
 
 use super::checks::PromisesAreKept;
@@ -55,19 +56,18 @@ impl Subject for Regions {
 
 /// A random operation.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Ask {
-    let mut below = |of: u32| u32::try_from(draw.below(u64::from(of.max(1)))).expect("below a u32");
-    let key = Key(below(scope.keys));
+    let key = Key(below(scope.keys, draw));
     match Regions::OPERATIONS.names[operation] {
         "put" => Ask::Put(key, value_of(id)),
         "get" => Ask::Get(key),
         "get nearby" => Ask::GetWithin(key, BOUND),
         "put async" => Ask::PutAsync(key, value_of(id)),
-        "put both" => match below(scope.keys) {
+        "put both" => match below(scope.keys, draw) {
             other if other < key.0 => Ask::PutBoth(Key(other), key, value_of(id)),
             other if other > key.0 => Ask::PutBoth(key, Key(other), value_of(id)),
             _ => Ask::Put(key, value_of(id)),
         },
-        "move" => Ask::Move(key, NodeId(below(scope.nodes))),
+        "move" => Ask::Move(key, NodeId(below(scope.nodes, draw))),
         _ => Ask::Split(key),
     }
 }
@@ -94,7 +94,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
             Ok(Ask::GetWithin(parse_key(key)?, bound))
         }
         ["move", key, to] => {
-            let to = node(to).ok_or_else(|| format!("there is no node `{to}`"))?;
+            let to = parse_node(to, node)?;
             Ok(Ask::Move(parse_key(key)?, to))
         }
         ["split", key] => Ok(Ask::Split(parse_key(key)?)),
@@ -142,8 +142,7 @@ const QUANTITIES: &[Quantity<Regions>] = &[Quantity {
 }];
 
 fn busiest_node(run: &RunOf<Regions>) -> (u64, u64) {
-    let nodes = run.processes();
-    let served: Vec<u64> = nodes.map(|node| node.served).collect();
+    let served: Vec<u64> = run.processes().map(|node| node.served).collect();
     (served.iter().max().copied().unwrap_or(0), served.iter().sum())
 }
 

@@ -6,7 +6,7 @@ use super::wire::{Change, List, Request, Timer, key};
 use super::{Config, Discovery};
 
 /// The registry.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Registry {
     pub(super) config: Config,
     pub(super) list: List,
@@ -27,13 +27,7 @@ pub(super) struct Session {
 
 impl Registry {
     pub(super) fn new(config: Config) -> Self {
-        Self {
-            config,
-            list: List::default(),
-            renewed: BTreeMap::new(),
-            sessions: BTreeMap::new(),
-            waiting: BTreeMap::new(),
-        }
+        Self { config, ..Self::default() }
     }
 
     /// The keys of the registered services.

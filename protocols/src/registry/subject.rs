@@ -2,6 +2,7 @@
 
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::wire::{List, Message, Request, Timer};
@@ -29,11 +30,7 @@ impl Subject for ServiceDiscovery {
 const OPERATIONS: OperationsOf<ServiceDiscovery> = Operations {
     names: &["list", "watch"],
     draw: |kind, _, _, _| if kind == 0 { Request::List } else { Request::Watch },
-    parse: |text, _| match text.trim() {
-        "list" => Ok(Request::List),
-        "watch" => Ok(Request::Watch),
-        _ => Err("write `list` or `watch`".into()),
-    },
+    parse: |text, _| parse_word(text, &[Request::List, Request::Watch]),
     parse_told: |text| match text.trim() {
         "none" => Ok(List::default()),
         keys => {

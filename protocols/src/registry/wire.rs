@@ -50,8 +50,9 @@ pub(super) const fn key(service: NodeId) -> Key {
 /// The syntax of expected replies in scripts: `x,y`.
 impl fmt::Debug for List {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let keys: Vec<String> = self.0.iter().map(|key| format!("{key:?}")).collect();
-        f.write_str(if keys.is_empty() { "none" } else { "" })?;
-        f.write_str(&keys.join(","))
+        if self.0.is_empty() {
+            return f.write_str("none");
+        }
+        write!(f, "{:?}", self.0.iter().format(","))
     }
 }

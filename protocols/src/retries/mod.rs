@@ -39,6 +39,7 @@ mod wire;
 use std::num::NonZeroU32;
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::turns::in_turn;
 
 pub use self::caller::Caller;
 pub use self::checks::{BacksOff, TriesEnough};
@@ -121,10 +122,7 @@ impl Protocol for Retries {
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, Request: Request) {
         match self {
             Self::Caller(caller) => caller.on_request(cx, id),
-            Self::Service => {
-                let callers = cx.peers().into_iter().count();
-                cx.redirect(id, cx.peers().into_iter().nth(id.client.index() % callers.max(1)));
-            }
+            Self::Service => cx.redirect(id, in_turn(cx, SERVICE, id.client.index())),
         }
     }
 

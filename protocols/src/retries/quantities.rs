@@ -34,8 +34,7 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
 ];
 
 fn all(run: &RunOf<RetriedCalls>) -> impl Iterator<Item = &Statistics> {
-    let nodes = run.processes();
-    nodes.filter_map(|node| match node {
+    run.processes().filter_map(|node| match node {
         Retries::Caller(Caller { statistics, .. }) => Some(statistics),
         Retries::Service => None,
     })

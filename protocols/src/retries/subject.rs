@@ -1,6 +1,7 @@
 //! The subject `retries`: calls of a service that may be down.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::quantities::{NUMBERS, QUANTITIES};
@@ -32,15 +33,8 @@ impl Subject for RetriedCalls {
 const OPERATIONS: OperationsOf<RetriedCalls> = Operations {
     names: &["call"],
     draw: |_, _, _, _| Request,
-    parse: |text, _| match text.trim() {
-        "call" => Ok(Request),
-        _ => Err("write `call`".into()),
-    },
-    parse_told: |text| match text.trim() {
-        "answered" => Ok(Outcome::Answered),
-        "gave up" => Ok(Outcome::GaveUp),
-        _ => Err("write `answered` or `gave up`".into()),
-    },
+    parse: |text, _| parse_word(text, &[Request]),
+    parse_told: |text| parse_word(text, &[Outcome::Answered, Outcome::GaveUp]),
     ..Operations::NONE
 };
 

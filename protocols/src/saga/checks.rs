@@ -91,14 +91,10 @@ pub struct AllOrNothing {
 impl AllOrNothing {
     fn check(&self, id: RequestId) -> Result<(), String> {
         let Some(&is_booked) = self.ended.get(&id) else { return Ok(()) };
-        match (is_booked, self.seats.has(id).into_iter().find(|(_, has)| *has != is_booked)) {
-            (_, None) => Ok(()),
-            (true, Some((node, _))) => {
-                Err(format!("{id} is booked, and {node} has no seat for it"))
-            }
-            (false, Some((node, _))) => {
-                Err(format!("{id} is undone, and {node} has a seat for it"))
-            }
+        match self.seats.has(id).into_iter().find(|(_, has)| *has != is_booked) {
+            Some((node, false)) => Err(format!("{id} is booked, and {node} has no seat for it")),
+            Some((node, true)) => Err(format!("{id} is undone, and {node} has a seat for it")),
+            None => Ok(()),
         }
     }
 }
@@ -205,11 +201,9 @@ pub struct Settled {
 impl Settled {
     fn see<P: Sagas>(&mut self, step: &Step<'_, P>) {
         for id in self.seats.see(step) {
-            let seats = self.seats.has(id);
-            let is_partial = [true, false].map(|it| seats.iter().any(|(_, has)| *has == it));
-            match is_partial {
-                [true, true] => self.partial.insert(id),
-                _ => self.partial.remove(&id),
+            match self.seats.has(id).iter().map(|(_, has)| has).all_equal() {
+                true => self.partial.remove(&id),
+                false => self.partial.insert(id),
             };
         }
         self.since = self.partial.is_empty().then(|| self.since.unwrap_or(step.time));

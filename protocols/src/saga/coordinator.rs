@@ -84,11 +84,6 @@ impl Coordinator {
         self.definitions.insert(name, steps);
     }
 
-    /// The steps of a definition.
-    pub(super) fn definition(&self, name: &Name) -> Option<Vec<NodeId>> {
-        self.definitions.get(name).cloned()
-    }
-
     /// A trip is about to begin, with the steps that its definition has now.
     pub(super) fn follow(&mut self, id: RequestId, name: Name, steps: Vec<NodeId>) {
         self.kinds.insert(id, (name, steps));
@@ -235,8 +230,7 @@ impl Coordinator {
     /// Resumes all trips after a restart. Their progress is not on disk, so each starts again at
     /// the first service, or is compensated from the last.
     pub(super) fn resume(&mut self, cx: &mut Context<Saga>) {
-        let ids: Vec<RequestId> = self.trips.keys().copied().collect();
-        for &id in &ids {
+        for id in self.trips.keys().copied().collect_vec() {
             let last = self.steps(id).last().copied();
             if let (Some(trip), Some(last)) = (self.trips.get_mut(&id), last) {
                 trip.furthest = last;
@@ -244,8 +238,6 @@ impl Coordinator {
                     trip.service = last;
                 }
             }
-        }
-        for id in ids {
             cx.reached("began_again");
             self.send_request(cx, id);
         }

@@ -6,7 +6,8 @@ use sim_protocol_parts::prelude::*;
 use super::{COORDINATOR, Config, Message, Outcome, Record, Saga, Timer, Trip};
 
 /// The name of a definition.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{_0}")]
 pub struct Name(pub String);
 
 /// A client's request.
@@ -179,13 +180,11 @@ impl Protocol for Node {
             Request::Book(trip) => trip,
             // A retry: the trip has its steps.
             Request::BookAs(trip, _) if node.knows(id) => trip,
+            Request::BookAs(..) if node.has_answered(id) => return cx.reply(id, Reply::Unknown),
             Request::BookAs(trip, name) => {
-                let steps = node.definition(&name).filter(|_| !node.has_answered(id));
-                let Some(steps) = steps else {
-                    if !node.has_answered(id) {
-                        cx.persist(Entry::Unknown(id));
-                        node.answer(id);
-                    }
+                let Some(steps) = node.definitions.get(&name).cloned() else {
+                    cx.persist(Entry::Unknown(id));
+                    node.answer(id);
                     return cx.reply(id, Reply::Unknown);
                 };
                 // The record that the trip has begun follows, and both are flushed together.
@@ -244,12 +243,6 @@ impl Hash for Entry {
                 (std::mem::discriminant(self), id, name, steps).hash(state);
             }
         }
-    }
-}
-
-impl fmt::Debug for Name {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
     }
 }
 

@@ -2,7 +2,9 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::kv::parse_key;
+use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -85,8 +87,7 @@ const UNJUDGED: &[Point] = &[
 const ROLES: &[&str] = &["coordinator", "service"];
 
 fn trip(scope: Scope, draw: &mut Draw) -> Trip {
-    let day = draw.below(u64::from(scope.keys.max(1)));
-    Trip(Key(u32::try_from(day).expect("below a u32")))
+    Trip(Key(below(scope.keys, draw)))
 }
 
 fn name(draw: &mut Draw) -> Name {
@@ -123,13 +124,12 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
         ["define", name, steps] => {
             let mut services = Vec::new();
             for step in steps.split(',') {
-                match node(step) {
-                    None => return Err(format!("there is no node `{step}`")),
-                    Some(COORDINATOR) => return Err(format!("`{step}` is the coordinator")),
-                    Some(service) if services.contains(&service) => {
+                match parse_node(step, node)? {
+                    COORDINATOR => return Err(format!("`{step}` is the coordinator")),
+                    service if services.contains(&service) => {
                         return Err(format!("`{step}` performs one step of a saga"));
                     }
-                    Some(service) => services.push(service),
+                    service => services.push(service),
                 }
             }
             Ok(Request::Define(Name(name.to_owned()), services))
@@ -139,12 +139,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
 }
 
 fn parse_outcome(text: &str) -> Result<Outcome, String> {
-    match text.trim() {
-        "booked" => Ok(Outcome::Booked),
-        "sold_out" => Ok(Outcome::SoldOut),
-        "given_up" => Ok(Outcome::GivenUp),
-        _ => Err("write `booked`, `sold_out` or `given_up`".into()),
-    }
+    parse_word(text, &[Outcome::Booked, Outcome::SoldOut, Outcome::GivenUp])
 }
 
 const POINTS: &[Point] = &[

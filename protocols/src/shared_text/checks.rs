@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use sim_protocol_parts::copies::HasCopy;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::waiting::Waiting;
 
 use super::wire::{Change, Edit, Name, Reply};
 use super::{Configures, SharedText};
@@ -192,37 +193,27 @@ impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
 /// `few_tombstones`: with `collect_tombstones`, no node that is up keeps more erased letters than it shows.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FewTombstones {
-    /// The number of erased letters of each node, and of visible ones.
-    nodes: BTreeMap<NodeId, (usize, usize)>,
-    since: Option<Time>,
-}
-
-impl FewTombstones {
-    fn look(&mut self, time: Time) {
-        let are_few = self.nodes.values().all(|(erased, visible)| erased <= visible);
-        self.since = if are_few { self.since.or(Some(time)) } else { None };
-    }
+    /// The nodes that keep more, each with its numbers of erased and of visible letters.
+    many: Waiting<(usize, usize)>,
 }
 
 impl<C: Configures> Goal<SharedText<C>> for FewTombstones {
     fn observe(&mut self, step: &Step<'_, SharedText<C>>) {
         let Some(text) = step.state.map(SharedText::text) else { return };
-        self.nodes.insert(step.node, (text.tombstones(), text.visible()));
-        self.look(step.time);
+        let (erased, visible) = (text.tombstones(), text.visible());
+        self.many.see(step.time, step.node, (erased > visible).then_some((erased, visible)));
     }
 
     fn crashed(&mut self, time: Time, node: NodeId) {
-        self.nodes.remove(&node);
-        self.look(time);
+        self.many.lose(time, node);
     }
 
     fn met_since(&self) -> Option<Time> {
-        self.since
+        self.many.nobody_since()
     }
 
     fn waiting_for(&self) -> String {
-        let many = self.nodes.iter().filter(|(_, (erased, visible))| erased > visible);
-        let mut told = many.map(|(node, (erased, visible))| {
+        let mut told = self.many.nodes().map(|(node, (erased, visible))| {
             format!("{node} keeps {erased} erased letters, and shows {visible}")
         });
         told.join("; ")

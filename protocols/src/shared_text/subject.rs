@@ -2,6 +2,7 @@
 
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
@@ -66,7 +67,7 @@ const OPERATIONS: OperationsOf<WrittenTogether> = Operations {
 /// A random command of one kind. A word is a letter for its client and the number of the request,
 /// so that words differ. The fewer keys there are, the more often users type at one place.
 fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Command {
-    let at = u32::try_from(draw.below(u64::from(scope.keys.max(1)))).expect("below a u32");
+    let at = below(scope.keys, draw);
     match OPERATIONS.names[operation] {
         "type" => {
             let letter = char::from(b'a' + u8::try_from(id.client.0 % 26).expect("below 26"));

@@ -78,12 +78,14 @@ pub enum Command {
     Read,
 }
 
-/// The reply to a user.
-#[derive(Clone, PartialEq, Eq, Hash)]
+/// The reply to a user. It prints in the syntax of scripts.
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Reply {
     /// The edit is done here, and will reach the other nodes.
+    #[debug("done")]
     Done,
     /// The text.
+    #[debug("{}", if _0.is_empty() { "nothing" } else { _0 })]
     Text(String),
 }
 
@@ -138,17 +140,6 @@ impl fmt::Debug for Edit {
                 before.map_or(Ok(()), |before| write!(f, " before {before:?}"))
             }
             Change::Erase(letter) => write!(f, "{:?} erases {letter:?}", self.name),
-        }
-    }
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Reply {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Done => f.write_str("done"),
-            Self::Text(text) if text.is_empty() => f.write_str("nothing"),
-            Self::Text(text) => f.write_str(text),
         }
     }
 }

@@ -4,6 +4,7 @@
 
 use sim_core::fault::FaultKind;
 use sim_core::world::World;
+use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, Membership, Targets};
@@ -37,10 +38,6 @@ pub(super) const LAWS: &[Law<Membership>] = &[Law {
             .then(|| detection(cluster.size(), config.targets) * seconds(config.period))
     },
 }];
-
-fn seconds(length: Duration) -> f64 {
-    length.as_nanos() as f64 / 1e9
-}
 
 /// The config of all members, where nothing is lost and each acknowledgement comes in time.
 fn plain<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {

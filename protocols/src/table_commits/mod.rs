@@ -59,6 +59,7 @@ mod wire;
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{Found, Transaction};
+use sim_protocol_parts::turns::in_turn;
 
 pub use self::catalogue::Catalogue;
 pub use self::checks::{FilesExist, LinearHistory};
@@ -136,12 +137,7 @@ impl Protocol for Node {
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, transaction: Transaction) {
         match self {
             Self::Engine(engine) => engine.execute(cx, id, transaction),
-            _ => {
-                let engines = cx.peers().into_iter().filter(|node| *node > STORE);
-                let engines: Vec<NodeId> = engines.collect();
-                let turn = id.client.index().checked_rem(engines.len());
-                cx.redirect(id, turn.map(|turn| engines[turn]));
-            }
+            _ => cx.redirect(id, in_turn(cx, STORE, id.client.index())),
         }
     }
 

@@ -91,8 +91,8 @@ impl Goal<Bank> for Settled {
         let shards = self.shards.values();
         if let (0, gained) = self.sums() {
             let balances = shards.flat_map(|shard| &shard.balances);
-            let each: Vec<_> = balances.map(|(key, sum)| format!("{key:?} has {sum}")).collect();
-            return format!("the sum of all balances has changed by {gained}: {}", each.join(", "));
+            let each = balances.map(|(key, sum)| format!("{key:?} has {sum}")).join(", ");
+            return format!("the sum of all balances has changed by {gained}: {each}");
         }
         let locks = shards.flat_map(|shard| &shard.locks);
         locks.map(|(key, id)| format!("{id} locks {key:?}")).join(", ")

@@ -142,7 +142,7 @@ impl Protocol for Bank {
                 Found::Torn => Some(Found::Torn),
                 Found::Corrupt => Some(Found::Corrupt),
             });
-            self.replica(shard).restore(Recovered::new(own.collect()));
+            self.replica(shard).raft.restore(Recovered::new(own.collect()));
         }
     }
 

@@ -81,10 +81,6 @@ impl Replica {
         self.leader
     }
 
-    pub(super) fn restore(&mut self, found: Recovered<sim_raft::Record<Ledger>>) {
-        self.raft.restore(found);
-    }
-
     pub(super) fn on_raft(
         &mut self,
         cx: &mut Context<Bank>,

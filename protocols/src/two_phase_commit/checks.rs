@@ -196,7 +196,7 @@ mod tests {
     }
 
     fn says(message: Message) -> Effect<TwoPhaseCommit> {
-        Effect::Send { to: sim_core::context::Destination::Others, message }
+        Effect::Send { to: Destination::Others, message }
     }
 
     const fn settled(outcome: Outcome) -> Record {
@@ -279,7 +279,7 @@ mod tests {
         let mut goal = Resolved::default();
         goal.observe(&step(1, &participant, &[]));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
-        let mut cx = sim_core::Context::bare(NodeId(1), 3);
+        let mut cx = Context::bare(NodeId(1), 3);
         participant.on_message(&mut cx, NodeId(0), Message::Prepare(ID));
         goal.observe(&step(1, &participant, &[]));
         assert_eq!(goal.met_since(), None);

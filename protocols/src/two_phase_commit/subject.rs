@@ -1,6 +1,7 @@
 //! Two-phase commit as a subject of scenarios.
 
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -55,11 +56,7 @@ const OPERATIONS: OperationsOf<AtomicCommit> = Operations {
         };
         names.split(',').map(participant).collect::<Result<_, _>>().map(Request)
     },
-    parse_told: |text| match text.trim() {
-        "committed" => Ok(Outcome::Committed),
-        "aborted" => Ok(Outcome::Aborted),
-        _ => Err("write `committed` or `aborted`".into()),
-    },
+    parse_told: |text| parse_word(text, &[Outcome::Committed, Outcome::Aborted]),
     ..Operations::NONE
 };
 

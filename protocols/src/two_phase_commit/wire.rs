@@ -14,8 +14,9 @@ pub enum Outcome {
     Aborted,
 }
 
-/// A client's request: a transaction over these participants.
-#[derive(Clone, PartialEq, Eq, Hash)]
+/// A client's request: a transaction over these participants. It is printed in the syntax of scripts.
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[debug("transaction {}", _0.iter().format(","))]
 pub struct Request(pub NodeSet);
 
 /// A message between nodes.
@@ -83,16 +84,4 @@ pub enum Record {
     /// All participants have acknowledged a commit.
     #[debug("Ended({_0})")]
     Ended(RequestId),
-}
-
-/// The syntax of scripts.
-impl fmt::Debug for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("transaction ")?;
-        for (position, node) in self.0.iter().enumerate() {
-            let comma = if position > 0 { "," } else { "" };
-            write!(f, "{comma}{node}")?;
-        }
-        Ok(())
-    }
 }

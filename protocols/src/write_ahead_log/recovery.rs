@@ -76,9 +76,7 @@ impl WriteAheadLog {
 /// The log segments, in order.
 fn segments(found: &Files) -> Vec<u64> {
     let names = found.iter().filter_map(|(name, _)| name.strip_prefix("log."));
-    let mut segments: Vec<u64> = names.filter_map(|first| first.parse().ok()).collect();
-    segments.sort_unstable();
-    segments
+    names.filter_map(|first| first.parse().ok()).sorted_unstable().collect()
 }
 
 #[cfg(test)]

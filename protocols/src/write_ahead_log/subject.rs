@@ -48,9 +48,5 @@ const PROPERTIES: &[Property<LoggedKv>] = &[
     Property::invariant::<RecoversThePast>(),
     Property::invariant::<LogStaysShort>(),
     Property::invariant::<CoveredFilesGo>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Kv::linearizable,
-    ),
+    kv::linearizability(Kv::linearizable),
 ];

@@ -1,6 +1,7 @@
 //! The requests that a leader has to answer.
 
 use crate::prelude::*;
+use crate::rows::grow_to;
 
 /// The latest request of each client that reached a leader: the leader replies to these.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -11,11 +12,8 @@ pub struct Awaited {
 impl Awaited {
     /// Notes that a client waits for the reply of this leader.
     pub fn expect(&mut self, id: RequestId) {
-        let row = id.client.index();
-        if self.clients.len() <= row {
-            self.clients.resize(row + 1, 0);
-        }
-        self.clients[row] = self.clients[row].max(id.number);
+        let latest = grow_to(&mut self.clients, id.client.index());
+        *latest = id.number.max(*latest);
     }
 
     /// Whether its client still waits for the reply.

@@ -78,9 +78,7 @@ impl<R: Copy + Ord> StableLeader<R> {
     fn undisputed(&self) -> Option<(NodeId, R)> {
         let nodes = self.membership.of(&self.nodes);
         let highest = nodes.map(|(_, &(reign, _))| reign).max();
-        let mut leaders = self.leaders();
-        let first = leaders.next().filter(|&(_, reign)| Some(reign) == highest);
-        if leaders.next().is_none() { first } else { None }
+        self.leaders().exactly_one().ok().filter(|&(_, reign)| Some(reign) == highest)
     }
 
     fn leaders(&self) -> impl Iterator<Item = (NodeId, R)> {

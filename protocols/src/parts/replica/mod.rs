@@ -5,6 +5,7 @@ mod awaited;
 mod goals;
 
 use crate::prelude::*;
+use crate::rows::grow_to;
 
 pub use self::awaited::Awaited;
 pub use self::goals::{SameLog, StableLeader};
@@ -82,9 +83,6 @@ impl<T: Copy + Default + PartialEq> Seen<T> {
 impl<T: Clone + Default> Seen<T> {
     /// The last observation of this row.
     pub fn row(&mut self, row: usize) -> &mut T {
-        if self.0.len() <= row {
-            self.0.resize(row + 1, T::default());
-        }
-        &mut self.0[row]
+        grow_to(&mut self.0, row)
     }
 }

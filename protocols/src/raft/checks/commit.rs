@@ -3,6 +3,7 @@
 
 use sim_core::check::Shortcut;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::Seen;
 use super::node::Node;
@@ -294,14 +295,7 @@ struct Requests {
 impl Requests {
     fn insert(&mut self, id: RequestId) {
         let (row, word, bit) = Self::place(id);
-        if self.clients.len() <= row {
-            self.clients.resize(row + 1, Vec::new());
-        }
-        let words = &mut self.clients[row];
-        if words.len() <= word {
-            words.resize(word + 1, 0);
-        }
-        words[word] |= bit;
+        *grow_to(grow_to(&mut self.clients, row), word) |= bit;
     }
 
     fn contains(&self, id: RequestId) -> bool {

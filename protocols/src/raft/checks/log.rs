@@ -2,6 +2,7 @@
 
 use sim_core::check::Shortcut;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 
 use super::Seen;
 use super::node::Node;
@@ -99,10 +100,7 @@ impl LogMatching {
     /// The digest of the first log that ended with this entry. Empty logs are always equal.
     fn recorded(&mut self, last: EntryId, digest: u64) -> u64 {
         let Some(row) = last.index.row() else { return digest };
-        if self.first.len() <= row {
-            self.first.resize(row + 1, None);
-        }
-        let (term, first) = *self.first[row].get_or_insert((last.term, digest));
+        let (term, first) = *grow_to(&mut self.first, row).get_or_insert((last.term, digest));
         if term == last.term { first } else { *self.others.entry(last).or_insert(digest) }
     }
 }
