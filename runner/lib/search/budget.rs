@@ -1,4 +1,6 @@
-//! Real time that several sweeps share.
+//! Limits of real time: that which several sweeps share, and that of a search.
+
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use sim_core::Duration;
 
@@ -45,6 +47,47 @@ impl Budget {
             self.until.map_or(0, |until| until.as_nanos().saturating_sub(self.from.as_nanos()));
         let left = self.left().map_or(0, Duration::as_nanos);
         1_000 - (u128::from(left) * 1_000 / u128::from(all.max(1))).min(1_000) as u64
+    }
+}
+
+/// When a search must end: after some real time, or when the user stops it. Every thread checks it before each run.
+#[derive(Clone, Copy)]
+pub(super) struct Deadline<'a> {
+    clock: Stopwatch,
+    /// The real time that may be used.
+    time: Duration,
+    /// Set from outside to stop early.
+    stop: &'a AtomicBool,
+}
+
+impl<'a> Deadline<'a> {
+    pub(super) fn new(time: Duration, stop: &'a AtomicBool) -> Self {
+        Self { clock: Stopwatch::start(), time, stop }
+    }
+
+    /// The deadline of shrinking itself. The rest of the time is for its last question: how often the result fails.
+    pub(super) fn of_the_search(self) -> Self {
+        Self { time: Duration::from_nanos(self.time.as_nanos() / 20 * 19), ..self }
+    }
+
+    /// Whether no further run may begin.
+    pub(super) fn is_over(&self) -> bool {
+        self.is_interrupted() || self.elapsed() >= self.time
+    }
+
+    /// Whether the user stopped the search.
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
+    /// The real time that is left.
+    pub(super) fn left(&self) -> Duration {
+        Duration::from_nanos(self.time.as_nanos().saturating_sub(self.elapsed().as_nanos()))
+    }
+
+    /// The real time that was used.
+    pub(super) fn elapsed(&self) -> Duration {
+        self.clock.elapsed()
     }
 }
 

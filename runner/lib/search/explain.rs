@@ -198,7 +198,7 @@ pub(crate) fn explain(
     explanation.chains = chains(&run);
     explanation.faults = faults(&run, seen);
     known(&explanation, Some(&run));
-    if workers.is_over() {
+    if workers.deadline.is_over() {
         options.progress.over();
         return;
     }
@@ -215,24 +215,19 @@ pub(crate) fn explain(
     }
     known(&explanation, Some(&run));
     explanation.futures = futures::draw(&case);
-    explanation.is_complete = has_states && !case.workers.is_over();
+    explanation.is_complete = has_states && !case.workers.deadline.is_over();
     options.progress.over();
     known(&explanation, Some(&run));
 }
 
 fn chains(run: &Chronicle) -> Vec<Chain> {
-    let chains = run.chains().into_iter();
     let is_timeout = |id: &EventId| matches!(run.event(*id).what, What::Waited);
-    chains
-        .map(|chain| {
-            let link = if chain.links.last().is_some_and(is_timeout) {
-                Link::with_undelivered
-            } else {
-                Link::of
-            };
-            Chain { to: chain.to, links: chain.links.iter().map(|id| link(run, *id)).collect() }
-        })
-        .collect()
+    let chains = run.chains().into_iter().map(|chain| {
+        let is_unanswered = chain.links.last().is_some_and(is_timeout);
+        let link = if is_unanswered { Link::with_undelivered } else { Link::of };
+        Chain { to: chain.to, links: chain.links.iter().map(|id| link(run, *id)).collect() }
+    });
+    chains.collect()
 }
 
 /// The faults that were active at a time.

@@ -8,4 +8,5 @@ pub(crate) mod fuzz_checks;
 pub(crate) mod progress;
 pub(crate) mod shrink;
 pub mod sweep;
+mod threads;
 pub(crate) mod zoo;

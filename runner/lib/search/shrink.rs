@@ -32,9 +32,10 @@ use sim_yaml::{Node, list, map, scalar};
 
 use crate::record::outcome::Outcome;
 use crate::run::catalogue::Catalogue;
+use crate::search::budget::Deadline;
 use crate::search::progress::Spinner;
 
-use self::budget::{Budget, Deadline};
+use self::budget::Budget;
 use self::draft::Draft;
 use self::reason::{Detail, Reason};
 use self::search::Search;

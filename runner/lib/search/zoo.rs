@@ -8,9 +8,8 @@ mod search;
 mod strategy;
 
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, MutexGuard};
-use std::thread;
 
 use anyhow::{Context as _, bail};
 use sim_core::subject::Flaw;
@@ -19,7 +18,8 @@ use crate::run::catalogue::{Catalogue, Entry};
 use crate::run::prepared::Prepared;
 use crate::scenario::{ScenarioErrors, Source};
 use crate::search::progress::Tally;
-use crate::text::suggest;
+use crate::search::threads::in_parallel;
+use crate::text::{paths, suggest};
 
 pub(crate) use replies::{Swapped, swap, swaps};
 pub(crate) use search::{Found, Search};
@@ -87,23 +87,22 @@ pub(crate) fn targets(
 
 impl Target {
     fn new(catalogue: &Catalogue, flaw: &'static Flaw, folder: &Path) -> anyhow::Result<Self> {
-        let named = |name: &str| path_of(folder, name);
         let prepare = |path: &Path, overrides: &[String]| -> Result<_, ScenarioErrors> {
             let source = Source::read(path)?.with_overrides(overrides)?;
             catalogue.prepare(&source)
         };
-        let hunted_in = named(flaw.scenario);
+        let hunted_in = path_of(folder, flaw.scenario);
         if !Source::exists(&hunted_in) {
             bail!(
                 "the scenario of the flaw {} is missing: {}. Name its folder with --scenarios DIR",
                 flaw.name,
-                crate::text::paths::shown(&hunted_in)
+                paths::shown(&hunted_in)
             );
         }
         let flawed = format!("config.flaw={}", flaw.name);
         let about = || format!("cannot search for the flaw {}", flaw.name);
         let swarms = flaw.swarm.iter().flat_map(|swarm| {
-            let (path, flawed) = (named(swarm), &flawed);
+            let (path, flawed) = (path_of(folder, swarm), &flawed);
             Strategy::ALL.map(|strategy| {
                 let overrides = strategy.overrides().map(String::from);
                 let overrides: Vec<String> =
@@ -166,19 +165,15 @@ impl<'a> Hunt<'a> {
 
     /// Searches for every flaw. A search that was stopped has no result.
     pub(crate) fn run(&self) {
-        let next = AtomicUsize::new(0);
-        let search = || {
-            while let Some(&task) = self.tasks.get(next.fetch_add(1, Ordering::Relaxed)) {
-                let (place, strategy, nth) = task;
-                let target = &self.targets[place];
-                let Some(search) = target.search(strategy, nth, self.options) else { return };
-                locked(&self.progress).seen(target.flaw.name);
-                locked(&self.done).push((task, search));
-            }
+        let search = |number: usize| {
+            let task @ (place, strategy, nth) = self.tasks[number];
+            let target = &self.targets[place];
+            let search = target.search(strategy, nth, self.options)?;
+            locked(&self.progress).seen(target.flaw.name);
+            locked(&self.done).push((task, search));
+            Some(())
         };
-        thread::scope(|threads| {
-            (0..self.options.jobs).for_each(|_| drop(threads.spawn(search)));
-        });
+        in_parallel(self.options.jobs, self.tasks.len(), || search, |()| false);
     }
 
     /// The results so far, in the order of the flaws; without those for which no search has ended.

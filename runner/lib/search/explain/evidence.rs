@@ -413,11 +413,8 @@ impl<'a> Evidence<'a> {
             let candidate = found.remove(0);
             let place = |it: &Candidate| self.run.event(it.event).place;
             let may_repeat = candidate.is_record_or_reply(self.run);
-            let is_new = match chosen
-                .iter()
-                .filter(|it| it.gist == candidate.gist)
-                .collect::<Vec<_>>()[..]
-            {
+            let alike: Vec<_> = chosen.iter().filter(|it| it.gist == candidate.gist).collect();
+            let is_new = match alike[..] {
                 [] => true,
                 [first] => {
                     let is_passed_on = first.place.is_none() != candidate.place.is_none();

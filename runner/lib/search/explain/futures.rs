@@ -23,8 +23,7 @@ const MOST_EVENTS: usize = 6;
 
 /// Measures the shares; `None` if there was no time for it.
 pub(super) fn draw(case: &Case<'_>) -> Option<Futures> {
-    let Case { workers, run, past, decisions, broken, .. } = case;
-    let broken = *broken;
+    let Case { ref workers, run, ref past, ref decisions, broken } = *case;
     workers.progress.is_at(|| String::from("when the violation became inevitable"));
     // A new seed between two draws takes effect at the second one, so only the times of draws differ.
     let drawn: BTreeSet<Time> =

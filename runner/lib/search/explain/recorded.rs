@@ -30,7 +30,7 @@ impl Recorded {
                 workers.scenario.chronicle_with_lines(workers.seed, &as_it_is, has_states);
             Self { run, lines, has_states }
         };
-        let allowed = Duration::from_nanos(workers.time_left().as_nanos() / 2);
+        let allowed = Duration::from_nanos(workers.deadline.left().as_nanos() / 2);
         let (clock, all) = (Stopwatch::start(), outcome.counters.events);
         let watch = move |at: Position| match is_too_slow(clock.elapsed(), allowed, at.events, all)
         {

@@ -24,8 +24,7 @@ struct Candidate<'a> {
 /// The nearest run that passes or, if none does, the one that violates the property last.
 /// Also returns the lines of code that it takes.
 pub(super) fn nearest(case: &Case<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
-    let Case { workers, run, broken, .. } = case;
-    let broken = *broken;
+    let Case { ref workers, run, broken, .. } = *case;
     workers.progress.is_at(|| String::from("a change that prevents the violation"));
     let before = case.relevant_decisions().rev().filter(|it| it.time <= broken);
     let candidates = before.flat_map(|decision| {
@@ -213,17 +212,10 @@ fn with_length(chosen: &Chosen, nanos: u64) -> Chosen {
 /// The first event in which two runs differ.
 fn parting(run: &Chronicle, other: &Chronicle) -> Option<Parting> {
     let shown = |run: &Chronicle, id: EventId| {
-        let event = run.event(id);
-        (event.time, event.place, run.headline(id))
+        run.events.get(id.0).map(|event| (event.time, event.place, run.headline(id)))
     };
     let longest = run.events.len().max(other.events.len());
-    let id_in = |run: &Chronicle, id: EventId| (id.0 < run.events.len()).then_some(id);
-    let parted = (0..longest).map(EventId).find(|id| {
-        let both = (id_in(run, *id), id_in(other, *id));
-        !matches!(both, (Some(one), Some(two)) if shown(run, one) == shown(other, two))
-    })?;
-    Some(Parting {
-        here: id_in(run, parted).map(|id| Link::of(run, id)),
-        there: id_in(other, parted).map(|id| Link::of(other, id)),
-    })
+    let parted = (0..longest).map(EventId).find(|id| shown(run, *id) != shown(other, *id))?;
+    let link = |run: &Chronicle| (parted.0 < run.events.len()).then(|| Link::of(run, parted));
+    Some(Parting { here: link(run), there: link(other) })
 }

@@ -28,9 +28,9 @@ pub(super) enum Step {
 impl Draft {
     /// The scenario of a text that was read before.
     pub(super) fn new(text: &str, seed: u64) -> Self {
-        let mut draft = Self { tree: tree_of(text), seed };
-        draft.resolve_aliases();
-        draft
+        let mut tree = tree_of(text);
+        each_node(&mut tree, &mut resolve_alias);
+        Self { tree, seed }
     }
 
     /// The same with another seed.
@@ -122,8 +122,7 @@ impl Draft {
 
     /// The length of a run.
     pub(super) fn lasting(&self) -> Duration {
-        let text = self.text_at(&path(&["run", "for"]));
-        text.and_then(|text| text.parse().ok()).unwrap_or(Duration::ZERO)
+        length(self.at(&path(&["run", "for"]))).unwrap_or(Duration::ZERO)
     }
 
     /// The same with runs of this length.
@@ -157,10 +156,7 @@ impl Draft {
         let mut tidy = self;
         for list in ["script", "faults"] {
             let mut items = tidy.list(list).to_vec();
-            items.sort_by_key(|item| {
-                let at = item.get("at").and_then(Node::text);
-                at.and_then(|at| at.parse::<Duration>().ok())
-            });
+            items.sort_by_key(|item| length(item.get("at")));
             tidy = tidy.with_list(list, items);
         }
         let nodes = tidy.list("nodes").iter();
@@ -186,17 +182,6 @@ impl Draft {
 
     /// The same with nodes and clients renamed everywhere.
     pub(super) fn renamed(&self, names: &BTreeMap<String, String>) -> Self {
-        fn rename(node: &mut Node, names: &BTreeMap<String, String>) {
-            match &mut node.value {
-                Value::Null => {}
-                Value::Scalar { text, .. } => *text = words(text, names),
-                Value::List(items) => items.iter_mut().for_each(|item| rename(item, names)),
-                Value::Map(entries) => entries.iter_mut().for_each(|(key, value)| {
-                    rename(key, names);
-                    rename(value, names);
-                }),
-            }
-        }
         fn words(text: &str, names: &BTreeMap<String, String>) -> String {
             let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
             // `->` is not part of a name, though `-` may be.
@@ -211,39 +196,51 @@ impl Draft {
             }
             renamed.replace('\u{1}', "->")
         }
+        let mut rename = |node: &mut Node| {
+            if let Value::Scalar { text, .. } = &mut node.value {
+                *text = words(text, names);
+            }
+        };
         let mut draft = self.clone();
         for section in ["nodes", "groups", "faults", "script", "schedule"] {
             if let Some(node) = draft.tree.get_mut(section) {
-                rename(node, names);
+                each_node(node, &mut rename);
             }
         }
-        if let Some(core) = draft.tree.get_mut("expect").and_then(|it| it.get_mut("core")) {
-            rename(core, names);
-        }
-        if let Some(links) = draft.tree.get_mut("network").and_then(|it| it.get_mut("links")) {
-            rename(links, names);
+        for (section, key) in [("expect", "core"), ("network", "links")] {
+            if let Some(node) = draft.tree.get_mut(section).and_then(|it| it.get_mut(key)) {
+                each_node(node, &mut rename);
+            }
         }
         draft
     }
+}
 
-    /// Replaces aliases by their values, so that a change at one place changes no other.
-    fn resolve_aliases(&mut self) {
-        fn own(node: &mut Node) {
-            node.borrowed = false;
-            node.span = 0..0;
-            match &mut node.value {
-                Value::List(items) => items.iter_mut().for_each(own),
-                Value::Map(entries) => entries.iter_mut().for_each(|(key, value)| {
-                    own(key);
-                    own(value);
-                }),
-                // The writer restores the quotes that are needed.
-                Value::Scalar { text, quoted } => *quoted &= !is_a_word(text),
-                Value::Null => {}
-            }
-        }
-        own(&mut self.tree);
+/// Changes a value, and all keys and values below it.
+fn each_node(node: &mut Node, change: &mut impl FnMut(&mut Node)) {
+    change(node);
+    match &mut node.value {
+        Value::List(items) => items.iter_mut().for_each(|item| each_node(item, change)),
+        Value::Map(entries) => entries.iter_mut().for_each(|(key, value)| {
+            each_node(key, change);
+            each_node(value, change);
+        }),
+        Value::Null | Value::Scalar { .. } => {}
     }
+}
+
+/// Makes an alias a value of its own, so that a change at one place changes no other.
+fn resolve_alias(node: &mut Node) {
+    (node.borrowed, node.span) = (false, 0..0);
+    if let Value::Scalar { text, quoted } = &mut node.value {
+        // The writer restores the quotes that are needed.
+        *quoted &= !is_a_word(text);
+    }
+}
+
+/// The length or the time that a value gives.
+pub(super) fn length(node: Option<&Node>) -> Option<Duration> {
+    node?.text()?.parse().ok()
 }
 
 /// A path of keys.
@@ -296,16 +293,10 @@ fn put(node: &mut Node, path: &[Step], value: Option<Node>) {
                 node.set(key, None);
             }
         }
-        (Step::Entry(entry), Value::List(items)) if rest.is_empty() => match value {
-            Some(value) if *entry < items.len() => items[*entry] = value,
-            None if *entry < items.len() => drop(items.remove(*entry)),
-            _ => {}
+        (Step::Entry(entry), Value::List(items)) if *entry < items.len() => match value {
+            None if rest.is_empty() => drop(items.remove(*entry)),
+            value => put(&mut items[*entry], rest, value),
         },
-        (Step::Entry(entry), Value::List(items)) => {
-            if let Some(below) = items.get_mut(*entry) {
-                put(below, rest, value);
-            }
-        }
         _ => {}
     }
 }

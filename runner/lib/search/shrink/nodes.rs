@@ -164,7 +164,7 @@ mod tests {
 
     use super::*;
     use crate::run::catalogue::Catalogue;
-    use crate::search::shrink::budget::Deadline;
+    use crate::search::budget::Deadline;
     use crate::search::shrink::reason::Reason;
 
     const TEXT: &str = "\

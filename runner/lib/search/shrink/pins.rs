@@ -9,7 +9,7 @@ use sim_yaml::Node;
 use crate::record::spelt_out::Cut;
 use crate::scenario::schedule_entry::{as_node, mid_step_crash};
 
-use super::draft::Draft;
+use super::draft::{Draft, length};
 use super::search::Search;
 use super::settings::{MOST_LENGTHS, without_chance};
 use super::trial::Seeds;
@@ -113,6 +113,5 @@ fn crash(cut: &Cut, lasting: Option<Duration>) -> Node {
 }
 
 fn time(node: Option<&Node>) -> Option<Time> {
-    let length: Duration = node.and_then(Node::text)?.parse().ok()?;
-    Some(Time::ZERO + length)
+    Some(Time::ZERO + length(node)?)
 }

@@ -1,15 +1,12 @@
 //! The best scenario so far, and the search for a better one. All cores try candidates, and the first failing one in
 //! order is taken, whichever thread ends first.
 
-use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::thread;
-
 use crate::record::outcome::Outcome;
+use crate::search::budget::Deadline;
 use crate::search::progress::Spinner;
+use crate::search::threads::in_parallel;
 
-use super::budget::{Budget, Deadline};
+use super::budget::Budget;
 use super::draft::{Draft, Path};
 use super::size::Size;
 use super::trial::{Judge, Seeds, Trial};
@@ -54,8 +51,7 @@ impl Search<'_> {
         count: usize,
         candidate: impl Fn(usize) -> Option<Draft> + Sync,
     ) -> Option<usize> {
-        let seeds = self.seeds;
-        self.first_on(seeds, count, candidate)
+        self.first_on(self.seeds, count, candidate)
     }
 
     /// Takes a single candidate, if it fails as it must.
@@ -75,19 +71,16 @@ impl Search<'_> {
         candidate: impl Fn(usize) -> Option<Draft> + Sync,
     ) -> Option<usize> {
         let trials = self.attempt(seeds, count, &candidate, true);
-        let mut taken = None;
-        for (number, trial) in trials {
+        for (number, trial) in trials.into_iter().enumerate() {
             if !self.budget.take(trial.runs) {
                 break;
             }
             if let Some(outcome) = trial.failed {
-                taken = Some((number, outcome));
-                break;
+                self.take(candidate(number)?, outcome);
+                return Some(number);
             }
         }
-        let (number, outcome) = taken?;
-        self.take(candidate(number)?, outcome);
-        Some(number)
+        None
     }
 
     /// Takes the seed of the same scenario whose run has the fewest events.
@@ -97,7 +90,7 @@ impl Search<'_> {
         let count = usize::try_from(others).unwrap_or(usize::MAX);
         let trials = self.attempt(Seeds::Own, count, &candidate, false);
         let mut shortest: Option<Outcome> = None;
-        for (_, trial) in trials {
+        for trial in trials {
             if !self.budget.take(trial.runs) {
                 break;
             }
@@ -105,11 +98,9 @@ impl Search<'_> {
             let than = events(shortest.as_ref().unwrap_or(&self.outcome));
             shortest = trial.failed.filter(|outcome| events(outcome) < than).or(shortest);
         }
-        let is_shorter = shortest.is_some();
-        if let Some(outcome) = shortest {
-            self.take(self.best.clone(), outcome);
-        }
-        is_shorter
+        let Some(outcome) = shortest else { return false };
+        self.take(best, outcome);
+        true
     }
 
     fn take(&mut self, draft: Draft, outcome: Outcome) {
@@ -124,38 +115,23 @@ impl Search<'_> {
 
     /// Tries candidates in parallel. No candidate is skipped before one that was tried.
     fn attempt(
-        &mut self,
+        &self,
         seeds: Seeds,
         count: usize,
         candidate: &(impl Fn(usize) -> Option<Draft> + Sync),
         first_only: bool,
-    ) -> BTreeMap<usize, Trial> {
+    ) -> Vec<Trial> {
         self.progress.tried(self.budget.spent(), self.deadline.elapsed());
         self.note();
-        let next = AtomicUsize::new(0);
-        let enough = AtomicUsize::new(usize::MAX);
-        let trials = Mutex::new(BTreeMap::new());
         let (judge, budget) = (&self.judge, &self.budget);
-        let work = || {
-            while !budget.is_over() {
-                let number = next.fetch_add(1, Ordering::Relaxed);
-                if number >= count || number > enough.load(Ordering::Relaxed) {
-                    break;
-                }
-                let trial = match candidate(number) {
-                    Some(draft) => judge.attempt(&draft, seeds),
-                    None => Trial { runs: 0, failed: None },
-                };
-                if trial.failed.is_some() && first_only {
-                    enough.fetch_min(number, Ordering::Relaxed);
-                }
-                trials.lock().unwrap_or_else(PoisonError::into_inner).insert(number, trial);
-            }
+        let attempt = |number| {
+            (!budget.is_over()).then(|| match candidate(number) {
+                Some(draft) => judge.attempt(&draft, seeds),
+                None => Trial { runs: 0, failed: None },
+            })
         };
-        match self.jobs.min(count) {
-            0 | 1 => work(),
-            jobs => thread::scope(|threads| (0..jobs).for_each(|_| drop(threads.spawn(work)))),
-        }
-        trials.into_inner().unwrap_or_else(PoisonError::into_inner)
+        let is_enough = |trial: &Trial| first_only && trial.failed.is_some();
+        let trials = in_parallel(self.jobs, count, || attempt, is_enough);
+        trials.into_iter().map_while(|trial| trial).collect()
     }
 }

@@ -2,9 +2,9 @@
 
 use sim_core::Duration;
 use sim_core::chance::Delay;
-use sim_yaml::{Node, scalar};
+use sim_yaml::Node;
 
-use super::draft::{Draft, Path, Step};
+use super::draft::{Draft, Path, Step, entry, length};
 use super::search::Search;
 use super::times::rounder;
 
@@ -98,43 +98,31 @@ fn settings(draft: &Draft) -> Vec<Path> {
     let mut found: Vec<Path> =
         ["ties", "limits", "groups", "clock"].map(|name| vec![key(name)]).into();
     found.retain(|path| draft.at(path).is_some());
+    // A setting comes after its parts.
+    let mut add = |path: Path, value: &Node| {
+        let parts = value.entries().iter().map(|(part, _)| key(part.text().unwrap_or_default()));
+        found.extend(parts.map(|part| [&path[..], &[part]].concat()));
+        found.push(path);
+    };
     for section in ["network", "disk", "config", "clients"] {
-        let Some(node) = draft.get(section) else { continue };
-        for (name, value) in node.entries() {
+        for (name, value) in draft.get(section).map_or(&[][..], Node::entries) {
             let name = name.text().unwrap_or_default();
-            let path = vec![key(section), key(name)];
             // Without them messages take no time, or the clients and the flaw are undefined.
-            if ["latency", "flaw", "count", "rate", "think"].contains(&name) {
-                continue;
-            }
-            for (below, _) in value.entries() {
-                let below = below.text().unwrap_or_default();
-                found.push(vec![key(section), key(name), key(below)]);
-            }
-            found.push(path);
-        }
-    }
-    for (number, node) in draft.list("nodes").iter().enumerate() {
-        for name in ["clock", "config", "region", "start"] {
-            if let Some(value) = node.get(name) {
-                let path = vec![key("nodes"), Step::Entry(number), key(name)];
-                for (below, _) in value.entries() {
-                    found.push([&path[..], &[key(below.text().unwrap_or_default())]].concat());
-                }
-                found.push(path);
+            if !["latency", "flaw", "count", "rate", "think"].contains(&name) {
+                add(vec![key(section), key(name)], value);
             }
         }
     }
-    for (number, fault) in draft.list("faults").iter().enumerate() {
-        for name in ["mid_step", "regardless", "until", "loss", "duplicate", "reorder"] {
-            if fault.get(name).is_some() {
-                found.push(vec![key("faults"), Step::Entry(number), key(name)]);
+    let of_entries: [(&str, &[&str]); 3] = [
+        ("nodes", &["clock", "config", "region", "start"]),
+        ("faults", &["mid_step", "regardless", "until", "loss", "duplicate", "reorder"]),
+        ("script", &["expect"]),
+    ];
+    for (list, names) in of_entries {
+        for (number, item) in draft.list(list).iter().enumerate() {
+            for (name, value) in names.iter().filter_map(|name| Some((name, item.get(name)?))) {
+                add(entry(list, number, name), value);
             }
-        }
-    }
-    for (number, line) in draft.list("script").iter().enumerate() {
-        if line.get("expect").is_some() {
-            found.push(vec![key("script"), Step::Entry(number), key("expect")]);
         }
     }
     found
@@ -161,7 +149,7 @@ fn delay(node: &Node) -> Option<Delay> {
     if let Some(text) = node.text() {
         return text.parse().ok();
     }
-    let part = |key: &str| node.get(key)?.text()?.parse::<Duration>().ok();
+    let part = |key: &str| length(node.get(key));
     let max = part("max").unwrap_or(Duration::MAX);
     match (part("mean"), part("median"), part("p99")) {
         (Some(mean), None, None) => Some(Delay::Exponential { mean, max }),
@@ -199,7 +187,7 @@ pub(super) fn without_chance(draft: &Draft, which: usize) -> Draft {
     for (path, delay) in ranges(draft) {
         let lengths = lengths(delay);
         let length = lengths[which.min(lengths.len() - 1)];
-        fixed = fixed.with_at(&path, Some(scalar(length.to_string())));
+        fixed = fixed.with_text(&path, length.to_string());
     }
     let by_chance = ["loss", "duplicate", "reorder", "lose_unsynced", "torn_write"];
     for section in ["network", "disk", "faults"] {

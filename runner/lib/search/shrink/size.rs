@@ -1,7 +1,6 @@
 //! The size of a failing run: how much a reader has to keep in mind.
 
-use sim_core::Duration;
-use sim_core::Time;
+use sim_core::{Duration, Time};
 
 use crate::record::outcome::Outcome;
 use crate::text::durations::rough;
@@ -29,11 +28,9 @@ impl Size {
     pub(super) fn of(draft: &Draft, outcome: &Outcome) -> Self {
         let schedule = draft.list("schedule");
         let crashes = schedule.iter().filter(|entry| entry.get("crash").is_some()).count();
-        let operations = &outcome.operations;
-        let requests = operations.latencies.len() as u64 + operations.refused + operations.unknown;
         Self {
             faults: (draft.list("faults").len() + crashes) as u64,
-            requests,
+            requests: outcome.operations.count(),
             nodes: draft.list("nodes").len() as u64,
             decisions: (schedule.len() - crashes) as u64,
             time: outcome.ended.since(Time::ZERO),

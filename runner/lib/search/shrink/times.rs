@@ -3,7 +3,7 @@
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
-use super::draft::{Draft, Path, entry, path};
+use super::draft::{Draft, Path, entry, length, path};
 use super::search::Search;
 
 /// Ends the run earlier.
@@ -20,9 +20,8 @@ pub(super) fn end_sooner(search: &mut Search<'_>) -> bool {
         let best = search.best.clone();
         let over = if search.judge.must_recover() { last_end(&best) } else { 0 };
         ends.retain(|&sooner| sooner > over && sooner < end);
-        let taken = search
-            .first(ends.len(), |number| Some(ending_at(&best, Duration::from_nanos(ends[number]))));
-        if taken.is_none() {
+        let sooner = |number: usize| Some(ending_at(&best, Duration::from_nanos(ends[number])));
+        if search.first(ends.len(), sooner).is_none() {
             break;
         }
         changed = true;
@@ -62,29 +61,36 @@ pub(super) fn ending_at(draft: &Draft, end: Duration) -> Draft {
     draft.lasting_for(end)
 }
 
-/// Shortens the time between two faults or requests.
-pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
-    let mut changed = false;
-    let mut number = 0;
+/// Tries to move each time of the scenario, in order. `attempt` gets the previous time, and the one to move.
+fn each_instant(
+    search: &mut Search<'_>,
+    attempt: impl Fn(&mut Search<'_>, u64, u64) -> Option<usize>,
+) -> bool {
+    let (mut changed, mut number) = (false, 0_usize);
     loop {
         let times = instants(&search.best);
         let Some(&at) = times.get(number).filter(|_| !search.is_over()) else { return changed };
         let before = number.checked_sub(1).map_or(0, |before| times[before]);
-        let gap = at - before;
-        let mut gaps = GAPS.to_vec();
-        gaps.extend([gap / MILLI / 2, gap / MILLI * 3 / 4]);
-        gaps.sort_unstable();
-        gaps.dedup();
-        let mut gaps: Vec<u64> = gaps.into_iter().map(|millis| millis * MILLI).collect();
-        gaps.retain(|&shorter| shorter < gap);
-        let best = search.best.clone();
-        let taken = search.first(gaps.len(), |candidate| {
-            let sooner = gap - gaps[candidate];
-            Some(moved(&best, |time| if time >= at { time - sooner } else { time }))
-        });
-        changed |= taken.is_some();
+        changed |= attempt(search, before, at).is_some();
         number += 1;
     }
+}
+
+/// Shortens the time between two faults or requests.
+pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
+    each_instant(search, |search, before, at| {
+        let gap = at - before;
+        let gaps = GAPS.into_iter().chain([gap / MILLI / 2, gap / MILLI * 3 / 4]);
+        let mut gaps: Vec<u64> = gaps.map(|millis| millis * MILLI).collect();
+        gaps.retain(|&shorter| shorter < gap);
+        gaps.sort_unstable();
+        gaps.dedup();
+        let best = search.best.clone();
+        search.first(gaps.len(), |candidate| {
+            let sooner = gap - gaps[candidate];
+            Some(moved(&best, |time| if time >= at { time - sooner } else { time }))
+        })
+    })
 }
 
 /// Round gaps, in milliseconds.
@@ -92,19 +98,12 @@ const GAPS: [u64; 12] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 1_000];
 
 /// Rounds the times of faults and requests.
 pub(super) fn round(search: &mut Search<'_>) -> bool {
-    let mut changed = false;
-    let mut number = 0;
-    loop {
-        let times = instants(&search.best);
-        let Some(&at) = times.get(number).filter(|_| !search.is_over()) else { return changed };
-        number += 1;
-        let better = rounder(at);
-        let best = search.best.clone();
-        let taken = search.first(better.len(), |candidate| {
+    each_instant(search, |search, _, at| {
+        let (better, best) = (rounder(at), search.best.clone());
+        search.first(better.len(), |candidate| {
             Some(moved(&best, |time| if time == at { better[candidate] } else { time }))
-        });
-        changed |= taken.is_some();
-    }
+        })
+    })
 }
 
 /// Leaves as much time after the violation as before it, or at least rounds up the end of the run. Once the bug is
@@ -184,10 +183,6 @@ fn moved(draft: &Draft, to: impl Fn(u64) -> u64) -> Draft {
 
 fn nanos_at(draft: &Draft, place: &Path) -> Option<u64> {
     length(draft.at(place)).map(Duration::as_nanos)
-}
-
-fn length(node: Option<&Node>) -> Option<Duration> {
-    node.and_then(Node::text).and_then(|text| text.parse().ok())
 }
 
 const MILLI: u64 = 1_000_000;

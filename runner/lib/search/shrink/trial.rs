@@ -9,8 +9,8 @@ use crate::record::outcome::{Outcome, Verdict};
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::{Notes, Prepared, Worker};
 use crate::scenario::Source;
+use crate::search::budget::Deadline;
 
-use super::budget::Deadline;
 use super::draft::Draft;
 use super::reason::{Detail, Reason};
 

@@ -4,9 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::thread;
+use std::sync::atomic::Ordering;
 
 use anyhow::Context as _;
 use sim_core::subject::Point;
@@ -16,6 +14,7 @@ use crate::record::outcome::Verdict;
 use crate::run::catalogue::{Catalogue, Entry};
 use crate::run::prepared::Prepared;
 use crate::scenario::Source;
+use crate::search::threads::in_parallel;
 
 /// The runs of a protocol in which a reply is swapped.
 pub(crate) struct Swaps {
@@ -67,18 +66,9 @@ pub(crate) fn swaps(
 
 /// Swaps replies in so many runs of each protocol. Protocols whose runs were stopped have no results.
 pub(crate) fn swap(swaps: &[Swaps], runs: u64, options: &ZooOptions<'_>) -> Vec<Swapped> {
-    let (next, done) = (AtomicUsize::new(0), Mutex::new(BTreeMap::new()));
-    let work = || {
-        loop {
-            let place = next.fetch_add(1, Ordering::Relaxed);
-            let Some(one) = swaps.get(place) else { return };
-            let Some(swapped) = one.run(runs, options) else { return };
-            done.lock().unwrap_or_else(PoisonError::into_inner).insert(place, swapped);
-        }
-    };
-    thread::scope(|threads| (0..options.jobs).for_each(|_| drop(threads.spawn(work))));
-    let done = done.into_inner().unwrap_or_else(PoisonError::into_inner);
-    done.into_values().flatten().collect()
+    let swap = |place: usize| swaps[place].run(runs, options);
+    let swapped = in_parallel(options.jobs, swaps.len(), || swap, |_| false);
+    swapped.into_iter().flatten().flatten().collect()
 }
 
 impl Swaps {

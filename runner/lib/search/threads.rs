@@ -1,0 +1,41 @@
+//! Numbered tasks on several threads, with results that do not depend on which thread ends first.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
+use std::thread;
+
+/// Does the tasks `0..count` on at most `jobs` threads, and returns their results in this order, up to the first one that
+/// `is_enough`.
+///
+/// `worker` is called once on each thread, and returns the function that does a task there. If that returns `None`, its
+/// thread takes no further task; a task that was not done has `None` as its result.
+pub(super) fn in_parallel<R: Send, W: FnMut(usize) -> Option<R>>(
+    jobs: usize,
+    count: usize,
+    worker: impl Fn() -> W + Sync,
+    is_enough: impl Fn(&R) -> bool + Sync,
+) -> Vec<Option<R>> {
+    let (next, end) = (AtomicUsize::new(0), AtomicUsize::new(count));
+    let results: Mutex<Vec<Option<R>>> = Mutex::new((0..count).map(|_| None).collect());
+    let work = || {
+        let mut worker = worker();
+        loop {
+            let number = next.fetch_add(1, Ordering::Relaxed);
+            if number >= end.load(Ordering::Relaxed) {
+                return;
+            }
+            let Some(result) = worker(number) else { return };
+            if is_enough(&result) {
+                end.fetch_min(number + 1, Ordering::Relaxed);
+            }
+            results.lock().unwrap_or_else(PoisonError::into_inner)[number] = Some(result);
+        }
+    };
+    match jobs.min(count) {
+        0 | 1 => work(),
+        jobs => thread::scope(|threads| (0..jobs).for_each(|_| drop(threads.spawn(work)))),
+    }
+    let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
+    results.truncate(end.into_inner());
+    results
+}
