@@ -13,7 +13,7 @@ use clap_complete::aot::Shell;
 use sim_core::Duration;
 use sim_histories::Format as HistoryFormat;
 
-use crate::commands::check::model::{ModelName, ModelNames};
+use crate::commands::check::model::ModelNames;
 use crate::commands::check::promise::Promise;
 use crate::commands::learn::Learn;
 use crate::commands::merge::Merge;
@@ -472,7 +472,7 @@ pub(crate) struct Check {
 
     /// The kind of objects that the operations use [default: recognised by their functions]
     #[arg(long, value_name = "MODEL", value_parser = ModelNames)]
-    pub(crate) model: Option<ModelName>,
+    pub(crate) model: Option<String>,
 
     /// The promise of the database [default: linearizable, of transactions strict-serializable, and of the workloads of
     /// Jepsen and Maelstrom that of their checkers]

@@ -1,6 +1,5 @@
 //! `sim explain`: explains a failing seed.
 
-use std::io::Write as _;
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 
@@ -55,9 +54,8 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
         let known = known.lock().unwrap_or_else(PoisonError::into_inner).take();
         let Some((explanation, drawn)) = known else { return Ok(false) };
         let drawn = drawn?;
-        let mut out = Out::new(color);
-        match args.format {
-            Format::Json => writeln!(out, "{}", serde_json::to_string_pretty(&explanation)?)?,
+        let lines = match args.format {
+            Format::Json => vec![serde_json::to_string_pretty(&explanation)?],
             Format::Human => {
                 let path = paths::shown(path);
                 let invocation = Invocation::of_this_process();
@@ -70,12 +68,10 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
                     is_interrupted: stop.load(Ordering::Relaxed),
                 };
                 let lines = if args.all { explanation::lines } else { explanation::brief::lines };
-                for line in lines(&explanation, &about) {
-                    writeln!(out, "{line}")?;
-                }
+                lines(&explanation, &about)
             }
-        }
-        out.flush()?;
+        };
+        Out::new(color).print(lines)?;
         anyhow::Ok(true)
     };
     signals::patiently(&format!("seed {}", run.seed), search, || {

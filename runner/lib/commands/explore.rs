@@ -8,9 +8,9 @@ use std::sync::atomic::Ordering;
 
 use anyhow::{anyhow, bail};
 use sim_core::Duration;
-use sim_core::explore::{Counterexample, Ending, Exploration, Found, Limits};
+use sim_core::explore::{Counterexample, Ending, Exploration, Found, Limits, Progress};
 
-use super::{prepare, threads};
+use super::{INCONCLUSIVE, labelled, prepare, threads};
 use crate::commands::args::Explore;
 use crate::commands::results;
 use crate::record::outcome::Verdict;
@@ -21,11 +21,11 @@ use crate::run::prepared::Prepared;
 use crate::run::stopwatch::per_second;
 use crate::run::{panics, signals};
 use crate::scenario::Source;
-use crate::search::explore::{Progress, Threads};
-use crate::search::progress::Spinner;
+use crate::search::explore::Threads;
+use crate::search::progress::{Spinner, StatusLine};
 use crate::search::shrink::{self, Known, Opening, Origin, ShrinkOptions};
 use crate::text::durations::spent;
-use crate::text::words::{WIDTH, grouped, listed, many, wrapped};
+use crate::text::words::{WIDTH, grouped, listed, many};
 use crate::text::{files, paths};
 use crate::view::invocation::Invocation;
 use crate::view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out, columns};
@@ -42,10 +42,7 @@ pub(super) fn explore(catalogue: &Catalogue, args: &Explore, color: Color) -> an
         example.show(&*scenario, found.depth, &mut out)?;
     }
     let (lines, code) = summary(&*scenario, &found, elapsed, jobs);
-    for line in lines.into_iter().chain(unseen(catalogue, &source, &*scenario, &found.ending)) {
-        writeln!(out, "{line}")?;
-    }
-    out.flush()?;
+    out.print(lines.into_iter().chain(unseen(catalogue, &source, &*scenario, &found.ending)))?;
     Ok(code)
 }
 
@@ -78,40 +75,36 @@ fn search(
     is_quiet: bool,
 ) -> anyhow::Result<(Found, Duration)> {
     let stop = signals::heed();
-    let mut progress = Progress::new(is_quiet);
-    let mut searched = None;
+    let mut line = StatusLine::new(is_quiet);
     // The search counts its states, and not the values of the protocol in them.
     let (before, mut is_full) = (used(), false);
-    let place = panics::quietly(|| {
-        let run = || {
-            exploration.run(limits, &Threads(jobs), |at| {
-                progress.seen(at);
-                is_full = used().saturating_sub(before) as u64 > limits.memory;
-                if is_full || stop.load(Ordering::Relaxed) {
-                    return ControlFlow::Break(());
-                }
-                ControlFlow::Continue(())
-            })
-        };
-        searched = Some(catch_unwind(AssertUnwindSafe(run)));
-    });
-    let elapsed = progress.over();
-    match searched.expect("panics are caught") {
-        Ok(found) => {
-            let mut found = found?;
-            if is_full && found.ending == Ending::Stopped {
-                found.ending = Ending::OutOfMemory;
+    let run = || {
+        exploration.run(limits, &Threads(jobs), |at| {
+            line.update(|elapsed| progress(at, elapsed));
+            is_full = used().saturating_sub(before) as u64 > limits.memory;
+            if is_full || stop.load(Ordering::Relaxed) {
+                return ControlFlow::Break(());
             }
-            Ok((found, elapsed))
-        }
-        Err(panic) => {
-            let place = place.unwrap_or_default();
-            bail!(
-                "the search panicked at {place}: {}. This is a bug in the tool",
-                panics::said_by(&*panic)
-            )
-        }
+            ControlFlow::Continue(())
+        })
+    };
+    let (searched, place) = panics::quietly(|| catch_unwind(AssertUnwindSafe(run)));
+    let elapsed = line.over();
+    let mut found = searched.map_err(|panic| {
+        let (place, message) = (place.unwrap_or_default(), panics::said_by(&*panic));
+        anyhow!("the search panicked at {place}: {message}. This is a bug in the tool")
+    })??;
+    if is_full && found.ending == Ending::Stopped {
+        found.ending = Ending::OutOfMemory;
     }
+    Ok((found, elapsed))
+}
+
+/// How far the search is, in a line.
+fn progress(at: &Progress, elapsed: Duration) -> String {
+    let found = format!("{}, depth {}", many(at.states, "state"), at.depth);
+    let (next, rate) = (grouped(at.frontier), grouped(per_second(at.states, elapsed)));
+    format!("{found}, {next} ahead, {rate}/s, {} MB", grouped(at.memory >> 20))
 }
 
 /// A counterexample, to be written to a file and shown as a story.
@@ -191,8 +184,6 @@ impl Example<'_> {
     }
 }
 
-const INCONCLUSIVE: u8 = 3;
-
 /// The report of the search, and the exit code.
 fn summary(
     scenario: &dyn Prepared,
@@ -214,19 +205,13 @@ fn summary(
         format!("steps       {}, at most {} in a row", grouped(found.transitions), found.depth),
     ];
     let reached: Vec<&str> = found.points.iter().copied().collect();
-    if !reached.is_empty() {
-        let text = wrapped(&reached.join(", "), WIDTH - 12);
-        let labels = ["reached"].into_iter().chain(std::iter::repeat(""));
-        lines.extend(labels.zip(text).map(|(label, line)| format!("{label:<12}{line}")));
-    }
+    lines.extend(labelled("reached", &reached.join(", ")));
     let rate = grouped(per_second(found.states, elapsed));
     let (threads, memory) = (many(jobs as u64, "thread"), grouped((found.memory >> 20).max(1)));
     lines.push(format!("took        {}, {threads}, {rate} states/s, {memory} MB", spent(elapsed)));
     lines.push(String::new());
-    let never = || {
-        let never = expected.sometimes.iter().filter(|point| !found.points.contains(*point));
-        never.copied().collect::<Vec<_>>()
-    };
+    let mut never = expected.sometimes.clone();
+    never.retain(|point| !found.points.contains(point));
     let (style, word, why, code) = match &found.ending {
         Ending::Violated(it) if expected.violated.contains(&it.property) => {
             let why = format!("{} is violated, as this scenario expects", it.property);
@@ -241,8 +226,8 @@ fn summary(
             let why = format!("{} in none of {states}", listed(&expected.violated));
             (BAD, "NOT BROKEN", why, 1)
         }
-        Ending::Complete if !never().is_empty() => {
-            let why = format!("no run reaches {}", listed(&never()));
+        Ending::Complete if !never.is_empty() => {
+            let why = format!("no run reaches {}", listed(&never));
             (BAD, "NEVER", why, 1)
         }
         Ending::Complete => (GOOD, "HELD", format!("in all of {states}"), 0),

@@ -2,7 +2,7 @@
 
 use sim_core::subject::Flaw;
 
-use super::{change, prepare, seed_or_only};
+use super::{INCONCLUSIVE, change, prepare, seed_or_only};
 use crate::commands::args;
 use crate::record::outcome::{Outcome, Verdict};
 use crate::run::catalogue::Catalogue;
@@ -91,8 +91,6 @@ pub(super) fn report_none(
     complain(color, &wrapped(&text, WIDTH).join("\n"));
     INCONCLUSIVE
 }
-
-const INCONCLUSIVE: u8 = 3;
 
 impl Run {
     /// The run of a seed in the scenario with this text; `None` if it does not fail.

@@ -143,9 +143,7 @@ fn list(
         rows.push([name, kind, title, state]);
     }
     let mut out = Out::new(color);
-    for line in aligned(&rows) {
-        writeln!(out, "{line}")?;
-    }
+    out.print(aligned(&rows))?;
     if let Some(next) = next {
         writeln!(out, "\nThe next one, in Rust; `--in go` or `--in python` for another language:")?;
         writeln!(out, "  {}", args.command(next))?;

@@ -2,7 +2,7 @@
 
 mod overview;
 
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use anstyle::{AnsiColor, Style};
@@ -39,11 +39,7 @@ pub(super) fn list(catalogue: &Catalogue, args: &List, color: Color) -> anyhow::
         (Some(topic), _) => lists.lines(topic),
         (None, Some(_)) => lists.all(),
     };
-    let mut out = Out::new(color);
-    for line in lines {
-        writeln!(out, "{line}")?;
-    }
-    out.flush()?;
+    Out::new(color).print(lines)?;
     Ok(0)
 }
 

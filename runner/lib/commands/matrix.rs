@@ -62,11 +62,7 @@ pub(super) fn run(
             ending.why.extend(left_behind(overdue));
             let report =
                 Report { name: &folder, ending, ..Report::new(&path, source, scenario, summary) };
-            // If no seed ran, the results of an earlier sweep stay.
-            let results = match summary.ran {
-                0 => None,
-                _ => Some(results::write(&args.out, &report, scenario, args.max_failures)?),
-            };
+            let results = results::write(&args.out, &report, scenario, args.max_failures)?;
             let word = report.ending.word;
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let session = Session { elapsed, jobs: plan.jobs, invocation, results };

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 use clap::Args;
 use sim_core::Duration;
 
+use super::print;
 use super::run::WORTH_A_REPETITION;
 use crate::commands::results;
 use crate::record::summary::Summary;
@@ -42,10 +42,7 @@ pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow
     let invocation = Invocation::of_this_process();
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
-        let lines = again(&sweep, &missing, &invocation, &args.folders[0]);
-        let mut out = Out::new(color);
-        lines.iter().try_for_each(|line| writeln!(out, "{line}"))?;
-        out.flush()?;
+        Out::new(color).print(again(&sweep, &missing, &invocation, &args.folders[0]))?;
         return Ok(Word::Inconclusive.exit_code());
     }
     results::find_room(&args.out, &sweep.scenario.name)?;
@@ -66,14 +63,9 @@ pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow
     };
     check_failures(scenario, &report, sweep.max_failures)?;
     drop(ends);
-    let results = match summary.ran {
-        0 => None,
-        _ => Some(results::write(&args.out, &report, scenario, sweep.max_failures)?),
-    };
+    let results = results::write(&args.out, &report, scenario, sweep.max_failures)?;
     let session = Session { elapsed, jobs, invocation: &invocation, results };
-    let mut out = Out::new(color);
-    out.write_all(human::summary(&report, &session).as_bytes())?;
-    out.flush()?;
+    print(&human::summary(&report, &session), color)?;
     Ok(report.ending.word.exit_code())
 }
 

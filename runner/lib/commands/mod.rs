@@ -27,7 +27,7 @@ mod zoo;
 use std::io::Write as _;
 use std::num::NonZeroUsize;
 use std::path::Path;
-use std::thread;
+use std::{iter, thread};
 
 use anyhow::bail;
 
@@ -35,6 +35,7 @@ use crate::commands::args::{Changes, Cli, Command, Export, Scenario};
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::Prepared;
 use crate::scenario::{ScenarioErrors, Source};
+use crate::text::words::{WIDTH, wrapped};
 use crate::text::{files, paths};
 use crate::view::terminal::{BAD, Color, Out, complain};
 
@@ -58,14 +59,22 @@ pub(crate) fn execute(catalogue: &Catalogue, cli: &Cli) -> u8 {
         Command::Completions(args) => shell::completions(args, cli.color),
         Command::Man(args) => shell::man(args),
     };
+    exit_code(done, cli.color)
+}
+
+/// The exit code of a command, whose error is printed.
+fn exit_code(done: anyhow::Result<u8>, color: Color) -> u8 {
     done.unwrap_or_else(|error| {
-        refuse(cli.color, &error);
+        refuse(color, &error);
         WRONG
     })
 }
 
 /// The exit code for wrong usage, a wrong scenario, and files that cannot be read or written.
 const WRONG: u8 = 2;
+
+/// The exit code of a command that has no verdict.
+const INCONCLUSIVE: u8 = 3;
 
 /// Reads a scenario with its overrides, and prepares it.
 fn prepare(
@@ -121,6 +130,12 @@ fn print(text: &str, color: Color) -> anyhow::Result<u8> {
     out.write_all(text.as_bytes())?;
     out.flush()?;
     Ok(0)
+}
+
+/// A row of a report: the label, and beside it a text of as many lines as it needs.
+fn labelled(label: &str, text: &str) -> Vec<String> {
+    let rows = [label].into_iter().chain(iter::repeat("")).zip(wrapped(text, WIDTH - 12));
+    rows.map(|(label, line)| format!("{label:12}{line}")).collect()
 }
 
 /// Checks, before there is a result, that each format has a place of its own.

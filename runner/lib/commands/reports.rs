@@ -6,7 +6,7 @@ use std::io::Write as _;
 
 use anyhow::Context as _;
 
-use super::{WRONG, check_files, refuse};
+use super::{WRONG, check_files, print, refuse};
 use crate::commands::args::{Export, Run};
 use crate::run::stopwatch::Stopwatch;
 use crate::text::files::place_text;
@@ -14,7 +14,7 @@ use crate::view::report::Word;
 use crate::view::report::format::ReportFormat;
 use crate::view::report::scenario_report::ScenarioReport;
 use crate::view::report::suite::Suite;
-use crate::view::terminal::{Color, Out};
+use crate::view::terminal::Color;
 
 /// The results so far.
 pub(super) struct Reports<'a> {
@@ -52,7 +52,7 @@ impl<'a> Reports<'a> {
         self.reports.borrow_mut().push(report);
         let reports = self.reports.borrow();
         let text = reports.last().map(|report| format.of_one(report, &self.suite(&reports)));
-        self.print(&text.unwrap_or_default())
+        print(&text.unwrap_or_default(), self.color).map(drop)
     }
 
     /// Keeps an error for the end: it comes after the verdict.
@@ -71,7 +71,7 @@ impl<'a> Reports<'a> {
     pub(super) fn finish(&self) -> anyhow::Result<u8> {
         let reports = self.reports.borrow();
         let suite = self.suite(&reports);
-        let printed = self.print(&self.printed().of_all(&suite));
+        let printed = print(&self.printed().of_all(&suite), self.color);
         for Export { format, file } in &self.args.formats {
             let Some(file) = file else { continue };
             let text = format.text(&suite);
@@ -108,11 +108,5 @@ impl<'a> Reports<'a> {
             elapsed: self.clock.elapsed(),
             date: self.clock.date(),
         }
-    }
-
-    fn print(&self, text: &str) -> anyhow::Result<()> {
-        let mut out = Out::new(self.color);
-        out.write_all(text.as_bytes())?;
-        Ok(out.flush()?)
     }
 }

@@ -67,13 +67,17 @@ fn place_summary(folder: &Path, report: &Report<'_>) -> anyhow::Result<()> {
     place(&folder.join("summary.json"), &Sweep::new(report))
 }
 
-/// Writes all results; returns the folder, and the number of failures in it.
+/// Writes all results; returns the folder, and the number of failures in it. If no seed ran, it writes nothing: the
+/// results of an earlier sweep stay.
 pub(crate) fn write(
     out: &Path,
     report: &Report<'_>,
     scenario: &dyn Prepared,
     max_failures: usize,
-) -> anyhow::Result<(PathBuf, usize)> {
+) -> anyhow::Result<Option<(PathBuf, usize)>> {
+    if report.summary.ran == 0 {
+        return Ok(None);
+    }
     let _writes = signals::concludes();
     let folder = folder_of(out, report.name);
     let failures = folder.join(FAILURES);
@@ -95,7 +99,7 @@ pub(crate) fn write(
     remove_all_but(&failures, &kept)
         .with_context(|| format!("cannot remove old failures from {}", failures.display()))?;
     place_summary(&folder, report)?;
-    Ok((folder, kept.len()))
+    Ok(Some((folder, kept.len())))
 }
 
 /// The content of the file of a failure.

@@ -9,15 +9,16 @@ use sim_core::subject::Flaw;
 
 use super::planned::{self, Planned, Work};
 use super::reports::Reports;
-use super::{WRONG, matrix, refuse, shard, threads};
+use super::{exit_code, matrix, shard, threads};
 use crate::commands::args::{Run, Seeds};
 use crate::commands::results::{self, SoFar};
 use crate::record::summary::Summary;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::{Notes, Prepared};
 use crate::run::{panics, signals};
+use crate::scenario::Source;
 use crate::search::budget::Budget;
-use crate::search::determinism;
+use crate::search::determinism::parting;
 use crate::search::progress::Progress;
 use crate::search::sweep::{Plan, SweepEvent, UnderWay, taking_long, watched};
 use crate::text::paths;
@@ -81,52 +82,133 @@ impl Task<'_> {
     pub(super) fn leave(&self, report: anyhow::Result<ScenarioReport>) {
         let _writes = signals::concludes();
         let added = report.and_then(|report| self.reports.add(report));
-        let code = added.and_then(|()| self.reports.finish()).unwrap_or_else(|error| {
-            refuse(self.color, &error);
-            WRONG
-        });
-        signals::exit(code);
+        signals::exit(exit_code(added.and_then(|()| self.reports.finish()), self.color));
     }
 }
 
-/// Sweeps one scenario.
+/// Sweeps one scenario, runs its first seeds again, and reports.
 fn sweep(task: &Task<'_>, scenario: &dyn Prepared) -> anyhow::Result<()> {
-    let Task { args, planned: Planned { source, written, flaw, .. }, stop, invocation, .. } = task;
-    let path = paths::shown(&source.path);
-    let (hint, of) = ((*invocation).clone(), (path.clone(), source.overrides.clone()));
-    panics::hint_with(move |seed| hint.replay(&of.0, seed, &of.1));
-
-    let plan = plan(args, scenario, stop);
+    let Task { args, planned: Planned { source, .. }, stop, invocation, .. } = *task;
+    hint_at_panics(invocation, source);
     let asked = args.verify_determinism.map(|verify| verify.0);
-    let twice = asked.unwrap_or(1);
-    let conclude = |swept: &Swept<'_>, determinism: Option<Determinism>| {
+    let (plan, path) = (plan(args, scenario, stop), paths::shown(&source.path));
+    let sweeper = Sweeper { task, scenario, plan, path, twice: asked.unwrap_or(1) };
+
+    let (summary, fingerprints, elapsed) = sweeper.first_time();
+    let swept = Swept { summary: &summary, overdue: &[], elapsed };
+
+    let is_compared = asked.is_some() || summary.ran >= WORTH_A_REPETITION;
+    let determinism = is_compared.then(|| sweeper.second_time(&fingerprints, &swept));
+    // A repetition that was not asked for is worth a word only if it differs.
+    let determinism = determinism.filter(|found| asked.is_some() || found.difference.is_some());
+
+    task.reports.add(sweeper.conclude(&swept, determinism)?)
+}
+
+/// Makes a bug in the tool name the command that replays its seed.
+pub(super) fn hint_at_panics(invocation: &Invocation, source: &Source) {
+    let (invocation, Source { path, overrides, .. }) = (invocation.clone(), source.clone());
+    panics::hint_with(move |seed| invocation.replay(&paths::shown(&path), seed, &overrides));
+}
+
+/// The phases of the sweep of one scenario.
+struct Sweeper<'a> {
+    task: &'a Task<'a>,
+    scenario: &'a dyn Prepared,
+    plan: Plan<'a>,
+    /// The file of the scenario, as reports show it.
+    path: String,
+    /// The number of seeds that may run a second time.
+    twice: u64,
+}
+
+impl Sweeper<'_> {
+    /// Runs the sweep; returns its summary, the fingerprints of the first runs, and the real time.
+    fn first_time(&self) -> (Summary, Vec<u64>, Duration) {
+        let Task { args, reports, planned: Planned { source, .. }, budget, .. } = *self.task;
+        let what = match reports.is_alone() {
+            true => String::from("run"),
+            false => format!("of {} ({}) run", source.name, reports.place()),
+        };
+        let seeds = self.plan.seeds.end - self.plan.seeds.start;
+        let mut progress = Progress::new(what, seeds, args.quiet, budget);
+        let (mut fingerprints, mut so_far) = (Vec::new(), SoFar::default());
+        let summary = within(budget, self.scenario, &self.plan, |summary, news| {
+            progress.update(summary, &news);
+            match news {
+                SweepEvent::Counted(outcome) => {
+                    if summary.ran <= self.twice {
+                        fingerprints.push(outcome.fingerprint);
+                    }
+                    if so_far.is_due() {
+                        let report = Report::new(&self.path, source, self.scenario, summary);
+                        results::write_so_far(&args.out, &report);
+                    }
+                }
+                SweepEvent::Overdue(overdue) => {
+                    let swept = Swept { summary, overdue, elapsed: progress.over() };
+                    self.task.leave(self.conclude(&swept, None));
+                }
+                SweepEvent::Waits(_) => {}
+            }
+        });
+        (summary, fingerprints, progress.over())
+    }
+
+    /// Runs the first seeds again, and compares the fingerprints. Threads take seeds in a random order, so this also
+    /// finds state that leaks from one run to the next.
+    fn second_time(&self, fingerprints: &[u64], swept: &Swept<'_>) -> Determinism {
+        let (from, count) = (self.plan.seeds.start, fingerprints.len() as u64);
+        let (seeds, notes) = (from..from + count, Notes::default());
+        let plan = Plan { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
+        let is_quiet = self.task.args.quiet;
+        let mut progress = Progress::new("run again", count, is_quiet, Budget::new(None));
+        let (mut first_time, mut differs) = (fingerprints.iter(), None);
+        let again = watched(self.scenario, &plan, |summary, news| {
+            progress.update(summary, &news);
+            match news {
+                SweepEvent::Counted(outcome) if first_time.next() != Some(&outcome.fingerprint) => {
+                    differs = Some(outcome.seed);
+                    return ControlFlow::Break(());
+                }
+                SweepEvent::Overdue(overdue) => {
+                    progress.over();
+                    self.task.leave(self.conclude(&Swept { overdue, ..*swept }, None));
+                }
+                SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
+            }
+            ControlFlow::Continue(())
+        });
+        progress.over();
+        let difference = |seed| Difference { seed, parting: parting(self.scenario, seed) };
+        Determinism { seeds: again.ran, difference: differs.map(difference) }
+    }
+
+    /// Judges the sweep, writes its results, and returns its report.
+    fn conclude(
+        &self,
+        swept: &Swept<'_>,
+        determinism: Option<Determinism>,
+    ) -> anyhow::Result<ScenarioReport> {
+        let Task { args, planned, reports, stop, invocation, .. } = *self.task;
+        let Planned { source, written, flaw, .. } = planned;
         let Swept { summary, overdue, elapsed } = *swept;
         let compared = determinism.as_ref();
         let is_cut = !summary.is_complete()
             || !overdue.is_empty()
             || compared.is_some_and(|found| {
-                found.difference.is_none() && found.seeds < summary.ran.min(twice)
+                found.difference.is_none() && found.seeds < summary.ran.min(self.twice)
             });
-        let interrupted = stop.load(Ordering::Relaxed) && is_cut;
-        let mut ending = Ending::of(summary, compared, interrupted);
+        let mut ending = Ending::of(summary, compared, stop.load(Ordering::Relaxed) && is_cut);
         ending.why.extend(left_behind(overdue));
         if let Some(flaw) = flaw.filter(|flaw| flaw.scenario != source.name) {
             ending.why.extend(hidden(flaw, summary, &ending));
         }
-        let report =
-            Report { ending, determinism, ..Report::new(&path, source, scenario, summary) };
-        let results = match summary.ran {
-            // If no seed ran, the results of an earlier sweep stay.
-            0 => None,
-            _ => match results::write(&args.out, &report, scenario, args.max_failures) {
-                Ok(written) => Some(written),
-                Err(error) => {
-                    task.reports.lost(error);
-                    None
-                }
-            },
-        };
-        let session = Session { elapsed, jobs: plan.jobs, invocation, results };
+        let report = Report::new(&self.path, source, self.scenario, summary);
+        let report = Report { ending, determinism, ..report };
+        let results = results::write(&args.out, &report, self.scenario, args.max_failures);
+        let results = results.map_err(|error| reports.lost(error)).unwrap_or_default();
+        let session = Session { elapsed, jobs: self.plan.jobs, invocation, results };
         let json = serde_json::to_string_pretty(&Sweep::new(&report).here(&report, &session))?;
         let brief = human::brief(&report, &session);
         Ok(ScenarioReport {
@@ -137,26 +219,14 @@ fn sweep(task: &Task<'_>, scenario: &dyn Prepared) -> anyhow::Result<()> {
                 false => human::seeds_of(summary),
             },
             elapsed,
-            summary: match args.quiet {
-                true => brief.clone(),
-                false => human::summary(&report, &session),
-            },
+            summary: if args.quiet { brief.clone() } else { human::summary(&report, &session) },
             brief,
             json: json + "\n",
             broken: broken(&report, &session, written),
             ending: report.ending,
-            path: path.clone(),
+            path: self.path.clone(),
         })
-    };
-    let leave = |swept: &Swept<'_>| task.leave(conclude(swept, None));
-    let (summary, fingerprints, elapsed) = first_time(task, scenario, &plan, twice, &leave);
-    let swept = Swept { summary: &summary, overdue: &[], elapsed };
-    let second_time = || second_time(scenario, &plan, &fingerprints, args.quiet, &swept, &leave);
-    let is_compared = asked.is_some() || summary.ran >= WORTH_A_REPETITION;
-    let determinism = is_compared.then(second_time);
-    // A repetition that was not asked for is worth a word only if it differs.
-    let determinism = determinism.filter(|found| asked.is_some() || found.difference.is_some());
-    task.reports.add(conclude(&swept, determinism)?)
+    }
 }
 
 /// The scenario that shows a flaw, if this one passed although its nodes have that flaw.
@@ -200,58 +270,22 @@ const REMEMBERED: usize = 100;
 
 /// The seeds to run: as given, or those of the scenario. With a budget they have no end, and time decides.
 pub(super) fn seeds(args: &Run, scenario: &dyn Prepared) -> Range<u64> {
-    let own = scenario.seeds();
-    let first = args.salt.as_deref().map_or(own.start, salted);
+    let (own, salted) = (scenario.seeds(), salted(scenario, args.salt.as_deref()));
     match args.seeds() {
-        Some(seeds) => seeds.starting_at(first),
+        Some(seeds) => seeds.starting_at(salted.start),
         // A scenario with a single seed, such as a shrunk one, may show nothing on another.
         None if own.end - own.start == 1 => own,
-        None if args.budget.is_some() => first..u64::MAX,
-        None => first..first.saturating_add(own.end - own.start),
+        None if args.budget.is_some() => salted.start..u64::MAX,
+        None => salted,
     }
 }
 
-/// A first seed that follows from a text. Two texts are at least a million seeds apart, unless they lead to the same.
-pub(super) fn salted(text: &str) -> u64 {
-    content(text) % 1_000_000_000 * 1_000_000
-}
-
-/// Runs the sweep; returns its summary, the fingerprints of the first runs, and the real time.
-fn first_time(
-    task: &Task<'_>,
-    scenario: &dyn Prepared,
-    plan: &Plan<'_>,
-    twice: u64,
-    leave: &dyn Fn(&Swept<'_>),
-) -> (Summary, Vec<u64>, Duration) {
-    let Task { args, reports, planned, budget, .. } = task;
-    let mut fingerprints = Vec::new();
-    let what = match reports.is_alone() {
-        true => String::from("run"),
-        false => format!("of {} ({}) run", planned.source.name, reports.place()),
-    };
-    let seeds = plan.seeds.end - plan.seeds.start;
-    let mut progress = Progress::new(what, seeds, args.quiet, *budget);
-    let (path, mut so_far) = (paths::shown(&planned.source.path), SoFar::default());
-    let summary = within(*budget, scenario, plan, |summary, news| {
-        progress.update(summary, &news);
-        match news {
-            SweepEvent::Counted(outcome) => {
-                if summary.ran <= twice {
-                    fingerprints.push(outcome.fingerprint);
-                }
-                if so_far.is_due() {
-                    let report = Report::new(&path, &planned.source, scenario, summary);
-                    results::write_so_far(&args.out, &report);
-                }
-            }
-            SweepEvent::Overdue(overdue) => {
-                leave(&Swept { summary, overdue, elapsed: progress.over() })
-            }
-            SweepEvent::Waits(_) => {}
-        }
-    });
-    (summary, fingerprints, progress.over())
+/// The seeds of a scenario, or as many from a first seed that follows from a salt. Two salts are at least a million
+/// seeds apart, unless they lead to the same.
+pub(super) fn salted(scenario: &dyn Prepared, salt: Option<&str>) -> Range<u64> {
+    let own = scenario.seeds();
+    let first = salt.map_or(own.start, |salt| content(salt) % 1_000_000_000 * 1_000_000);
+    first..first.saturating_add(own.end - own.start)
 }
 
 /// Runs a sweep until its time is over, but at least one seed. The summary is that of a sweep of the seeds that ran.
@@ -271,47 +305,4 @@ pub(super) fn within(
         summary.seeds.end = summary.seeds.start + summary.ran;
     }
     summary
-}
-
-/// Runs the first seeds again, and compares the fingerprints. Threads take seeds in a random order, so this also finds
-/// state that leaks from one run to the next.
-fn second_time(
-    scenario: &dyn Prepared,
-    plan: &Plan<'_>,
-    fingerprints: &[u64],
-    is_quiet: bool,
-    swept: &Swept<'_>,
-    leave: &dyn Fn(&Swept<'_>),
-) -> Determinism {
-    let from = plan.seeds.start;
-    let plan = Plan {
-        seeds: from..from + fingerprints.len() as u64,
-        fail_fast: false,
-        remembered: 0,
-        notes: Notes::default(),
-        ..*plan
-    };
-    let seeds = fingerprints.len() as u64;
-    let mut progress = Progress::new("run again", seeds, is_quiet, Budget::new(None));
-    let mut differs = None;
-    let mut first_time = fingerprints.iter();
-    let again = watched(scenario, &plan, |summary, news| {
-        progress.update(summary, &news);
-        match news {
-            SweepEvent::Counted(outcome) if first_time.next() != Some(&outcome.fingerprint) => {
-                differs = Some(outcome.seed);
-                return ControlFlow::Break(());
-            }
-            SweepEvent::Overdue(overdue) => {
-                progress.over();
-                leave(&Swept { overdue, ..*swept });
-            }
-            SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
-        }
-        ControlFlow::Continue(())
-    });
-    progress.over();
-    let difference =
-        differs.map(|seed| Difference { seed, parting: determinism::parting(scenario, seed) });
-    Determinism { seeds: again.ran, difference }
 }

@@ -1,10 +1,9 @@
 //! `sim run --shard K/N`: runs a part of a sweep, and writes the file of which `sim merge` makes the whole.
 
-use std::io::Write as _;
 use std::ops::ControlFlow;
 
-use super::run::{left_behind, plan};
-use super::{WRONG, refuse};
+use super::exit_code;
+use super::run::{hint_at_panics, left_behind, plan};
 use crate::commands::args::Run;
 use crate::commands::results;
 use crate::record::file_parts::Build;
@@ -12,7 +11,7 @@ use crate::record::summary::Summary;
 use crate::record::summary::part::Part;
 use crate::run::prepared::Prepared;
 use crate::run::shards::{Shard, Whole, Writer, program};
-use crate::run::{panics, signals};
+use crate::run::signals;
 use crate::scenario::Source;
 use crate::search::budget::Budget;
 use crate::search::progress::Progress;
@@ -34,8 +33,7 @@ pub(super) fn run(
     let whole = plan(args, scenario, signals::heed());
     let path = paths::shown(&source.path);
     let invocation = Invocation::of_this_process();
-    let (hint, of) = (invocation.clone(), (path.clone(), source.overrides.clone()));
-    panics::hint_with(move |seed| hint.replay(&of.0, seed, &of.1));
+    hint_at_panics(&invocation, source);
     let plan = Plan { seeds: shard.seeds(&whole.seeds), ..whole };
     let folder = results::beside_failures(&args.out, &source.name).with_file_name("shards");
     let mut writer = Writer::new(&folder, shard)?;
@@ -44,26 +42,18 @@ pub(super) fn run(
         let mut ending = Ending::of(summary, None, true);
         ending.why.extend(left_behind(overdue));
         ending.why.push(format!("shard {shard} has no result and must run again"));
-        print(color, &human::verdict(&ending))?;
+        Out::new(color).print(human::verdict(&ending))?;
         Ok(ending.word.exit_code())
     };
-    let mut progress = Progress::new(
-        String::from("run"),
-        plan.seeds.end - plan.seeds.start,
-        args.quiet,
-        Budget::new(None),
-    );
+    let seeds = plan.seeds.end - plan.seeds.start;
+    let mut progress = Progress::new("run", seeds, args.quiet, Budget::new(None));
     let summary = watched(scenario, &plan, |summary, news| {
         progress.update(summary, &news);
         match news {
             SweepEvent::Counted(outcome) if !writer.add(outcome) => return ControlFlow::Break(()),
             SweepEvent::Overdue(overdue) => {
                 progress.over();
-                let code = interrupted(summary, overdue).unwrap_or_else(|error| {
-                    refuse(color, &error);
-                    WRONG
-                });
-                signals::exit(code);
+                signals::exit(exit_code(interrupted(summary, overdue), color));
             }
             SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
         }
@@ -94,12 +84,6 @@ pub(super) fn run(
     }
     let seeds = format!("{} ({}..{})", many(summary.ran, "seed"), plan.seeds.start, plan.seeds.end);
     lines.push(format!("shard {shard}: {seeds} in {}, {}", spent(elapsed), file.display()));
-    print(color, &lines)?;
+    Out::new(color).print(lines)?;
     Ok(0)
-}
-
-fn print(color: Color, lines: &[String]) -> anyhow::Result<()> {
-    let mut out = Out::new(color);
-    lines.iter().try_for_each(|line| writeln!(out, "{line}"))?;
-    Ok(out.flush()?)
 }

@@ -1,13 +1,12 @@
 //! `sim shrink`: shrinks a failing seed to the smallest scenario that fails in the same way.
 
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
 use sim_core::Duration;
 
 use super::failing::{self, Run};
-use super::threads;
+use super::{labelled, threads};
 use crate::commands::args::Shrink;
 use crate::commands::results;
 use crate::record::anomaly;
@@ -20,7 +19,7 @@ use crate::search::progress::Spinner;
 use crate::search::shrink::{self, Ending, Known, Opening, Origin, ShrinkOptions, Shrunk};
 use crate::text::durations::spent;
 use crate::text::table::{Cell, aligned};
-use crate::text::words::{WIDTH, many, wrapped};
+use crate::text::words::many;
 use crate::text::{files, paths};
 use crate::view::invocation::Invocation;
 use crate::view::terminal::{Color, DOUBTFUL, GOOD, Out};
@@ -64,11 +63,8 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
         }
         let shown = paths::shown(&path);
         let replay = Invocation::of_this_process().replay(&shown, shrunk.seed(), &[]);
-        let mut out = Out::new(color);
-        for line in summary(&run, shrunk, written.as_ref(), jobs, (&shown, &replay)) {
-            writeln!(out, "{line}")?;
-        }
-        anyhow::Ok(out.flush()?)
+        let lines = summary(&run, shrunk, written.as_ref(), jobs, (&shown, &replay));
+        anyhow::Ok(Out::new(color).print(lines)?)
     };
     let leave = || {
         progress.over();
@@ -144,13 +140,12 @@ fn summary(
     let mut lines = vec![format!("{}, seed {}", paths::shown(&run.source.path), run.seed)];
     lines.extend(run.source.overrides.iter().map(|one| format!("  with {one}")));
     lines.push(String::new());
-    let heading = ["", "before", "after"].map(|text| right(text, 12));
-    let mut rows = vec![heading];
-    for (name, before, after) in shrunk.before.rows(shrunk.after()) {
-        rows.push([format!("{name:<10}"), right(&before, 12), right(&after, 12)]);
-    }
-    rows[0][0] = " ".repeat(10);
-    let rows: Vec<[Cell; 3]> = rows.into_iter().map(|row| row.map(Cell::from)).collect();
+    let heading = ("", String::from("before"), String::from("after"));
+    let row = |(name, before, after)| {
+        [format!("{name:<10}"), format!("{before:>12}"), format!("{after:>12}")].map(Cell::from)
+    };
+    let rows: Vec<_> =
+        [heading].into_iter().chain(shrunk.before.rows(shrunk.after())).map(row).collect();
     lines.extend(aligned(&rows));
     lines.push(String::new());
     let (runs, elapsed) = (many(shrunk.runs, "run"), spent(shrunk.elapsed));
@@ -172,9 +167,7 @@ fn summary(
         // A scenario that passes without its flaw shows that flaw.
         let doubt = if shrunk.has_flaw() { "" } else { ": this may be another bug" };
         let text = format!("`{now}` violates it, and no longer `{before}`{doubt}");
-        let labels = std::iter::once("step").chain(std::iter::repeat(""));
-        let text = wrapped(&text, WIDTH - 12).into_iter().zip(labels);
-        lines.extend(text.map(|(line, label)| format!("{label:12}{line}")));
+        lines.extend(labelled("step", &text));
     }
     if shrunk.before.faults > 0 && shrunk.after().faults == 0 {
         lines.push(String::from(
@@ -196,8 +189,4 @@ fn summary(
     };
     lines.push(format!("{style}{word}{style:#}: {why}"));
     lines
-}
-
-fn right(text: &str, width: usize) -> String {
-    format!("{text:>width$}")
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 
-use super::threads;
+use super::{INCONCLUSIVE, threads};
 use crate::commands::args::Zoo;
 use crate::run::catalogue::Catalogue;
 use crate::run::signals;
@@ -63,24 +63,16 @@ fn show(
     let interrupted = options.stop.load(Ordering::Relaxed);
     let mut out = Out::new(color);
     if !results.is_empty() {
-        for line in view::zoo::for_people(results, options) {
-            writeln!(out, "{line}")?;
-        }
+        out.print(view::zoo::for_people(results, options))?;
         writeln!(out)?;
     }
     if !swapped.is_empty() {
-        for line in view::zoo::replies(swapped) {
-            writeln!(out, "{line}")?;
-        }
+        out.print(view::zoo::replies(swapped))?;
         writeln!(out)?;
     }
     let wrong = results.iter().flat_map(FlawResult::wrong);
     let wrong: Vec<String> = wrong.chain(swapped.iter().filter_map(Swapped::wrong)).collect();
-    for text in &wrong {
-        for line in wrapped(text, WIDTH) {
-            writeln!(out, "{line}")?;
-        }
-    }
+    out.print(wrong.iter().flat_map(|text| wrapped(text, WIDTH)))?;
     if let Some(file) = file.filter(|_| !interrupted) {
         files::place_text(file, &view::zoo::markdown(results, options))?;
         writeln!(out, "{}", file.display())?;
@@ -95,7 +87,7 @@ fn show(
         signals::exit_code()
     } else if results.is_empty() && swapped.is_empty() {
         writeln!(out, "{DOUBTFUL}INCONCLUSIVE{DOUBTFUL:#}: there is no flaw to search for")?;
-        3
+        INCONCLUSIVE
     } else if wrong.is_empty() {
         let passed = match results.len() {
             0 => String::from("replies of each kind are judged"),

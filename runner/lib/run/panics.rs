@@ -32,7 +32,7 @@ pub(crate) fn install() {
     std::panic::set_hook(Box::new(move |panic| {
         if QUIET.get() {
             let place = panic.location().map(|place| format!("{}:{}", place.file(), place.line()));
-            PLACE.with_borrow_mut(|last| *last = place);
+            PLACE.set(place);
         } else {
             if let Some(first) = FIRST.get() {
                 first();
@@ -55,13 +55,13 @@ pub(crate) fn first(what: fn()) {
     let _ = FIRST.set(what);
 }
 
-/// Runs a closure that catches its own panics; returns the place of the last one.
-pub(crate) fn quietly(run: impl FnOnce()) -> Option<String> {
-    PLACE.with_borrow_mut(|last| *last = None);
+/// Runs a closure that catches its own panics; returns its result, and the place of the last panic.
+pub(crate) fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
+    PLACE.set(None);
     QUIET.set(true);
-    run();
+    let result = run();
     QUIET.set(false);
-    PLACE.with_borrow_mut(Option::take)
+    (result, PLACE.take())
 }
 
 /// Marks that this thread runs a seed, until the result is dropped.

@@ -159,7 +159,7 @@ impl<'a> SeedRunner<'a> {
 
     pub(crate) fn finish(&mut self, seed: u64) -> Outcome {
         let simulation = &mut *self.simulation;
-        let mut place = watch::run(simulation);
+        let place = watch::run(simulation);
         // A run that ended early does not show what would have followed. A run that misses a goal did not end early:
         // that is known only at its end.
         let goals = &self.runs.outline().expect.eventually;
@@ -180,16 +180,11 @@ impl<'a> SeedRunner<'a> {
         }
         let operations = operations(simulation);
         let was_asked = operations.count() > 0;
-        let mut verdict = match simulation.violation() {
-            Some(violation) => Verdict::Violated(violation.clone()),
-            None => {
-                let mut said = None;
-                let runs = self.runs;
-                let judge =
-                    || said = Some(judge(runs, simulation, &self.judged, &mut judged, was_asked));
-                place = panics::quietly(judge);
-                said.expect("panics of judges are caught")
-            }
+        let (mut verdict, mut place) = match simulation.violation() {
+            Some(violation) => (Verdict::Violated(violation.clone()), place),
+            None => panics::quietly(|| {
+                judge(self.runs, simulation, &self.judged, &mut judged, was_asked)
+            }),
         };
         let names = &self.runs.outline().names;
         let mut culprit = None;
@@ -221,9 +216,7 @@ impl<'a> SeedRunner<'a> {
             judged,
         }
     }
-}
 
-impl SeedRunner<'_> {
     /// The signature of the run that just ended.
     fn signature(&mut self, seed: u64, violation: &Violation) -> Signature {
         if let Some(place) = self.place.take() {

@@ -67,8 +67,7 @@ fn go(
     is_enough: impl Fn() -> bool,
 ) -> Option<String> {
     loop {
-        let mut goes_on = false;
-        let place = panics::quietly(|| goes_on = simulation.run_some(A_PART));
+        let (goes_on, place) = panics::quietly(|| simulation.run_some(A_PART));
         if !goes_on || is_enough() {
             return place;
         }

@@ -1,5 +1,6 @@
 //! Output streams. Everything that this crate prints is written through here.
 
+use std::fmt::Display;
 use std::io::{self, BufWriter, IsTerminal, Write};
 
 use anstream::{AutoStream, ColorChoice};
@@ -39,6 +40,12 @@ impl Out {
     /// Whether colours reach the reader.
     pub(crate) const fn is_colored(&self) -> bool {
         self.colored
+    }
+
+    /// Prints these lines now.
+    pub(crate) fn print(&mut self, lines: impl IntoIterator<Item: Display>) -> io::Result<()> {
+        lines.into_iter().try_for_each(|line| writeln!(self, "{line}"))?;
+        self.flush()
     }
 
     /// Writes to the stream, unless its reader has gone.

@@ -1,7 +1,7 @@
 //! Which file of a folder has the history of a test.
 
-use std::fs;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use sim_histories::Wrong;
 
@@ -21,15 +21,14 @@ pub(super) fn history(path: &Path) -> Result<PathBuf, Wrong> {
         }
         let is_there =
             |file: &PathBuf| fs::metadata(file).is_ok_and(|it| it.is_file() && it.len() > 0);
-        let histories = HISTORIES.iter().map(|name| folder.join(name));
-        if let Some(history) = histories.into_iter().find(is_there) {
+        if let Some(history) = HISTORIES.iter().map(|name| folder.join(name)).find(is_there) {
             return Ok(history);
         }
         let latest = folder.join("latest");
-        folder = match (latest.is_dir(), only_folder(&folder)?) {
-            (true, _) => latest,
-            (false, Ok(only)) => only,
-            (false, Err(folders)) => return Err(nothing_in(&folder, &folders)),
+        folder = match &folders_in(&folder).map_err(Wrong::File)?[..] {
+            _ if latest.is_dir() => latest,
+            [only] => only.clone(),
+            folders => return Err(nothing_in(&folder, folders)),
         };
     }
     Err(nothing_in(&folder, &[]))
@@ -38,28 +37,23 @@ pub(super) fn history(path: &Path) -> Result<PathBuf, Wrong> {
 /// How deep a test lies in its folder: `store/latest`, or `store/etcd/latest`.
 const DEEPEST: usize = 5;
 
-/// The one folder in a folder, or the names of all.
-fn only_folder(folder: &Path) -> Result<Result<PathBuf, Vec<String>>, Wrong> {
-    let mut folders: Vec<PathBuf> = Vec::new();
-    for entry in fs::read_dir(folder).map_err(Wrong::File)? {
-        let path = entry.map_err(Wrong::File)?.path();
-        if path.is_dir() {
-            folders.push(path);
-        }
-    }
+/// The folders in a folder, in order.
+fn folders_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+    let mut folders = paths.collect::<io::Result<Vec<PathBuf>>>()?;
+    folders.retain(|path| path.is_dir());
     folders.sort();
-    Ok(match &folders[..] {
-        [only] => Ok(only.clone()),
-        _ => Err(folders.iter().map(|path| shown(path)).collect()),
-    })
+    Ok(folders)
 }
 
-fn nothing_in(folder: &Path, folders: &[String]) -> Wrong {
+fn nothing_in(folder: &Path, folders: &[PathBuf]) -> Wrong {
     let what = format!("there is no history in the folder {}", shown(folder));
     let help = match folders {
         [] => "name the folder of a test, with its history.edn or jepsen.log, or the file itself"
             .to_owned(),
-        [first, ..] => format!("name one of the {} folders in it, such as {first}", folders.len()),
+        [first, ..] => {
+            format!("name one of the {} folders in it, such as {}", folders.len(), shown(first))
+        }
     };
     Wrong::Whole { what, help }
 }

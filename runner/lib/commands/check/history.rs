@@ -8,7 +8,7 @@ use sim_core::check::consistency::Anomaly;
 use sim_histories::{Consistency, GoesOn, Model, Question, Recorded, Verdict, Wrong};
 
 use super::promise::Promise;
-use super::{Refused, found, open};
+use super::{Refused, found, model, open};
 use crate::commands::args::Check;
 use crate::run::catalogue::Catalogue;
 use crate::run::memory::used;
@@ -18,12 +18,12 @@ use crate::view::judged::{Judged, Promises};
 /// Reads a file and judges it. In a folder, that is the history of a test.
 pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Judged, Refused> {
     let path = found::history(path).map_err(|wrong| Refused::new(path, wrong))?;
-    let (name, source) = open(&path)?;
+    let (file, source) = open(&path)?;
     let wrong = |wrong: Wrong| Refused::new(&path, wrong);
     let mut history = sim_histories::read(source, args.format).map_err(wrong)?;
     let own = || catalogue.models().iter().copied().find(|model| model.describes(&history));
     let model: Model = match &args.model {
-        Some(model) => model.find(catalogue).map_err(wrong)?,
+        Some(name) => model::find(catalogue, name).map_err(wrong)?,
         None => match own() {
             Some(own) => own,
             None => Question::about(&history).map_err(wrong)?.model,
@@ -61,13 +61,12 @@ pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<
         _ => limits.reached(),
     };
     let Question { model, consistency, .. } = question;
-    let (file, found) = (name, verdict);
     Ok(Judged {
         file,
         history,
         model,
         consistency,
-        verdict: found,
+        verdict,
         why,
         notes,
         keeps,

@@ -9,52 +9,36 @@ use sim_histories::{Model, Wrong};
 use crate::run::catalogue::Catalogue;
 use crate::text::suggest::closest;
 
-/// A model, or a name that only the catalogue can know.
-#[derive(Clone, Debug)]
-pub(crate) enum ModelName {
-    Known(Model),
-    Other(String),
-}
-
-impl ModelName {
-    /// The model in this catalogue.
-    pub(super) fn find(&self, catalogue: &Catalogue) -> Result<Model, Wrong> {
-        let name = match self {
-            Self::Known(model) => return Ok(*model),
-            Self::Other(name) => name,
+/// The model of this name.
+pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
+    let own = || catalogue.models().iter().copied();
+    let known = Model::from_str(name, false).ok();
+    let known = known.or_else(|| own().find(|model| model.name() == name));
+    known.or_else(|| Model::workload(name)).ok_or_else(|| {
+        let all = Model::value_variants().iter().copied().chain(Model::workloads());
+        let names: Vec<&str> = all.chain(own()).map(Model::name).collect();
+        let help = match closest(name, names.iter().copied()) {
+            Some(closest) => format!("did you mean {closest}?"),
+            None => format!("models are {}", names.join(", ")),
         };
-        let own = || catalogue.models().iter().copied();
-        let known = own().find(|model| model.name() == name).or_else(|| Model::workload(name));
-        known.ok_or_else(|| {
-            let all = Model::value_variants().iter().copied().chain(Model::workloads());
-            let names: Vec<&str> = all.chain(own()).map(Model::name).collect();
-            let help = match closest(name, names.iter().copied()) {
-                Some(closest) => format!("did you mean {closest}?"),
-                None => format!("models are {}", names.join(", ")),
-            };
-            Wrong::Whole { what: format!("there is no model {name}"), help }
-        })
-    }
+        Wrong::Whole { what: format!("there is no model {name}"), help }
+    })
 }
 
-/// Reads a [`ModelName`].
+/// Accepts any name, because only the catalogue knows all of them; the help shows those of the tool.
 #[derive(Clone, Debug)]
 pub(crate) struct ModelNames;
 
 impl TypedValueParser for ModelNames {
-    type Value = ModelName;
+    type Value = String;
 
     fn parse_ref(
         &self,
         _: &clap::Command,
         _: Option<&clap::Arg>,
         value: &OsStr,
-    ) -> Result<ModelName, clap::Error> {
-        let name = value.to_string_lossy();
-        Ok(match Model::from_str(&name, false) {
-            Ok(model) => ModelName::Known(model),
-            Err(_) => ModelName::Other(name.into_owned()),
-        })
+    ) -> Result<String, clap::Error> {
+        Ok(value.to_string_lossy().into_owned())
     }
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {

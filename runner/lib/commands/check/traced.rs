@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::io::Read as _;
 
 use serde::Deserialize;
-use serde_json::{Map, Value as Json};
+use serde::de::DeserializeOwned;
+use serde_json::Value as Json;
 use sim_core::NodeId;
 use sim_histories::{Wrong, unreadable};
 
@@ -49,13 +50,12 @@ pub(super) fn judge(
             NodeId(u32::try_from(place).expect("fewer than 2^32 nodes"))
         };
         let node = named(&event.node);
-        let fields: Map<String, Json> =
-            serde_json::from_str(&event.text).map_err(|error| event.no_object(&error))?;
-        let fields = Json::Object(fields);
+        let here = |wrong| (event.file, wrong);
+        let fields = Json::Object(object(&event.text, event.line).map_err(here)?);
         let mut fields = <dyn erased_serde::Deserializer<'_>>::erase(&fields);
         let found = tracer.read(node, &mut fields, &mut named);
-        let found = found
-            .map_err(|what| event.wrong(what.replace("unknown variant", "unknown event"), 0))?;
+        let found = found.map_err(|what| what.replace("unknown variant", "unknown event"));
+        let found = found.map_err(|what| here(mistake(&event.text, event.line, what, 0)))?;
         *kinds.entry(&event.kind).or_default() += 1;
         for (property, message) in found {
             let message = Names::new(nodes.clone()).rename(&message);
@@ -95,14 +95,11 @@ pub(super) struct Event<'a> {
     pub(super) text: std::borrow::Cow<'a, str>,
 }
 
-impl Event<'_> {
-    fn wrong(&self, what: String, from: usize) -> Misfit {
-        (self.file, mistake(&self.text, self.line, what, from))
-    }
-
-    fn no_object(&self, error: &serde_json::Error) -> Misfit {
-        self.wrong("this is no object of JSON".into(), error.column().max(1) - 1)
-    }
+/// The JSON object in a line.
+fn object<T: DeserializeOwned>(text: &str, number: u64) -> Result<T, Wrong> {
+    serde_json::from_str(text).map_err(|error| {
+        mistake(text, number, "this is no object of JSON".into(), error.column().max(1) - 1)
+    })
 }
 
 /// An error in a line.
@@ -158,22 +155,16 @@ fn events(texts: &[String]) -> Result<Vec<Event<'_>>, Misfit> {
             if text.is_empty() {
                 continue;
             }
-            let head: Head = serde_json::from_str(text).map_err(|error| {
-                let from = error.column().max(1) - 1;
-                (file, mistake(text, line, "this is no object of JSON".into(), from))
-            })?;
+            let head: Head = object(text, line).map_err(|wrong| (file, wrong))?;
+            let wrong = |what| (file, mistake(text, line, what, 0));
             if head.event.is_object() {
-                let read = etcd.read(file, line, text);
-                read.map_err(|what| (file, mistake(text, line, what, 0)))?;
+                etcd.read(file, line, text).map_err(wrong)?;
                 continue;
             }
             let node = match head.node {
                 Json::String(name) => name,
                 Json::Number(number) => number.to_string(),
-                _ => {
-                    let what = "this event does not name its node".into();
-                    return Err((file, mistake(text, line, what, 0)));
-                }
+                _ => return Err(wrong("this event does not name its node".into())),
             };
             let kind = head.event.as_str().unwrap_or_default().to_owned();
             let term = head.term.as_u64().unwrap_or(0);

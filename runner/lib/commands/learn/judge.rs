@@ -65,10 +65,9 @@ impl Judge<'_> {
         mut goes_on: impl FnMut(u64) -> bool,
     ) -> anyhow::Result<Verdict> {
         let scenario = self.prepare(source, program)?;
-        let own = scenario.seeds();
-        let first = self.salt.map_or(own.start, salted);
+        let seeds = salted(&*scenario, self.salt);
         let plan = Plan {
-            seeds: first..first.saturating_add(self.most.min(own.end - own.start)),
+            seeds: seeds.start..seeds.end.min(seeds.start.saturating_add(self.most)),
             jobs: self.jobs,
             fail_fast: true,
             remembered: 1,

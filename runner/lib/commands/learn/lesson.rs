@@ -107,8 +107,7 @@ impl<'a> Lesson<'a> {
                         Some(_) => "Enter gives a hint.".into(),
                         None => format!("For a hint:\n  {} --hint", self.command),
                     };
-                    writeln!(self.out, "\n{passed} of {all} scenarios passed. {how}")?;
-                    self.out.flush()?;
+                    self.out.print([format!("\n{passed} of {all} scenarios passed. {how}")])?;
                 }
             }
             if is_once {
@@ -148,12 +147,8 @@ impl<'a> Lesson<'a> {
         let program = match self.workshop.build()? {
             Ok(program) => program,
             Err(errors) => {
-                writeln!(
-                    self.out,
-                    "{errors}\n\n{BAD}FAILED{BAD:#}  {} does not build",
-                    shown(&solution)
-                )?;
-                self.out.flush()?;
+                let verdict = format!("{BAD}FAILED{BAD:#}  {} does not build", shown(&solution));
+                self.out.print([errors, String::new(), verdict])?;
                 return Ok(Round::DoesNotBuild);
             }
         };
@@ -298,10 +293,7 @@ impl<'a> Lesson<'a> {
     }
 
     fn say(&mut self, text: &str) -> anyhow::Result<()> {
-        for line in wrapped(&format!("{text}\n"), WIDTH) {
-            writeln!(self.out, "{line}")?;
-        }
-        Ok(self.out.flush()?)
+        Ok(self.out.print(wrapped(&format!("{text}\n"), WIDTH))?)
     }
 }
 

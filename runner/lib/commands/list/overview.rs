@@ -10,24 +10,20 @@ use crate::text::words::{WIDTH, in_rows};
 
 pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
     let protocols: Vec<String> = lists.entries().map(|entry| entry.name().into()).collect();
-    let heading = |text: &str, command: &str| format!("{HEADING}{text}{HEADING:#}  {command}");
-    let names =
-        |names: &[String]| in_rows(names, WIDTH - 2).into_iter().map(|line| format!("  {line}"));
+    let scenarios = scenarios(lists, &protocols);
+    // Each command ends with a protocol, as an example.
     let one = protocols.first().map_or("NAME", String::as_str);
-    let mut lines = vec![heading(
-        "Protocols",
-        &format!("sim list protocols, or all about one: sim list {one}"),
-    )];
-    lines.extend(names(&protocols));
-    lines.push(String::new());
-    lines.push(heading(
-        "Scenarios",
-        &format!("sim run NAME, and those of a protocol: sim list scenarios {one}"),
-    ));
-    lines.extend(names(&scenarios(lists, &protocols)));
-    lines.push(String::new());
-    lines
-        .push(heading("More names", &format!("of all protocols, or of one: sim list flaws {one}")));
+    let heading = |title, command| format!("{HEADING}{title}{HEADING:#}  {command} {one}");
+    let mut lines = Vec::new();
+    for (title, command, names) in [
+        ("Protocols", "sim list protocols, or all about one: sim list", &protocols),
+        ("Scenarios", "sim run NAME, and those of a protocol: sim list scenarios", &scenarios),
+    ] {
+        lines.push(heading(title, command));
+        lines.extend(in_rows(names, WIDTH - 2).iter().map(|line| format!("  {line}")));
+        lines.push(String::new());
+    }
+    lines.push(heading("More names", "of all protocols, or of one: sim list flaws"));
     let others =
         Topic::ALL.into_iter().filter(|it| ![Topic::Protocols, Topic::Scenarios].contains(it));
     let rows: Vec<[Cell; 2]> = others

@@ -42,13 +42,9 @@ pub(super) fn new(args: &New, color: Color) -> anyhow::Result<u8> {
         files::place_text(&folder.join(path), &text)?;
     }
     let mut out = Out::new(color);
-    writeln!(
-        out,
-        "{} runs a stand-in for {} on simulated machines:\n",
-        shown(folder),
-        package.name
-    )?;
-    writeln!(out, "  cd {}", quoted(&shown(folder)))?;
+    let folder = shown(folder);
+    writeln!(out, "{folder} runs a stand-in for {} on simulated machines:\n", package.name)?;
+    writeln!(out, "  cd {}", quoted(&folder))?;
     writeln!(out, "  cargo run --release -- run faults")?;
     writeln!(out, "  cargo test")?;
     writeln!(out, "\nStart your service in src/main.rs, where the stand-in starts now.")?;
