@@ -56,7 +56,7 @@ pub(super) fn scenario(
     let arranged = roles::arranged(text, tree, words, terms);
     let tree = arranged.as_ref().unwrap_or(tree);
     let mut problems = Vec::new();
-    let Some(document) = document(tree, &mut problems) else { return Err(problems) };
+    let Some(document) = de::read::<Document>(tree, &mut problems) else { return Err(problems) };
     let mut check = Checker { text, problems, warnings: Vec::new(), chaos: None };
     check_protocol(&mut check, words, &document);
     let topology = Topology::new(&mut check, words, &document);
@@ -177,11 +177,6 @@ pub(super) fn scenario(
     Ok((compiled, check.warnings))
 }
 
-/// Reads the tree into the types of the schema.
-fn document(tree: &Node, problems: &mut Vec<Problem>) -> Option<Document> {
-    de::read(tree, problems)
-}
-
 fn check_protocol(check: &mut Checker<'_>, words: &Vocabulary, document: &Document) {
     let Some(protocol) = &document.protocol else {
         return check
@@ -269,13 +264,10 @@ const SEEDS: Range<u64> = 0..1_000;
 const RUN: &str = "{ for: 20s, seeds: 0..1_000 }";
 
 fn seeded_ties(check: &mut Checker<'_>, document: &Document) -> bool {
-    let Some((at, text)) = document.ties.as_ref().and_then(|at| Some((at, at.value.as_deref()?)))
-    else {
-        return false;
-    };
-    if !["seeded", "arrival"].contains(&text) {
+    let Some(At { span, value: Some(text) }) = &document.ties else { return false };
+    if !["seeded", "arrival"].contains(&text.as_str()) {
         let help = meant(text, ["seeded", "arrival"], "The choices are");
-        check.error(&at.span, format!("`{text}` is not a choice here"), help);
+        check.error(span, format!("`{text}` is not a choice here"), help);
     }
     text == "seeded"
 }

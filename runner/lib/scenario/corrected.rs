@@ -39,11 +39,7 @@ fn applied(text: &str, problem: &Problem, change: &Change) -> Vec<String> {
     let splices: Option<Vec<Splice>> = change.iter().map(|edit| here.splice(edit)).collect();
     let Some(mut splices) = splices else { return Vec::new() };
     splices.sort_by_key(|splice| std::cmp::Reverse(splice.at.start));
-    let mut changed = text.to_owned();
-    for Splice { at, with } in splices {
-        changed.replace_range(at, &with);
-    }
-    vec![changed]
+    vec![splices.iter().fold(text.to_owned(), |text, splice| splice.applied_to(&text))]
 }
 
 /// The place that an error marks.

@@ -16,8 +16,7 @@ use serde::de::{
 };
 use sim_yaml::{Node, Value};
 
-pub(super) use self::marked::{AT, ONE_OR_MORE};
-pub(super) use self::marked::{At, Entries, OneOrMore};
+pub(super) use self::marked::{AT, At, Entries, ONE_OR_MORE, OneOrMore};
 use self::read_error::ReadError;
 use super::error::Problem;
 use super::habits;
@@ -182,10 +181,11 @@ impl<'de> Reader<'de, '_> {
     }
 }
 
-macro_rules! numbers {
-    ($($method:ident)*) => {
+/// Methods of a deserializer that all read their value by the same method of the reader.
+macro_rules! read_by {
+    ($read:ident: $($method:ident)*) => {
         $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-            self.number(visitor)
+            self.$read(visitor)
         })*
     };
 }
@@ -204,9 +204,11 @@ impl<'de> de::Deserializer<'de> for Reader<'de, '_> {
         .map_err(|error| self.located(error))
     }
 
-    numbers!(deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128
+    read_by!(number: deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128
         deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128
         deserialize_f32 deserialize_f64);
+    read_by!(text: deserialize_char deserialize_str deserialize_string deserialize_bytes
+        deserialize_byte_buf deserialize_identifier);
 
     fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
         match self.node.text() {
@@ -214,30 +216,6 @@ impl<'de> de::Deserializer<'de> for Reader<'de, '_> {
             Some(text) if is_one_of(text, &FALSE) => visitor.visit_bool(false),
             _ => Err(self.mismatch(&visitor)),
         }
-    }
-
-    fn deserialize_char<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        self.text(visitor)
-    }
-
-    fn deserialize_str<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        self.text(visitor)
-    }
-
-    fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        self.text(visitor)
-    }
-
-    fn deserialize_bytes<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        self.text(visitor)
-    }
-
-    fn deserialize_byte_buf<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        self.text(visitor)
-    }
-
-    fn deserialize_identifier<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        self.text(visitor)
     }
 
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
@@ -387,9 +365,7 @@ impl<'de, 's> Fields<'de, 's> {
         }
         None
     }
-}
 
-impl Fields<'_, '_> {
     /// Reports a value in braces that a comma cut short, as in `{ crash: A,B }`, and skips the rest, which YAML reads
     /// as keys.
     fn is_cut_by_a_comma(&mut self, key: &str, value: &Node) -> bool {

@@ -326,18 +326,16 @@ impl<'s> Parsed<'s> {
     /// Parses the text of a scenario: a map of keys and values.
     pub(crate) fn new(source: &'s Source) -> Result<Self, ScenarioErrors> {
         let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
-        let example = || set_at(["protocol"], "raft").because("a scenario begins so");
-        match tree.value {
-            Value::Map(_) => Ok(Self { source, tree }),
-            Value::Null => {
-                Err(source.errors(vec![Problem::new("the scenario is empty").help(example())]))
-            }
+        let problem = match tree.value {
+            Value::Map(_) => return Ok(Self { source, tree }),
+            Value::Null => Problem::new("the scenario is empty")
+                .help(set_at(["protocol"], "raft").because("a scenario begins so")),
             Value::Scalar { .. } | Value::List(_) => {
                 let what = "a scenario must be a map of keys and values";
-                Err(source
-                    .errors(vec![Problem::at(tree.span, what).help("begin with `protocol: raft`")]))
+                Problem::at(tree.span, what).help("begin with `protocol: raft`")
             }
-        }
+        };
+        Err(source.errors(vec![problem]))
     }
 
     /// The protocol that the scenario names, one of these.
@@ -390,9 +388,8 @@ pub fn protocol_of(source: &Source, known: &[&str]) -> Result<String, ScenarioEr
 
 /// A key that looks like a misspelling of this one.
 fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
-    let Value::Map(entries) = &tree.value else { return None };
     let similar = |text: &str| suggest::closest(text, [key]).is_some();
-    entries.iter().map(|(key, _)| key).find(|key| key.text().is_some_and(similar))
+    tree.entries().iter().map(|(key, _)| key).find(|key| key.text().is_some_and(similar))
 }
 
 /// Reads a scenario of this protocol.

@@ -18,17 +18,17 @@ pub(super) enum Refusal {
 /// The text with one value replaced or added.
 pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
     let refuse = |what: &str, help: &str| Err(Refusal::Override(Problem::new(what).help(help)));
-    let example = "--set network.loss=2%";
+    let form = "write path=value: --set network.loss=2%";
     let Some((path, value)) = given.split_once('=') else {
-        return refuse("this override has no `=`", &format!("write path=value: {example}"));
+        return refuse("this override has no `=`", form);
     };
     let (path, value) = (path.trim(), value.trim());
     let keys: Vec<&str> = path.split('.').map(str::trim).collect();
     if keys.iter().any(|key| key.is_empty()) {
-        return refuse("a key of this override is empty", &format!("write path=value: {example}"));
+        return refuse("a key of this override is empty", form);
     }
     if value.is_empty() {
-        return refuse("this override has no value", &format!("write path=value: {example}"));
+        return refuse("this override has no value", form);
     }
     if value.contains(['\n', '\r']) {
         return refuse("the value spans several lines", "write lists and maps in brackets");
@@ -40,22 +40,17 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
             Err(_) => return refuse("the value is not YAML", "put it in quotes"),
         },
         Err(_) => {
-            return refuse(
-                "the value is not YAML",
-                "close its brackets and quotes: [1, 2], { a: 1 }, 'x'",
-            );
+            let help = "close its brackets and quotes: [1, 2], { a: 1 }, 'x'";
+            return refuse("the value is not YAML", help);
         }
     };
     let Some(written) = in_brackets(value, &wanted) else {
-        return refuse(
-            "the value is a block",
-            "write lists and maps in brackets: [1, 2], { a: 1 }",
-        );
+        let help = "write lists and maps in brackets: [1, 2], { a: 1 }";
+        return refuse("the value is a block", help);
     };
     let tree = yaml::parse(text).map_err(Refusal::Scenario)?;
     let splice = splice::set(text, &tree, &keys, &written).map_err(Refusal::Override)?;
-    let mut changed = text.to_owned();
-    changed.replace_range(splice.at, &splice.with);
+    let changed = splice.applied_to(text);
     // Only a YAML parser knows whether the value was placed well beside comments, anchors and block texts.
     let there = yaml::parse(&changed).ok();
     let there = there.as_ref().and_then(|tree| follow(tree, &keys));

@@ -15,10 +15,7 @@ pub(crate) fn pinned(text: &str) -> String {
         let file = follow(&tree, &KEYS)?.text()?;
         let hash = content(&std::fs::read(file).ok()?);
         let named = quoted(&format!("{file}#{hash:016x}"));
-        let splice = splice::set(text, &tree, &KEYS, &named).ok()?;
-        let mut pinned = text.to_owned();
-        pinned.replace_range(splice.at, &splice.with);
-        Some(pinned)
+        Some(splice::set(text, &tree, &KEYS, &named).ok()?.applied_to(text))
     };
     pinned().unwrap_or_else(|| text.to_owned())
 }

@@ -339,7 +339,8 @@ impl<'de> SeqAccess<'de> for Placed<'_> {
 }
 
 /// Why a type did not take a value.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("refused")]
 pub(super) enum Refusal {
     /// It accepts no value of this kind.
     Kind,
@@ -347,14 +348,6 @@ pub(super) enum Refusal {
     Key(&'static [&'static str]),
     Other,
 }
-
-impl fmt::Display for Refusal {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("refused")
-    }
-}
-
-impl std::error::Error for Refusal {}
 
 impl de::Error for Refusal {
     fn custom<T: fmt::Display>(_: T) -> Self {

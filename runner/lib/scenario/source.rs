@@ -260,10 +260,7 @@ fn directory(path: &Path) -> Problem {
 
 /// The error about a path that leads nowhere. A file beside it, a built-in scenario or another folder may be meant.
 fn missing(path: &Path) -> Problem {
-    let folder = match path.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder,
-        _ => Path::new("."),
-    };
+    let folder = paths::folder_of(path);
     let name = |path: &Path| path.file_name().map(|name| name.to_string_lossy().into_owned());
     let near = entries(folder, is_yaml);
     let wanted = stem(&name(path).unwrap_or_default());

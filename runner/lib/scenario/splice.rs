@@ -13,21 +13,25 @@ pub(super) struct Splice {
     pub(super) with: String,
 }
 
+impl Splice {
+    /// The text with this change.
+    pub(super) fn applied_to(&self, text: &str) -> String {
+        [&text[..self.at.start], &self.with, &text[self.at.end..]].concat()
+    }
+}
+
 /// Replaces the value with this path, or adds it.
 ///
 /// # Errors
 /// If the path leads to no place for a value.
 pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result<Splice, Problem> {
     let mut node = tree;
-    let mut edge = start_of(tree)..end(text, tree);
+    let mut edge = extent(text, tree);
     for (depth, key) in keys.iter().enumerate() {
-        let rest = &keys[depth..];
+        let (above, rest) = (keys[..depth].join("."), &keys[depth..]);
         if node.borrowed {
-            return Err(Problem::new(format!(
-                "`{}` is an alias of a value elsewhere",
-                keys[..depth].join(".")
-            ))
-            .help("change the file instead"));
+            let what = format!("`{above}` is an alias of a value elsewhere");
+            return Err(Problem::new(what).help("change the file instead"));
         }
         match &node.value {
             Value::Map(entries) => match node.entry(key) {
@@ -43,11 +47,11 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
             },
             Value::List(items) => match key.parse::<usize>().ok().and_then(|at| items.get(at)) {
                 Some(item) => {
-                    edge = start_of(item)..end(text, item);
+                    edge = extent(text, item);
                     node = item;
                 }
                 None => {
-                    let what = format!("`{key}` is not an entry of `{}`", keys[..depth].join("."));
+                    let what = format!("`{key}` is not an entry of `{above}`");
                     let help = match items.len() {
                         0 => "it is empty: override it as a whole".into(),
                         1 => "its only entry has the number 0".into(),
@@ -60,7 +64,6 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
                 return Ok(Splice { at: edge, with: format!(" {}", nested(rest, value)) });
             }
             Value::Scalar { text, .. } => {
-                let above = keys[..depth].join(".");
                 let what = format!("`{above}` is `{text}`, which has no keys");
                 return Err(Problem::new(what).help(format!("override it as a whole: {above}=…")));
             }
@@ -82,8 +85,7 @@ pub(super) fn remove(text: &str, tree: &Node, keys: &[String]) -> Option<Splice>
             (place, entries.iter().map(extent).collect())
         }
         Value::List(items) => {
-            let extent = |item: &Node| start_of(item)..end(text, item);
-            (last.parse().ok()?, items.iter().map(extent).collect())
+            (last.parse().ok()?, items.iter().map(|item| extent(text, item)).collect())
         }
         Value::Null | Value::Scalar { .. } => return None,
     };
@@ -120,7 +122,7 @@ pub(super) fn path_to(text: &str, tree: &Node, span: &Range<usize>) -> (Vec<Stri
             }
         }
         for (place, item) in node.items().iter().enumerate() {
-            if contains(&(start_of(item)..end(text, item))) {
+            if contains(&extent(text, item)) {
                 found = Some((place.to_string(), item));
             }
         }
@@ -145,8 +147,9 @@ fn value_of(text: &str, key: &Node, value: &Node) -> Range<usize> {
     from..end(text, value).max(from)
 }
 
-const fn start_of(node: &Node) -> usize {
-    node.span.start
+/// All bytes of a value.
+fn extent(text: &str, node: &Node) -> Range<usize> {
+    node.span.start..end(text, node)
 }
 
 /// The position after the last byte of a value.
@@ -233,10 +236,7 @@ mod tests {
     fn without(text: &str, path: &str) -> String {
         let tree = yaml::parse(text).expect("YAML");
         let keys: Vec<String> = path.split('.').map(String::from).collect();
-        let Splice { at, with } = remove(text, &tree, &keys).expect("an entry");
-        let mut changed = text.to_owned();
-        changed.replace_range(at, &with);
-        changed
+        remove(text, &tree, &keys).expect("an entry").applied_to(text)
     }
 
     #[test]

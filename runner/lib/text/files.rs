@@ -10,6 +10,8 @@ use std::sync::{Mutex, PoisonError};
 use anyhow::Context as _;
 use tempfile::NamedTempFile;
 
+use super::paths;
+
 /// Checks, before there is a file, that it can be written.
 pub(crate) fn find_room_for(path: &Path) -> anyhow::Result<()> {
     if path.is_dir() {
@@ -57,10 +59,7 @@ pub(crate) fn place_with(
     }
     // A link stays, and the file that it names is replaced.
     let path = fs::canonicalize(path).unwrap_or_else(|_| path.into());
-    let folder = match path.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder,
-        _ => Path::new("."),
-    };
+    let folder = paths::folder_of(&path);
     fs::create_dir_all(folder)?;
     remove_abandoned(folder)?;
     let mut file = temporary(folder)?;

@@ -27,6 +27,11 @@ fn anywhere_from(here: &Path, path: &Path) -> String {
     shown(&relative)
 }
 
+/// The folder of a file; `.` for a name alone.
+pub(crate) fn folder_of(file: &Path) -> &Path {
+    file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or_else(|| Path::new("."))
+}
+
 /// A path with `/` between its parts, on every system.
 pub(crate) fn shown(path: &Path) -> String {
     let shown = path.display().to_string();

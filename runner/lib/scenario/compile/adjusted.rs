@@ -8,7 +8,7 @@ use sim_core::id::NodeId;
 use sim_yaml::Node;
 
 use super::checker::Checker;
-use super::config::merged;
+use super::config::{list, merged};
 use super::topology::Topology;
 use crate::scenario::remedy::{remove, set, set_at, write};
 use crate::text::words::many;
@@ -41,8 +41,7 @@ const SHARED: [(&str, &[&str]); 3] = [
 ];
 
 fn shared(check: &mut Checker<'_>, tree: &Node, keys: &[&str]) {
-    let nodes = tree.get("nodes").map_or(&[][..], Node::items).iter();
-    for config in nodes.filter_map(|node| node.get("config")) {
+    for config in list(tree, "nodes").iter().filter_map(|node| node.get("config")) {
         for (key, value) in keys.iter().filter_map(|key| Some((key, config.get(key)?))) {
             let of_all = tree.get("config").and_then(|config| config.get(key));
             if of_all.and_then(Node::text) != value.text() {
@@ -58,7 +57,7 @@ fn shared(check: &mut Checker<'_>, tree: &Node, keys: &[&str]) {
 /// `Config::quorums` of `quorum_store`: each node applies it to its own settings.
 fn quorums(check: &mut Checker<'_>, tree: &Node, topology: &Topology) {
     let cluster = tree.get("config");
-    let nodes = tree.get("nodes").map_or(&[][..], Node::items).iter();
+    let nodes = list(tree, "nodes").iter();
     let own = nodes.filter_map(|node| Some(merged(cluster, node.get("config")?)));
     for config in cluster.cloned().into_iter().chain(own) {
         quorums_of(check, &config, topology);
@@ -120,8 +119,7 @@ fn regions(check: &mut Checker<'_>, tree: &Node, topology: &Topology) {
         let help = write(count.as_str()).because(format!("the nodes are in {}", names.join(", ")));
         check.warn(&other.span, what, help);
     }
-    let nodes = tree.get("nodes").map_or(&[][..], Node::items);
-    if let Some(node) = nodes.iter().find(|node| node.get("region").is_none()) {
+    if let Some(node) = list(tree, "nodes").iter().find(|node| node.get("region").is_none()) {
         let what = "this node is in no region, and others are";
         let help = set("region", names[0])
             .because("no row has its home there, and a copy on it counts for no region");
@@ -146,7 +144,7 @@ fn replicas(check: &mut Checker<'_>, tree: &Node, nodes: u32) {
 /// The first node of `hash_ring` keeps the ring: it is not a member, and its `places` count for all nodes.
 fn places(check: &mut Checker<'_>, tree: &Node, topology: &Topology) {
     let own = |node: &Node| node.get("config")?.get("places").cloned();
-    let nodes = tree.get("nodes").map_or(&[][..], Node::items);
+    let nodes = list(tree, "nodes");
     let keepers = nodes.first().and_then(own);
     let keepers = keepers.or_else(|| tree.get("config")?.get("places").cloned());
     let member = nodes.first().and_then(|keeper| keeper.get("config")?.get("member"));

@@ -39,6 +39,17 @@ impl Checker<'_> {
         self.problems.push(Problem::at(span.clone(), what).help(remedy));
     }
 
+    /// Records an error in a value, which then has no result.
+    pub(super) fn reject<T>(
+        &mut self,
+        span: &Range<usize>,
+        what: impl Into<String>,
+        remedy: impl Into<Remedy>,
+    ) -> Option<T> {
+        self.error(span, what, remedy);
+        None
+    }
+
     /// Records that a setting is accepted but not applied as written, with what to write instead.
     pub(super) fn warn(
         &mut self,
@@ -100,8 +111,7 @@ impl Checker<'_> {
         if length > LONGEST {
             let written = self.text.get(given.span.clone()).unwrap_or_default();
             let what = format!("{written} is longer than any run");
-            self.error(&given.span, what, limit(LONGEST_TEXT));
-            return None;
+            return self.reject(&given.span, what, limit(LONGEST_TEXT));
         }
         Some(length)
     }
@@ -114,11 +124,9 @@ impl Checker<'_> {
         remedy: Remedy,
     ) -> Option<Duration> {
         let length = self.length(given)?;
-        if length.is_zero()
-            && let Some(at) = given
-        {
-            self.error(&at.span, format!("{what} must be longer than 0"), remedy);
-            return None;
+        if length.is_zero() {
+            let what = format!("{what} must be longer than 0");
+            return self.reject(&given.as_ref()?.span, what, remedy);
         }
         Some(length)
     }

@@ -24,12 +24,11 @@ pub(super) fn clients(
     document: &Document,
     end: Time,
 ) -> ClientSettings {
-    let none = ClientSettings::none();
-    let mut settings = ClientSettings { keys: DEFAULT_KEYS, ..none };
+    let mut settings = ClientSettings { keys: DEFAULT_KEYS, ..ClientSettings::none() };
     let Some(at) = &document.clients else { return settings };
     let Some(spec) = &at.value else { return settings };
     let only_scripted = asks_only_by_script(document, spec);
-    settings.count = if only_scripted { 0 } else { count(check, at, spec) };
+    settings.count = if only_scripted { 0 } else { count(check, at, spec).unwrap_or(0) };
     let mut positive = |field, what| check.positive(field, what, write("250ms"));
     settings.timeout = positive(&spec.timeout, "`timeout`").unwrap_or(settings.timeout);
     settings.retry = positive(&spec.retry, "`retry`").unwrap_or(settings.retry);
@@ -70,26 +69,14 @@ pub(super) fn clients(
     settings
 }
 
-fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> u32 {
-    let Some(count) = &spec.count else {
-        check.error(&at.span, "`clients` lacks `count`", set("count", "3"));
-        return 0;
+fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> Option<u32> {
+    let Some(At { span, value }) = &spec.count else {
+        return check.reject(&at.span, "`clients` lacks `count`", set("count", "3"));
     };
-    match count.value {
-        Some(0) => {
-            check.error(
-                &count.span,
-                "there are no clients",
-                set("count", "3").or(remove("clients")),
-            );
-            0
-        }
-        Some(many) if many > MOST_CLIENTS => {
-            let help = limit("10_000");
-            check.error(&count.span, format!("{many} clients are too many"), help);
-            0
-        }
-        count => count.unwrap_or(0),
+    match (*value)? {
+        0 => check.reject(span, "there are no clients", set("count", "3").or(remove("clients"))),
+        count @ 1..=MOST_CLIENTS => Some(count),
+        many => check.reject(span, format!("{many} clients are too many"), limit("10_000")),
     }
 }
 
@@ -148,14 +135,12 @@ fn pace(
             let help = remove("think").or(remove("rate")).because(
                 "`rate` counts all requests, answered or not; `think` is each client's pause after an answer",
             );
-            check.error(&think.span, "use either `rate` or `think`", help);
-            None
+            check.reject(&think.span, "use either `rate` or `think`", help)
         }
         (None, None) => {
             let help = set("rate", "50/s").or(set("think", "10ms..20ms"));
             let help = help.because("all clients send at one rate, or each pauses after an answer");
-            check.error(&at.span, "`clients` lacks `rate` or `think`", help);
-            None
+            check.reject(&at.span, "`clients` lacks `rate` or `think`", help)
         }
         (None, Some(think)) => think.value.map(|think| Pace::Closed { think }),
         (Some(rate), None) => {
@@ -257,7 +242,10 @@ pub(super) fn script(
     if has_asks(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
     }
-    for Line { sender, at, task, expect } in lines(check, topology, document, end) {
+    let lines = section(&document.script).into_iter().flatten();
+    let mut lines: Vec<_> = lines.filter_map(|line| scripted(check, topology, line, end)).collect();
+    lines.sort_by_key(|line| line.at);
+    for Line { sender, at, task, expect } in lines {
         let task = task.and_then(|task| asked(check, (topology, words), task, terms));
         let (Some(sender), Some(at), Some(task)) = (sender, at, task) else { continue };
         match sender {
@@ -293,20 +281,6 @@ struct Line<'d> {
     at: Option<Time>,
     task: Option<&'d At<String>>,
     expect: Option<&'d At<String>>,
-}
-
-/// The lines of the script, in order of time.
-fn lines<'d>(
-    check: &mut Checker<'_>,
-    topology: &Topology,
-    document: &'d Document,
-    end: Time,
-) -> Vec<Line<'d>> {
-    let lines = section(&document.script).map_or(&[][..], |lines| lines);
-    let mut lines: Vec<Line<'_>> =
-        lines.iter().filter_map(|line| scripted(check, topology, line, end)).collect();
-    lines.sort_by_key(|line| line.at);
-    lines
 }
 
 fn scripted<'d>(
@@ -347,11 +321,8 @@ fn asked(
 ) -> Option<TaskId> {
     let text = at.value.as_deref()?;
     let what = format!("`{text}` is not an operation of {}", words.protocol);
-    let node = |name: &str| topology.find(name);
-    terms
-        .task(text, &node)
-        .map_err(|help| check.error(&at.span, what, Remedy::from_text(&help)))
-        .ok()
+    let task = terms.task(text, &|name: &str| topology.find(name));
+    task.map_err(|help| check.error(&at.span, what, Remedy::from_text(&help))).ok()
 }
 
 fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Option<Sender> {
@@ -360,8 +331,7 @@ fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Op
             let help = remove("by").or(remove("through"));
             let help = help
                 .because("a request comes from a client beside a node, or from one of `clients`");
-            check.error(&by.span, "use either `through` or `by`", help);
-            None
+            check.reject(&by.span, "use either `through` or `by`", help)
         }
         (Some(at), None) => {
             let word = check.word(&at.span, at.value.as_deref()?);
@@ -391,15 +361,13 @@ fn expected(
     let Some(value) = text.strip_prefix("value ") else {
         let what = format!("there is no result `{text}`");
         let help = meant(text, ["ok", "refused", "not_ok", "value …"], "The results are");
-        check.error(&at.span, what, help);
-        return None;
+        return check.reject(&at.span, what, help);
     };
-    let result = terms.result(value.trim());
     let what = format!("`{}` is not a result of {}", value.trim(), words.protocol);
-    result
-        .map_err(|help| check.error(&at.span, what, Remedy::from_text(&help)))
-        .ok()
-        .map(Expected::Value)
+    match terms.result(value.trim()) {
+        Ok(result) => Some(Expected::Value(result)),
+        Err(help) => check.reject(&at.span, what, Remedy::from_text(&help)),
+    }
 }
 
 /// Few enough keys that operations conflict, and enough that not all of them do.

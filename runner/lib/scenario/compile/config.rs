@@ -13,36 +13,6 @@ use crate::scenario::knobs::Knobs;
 use crate::scenario::remedy::{meant, remove};
 use crate::scenario::{Configs, de};
 
-/// The `config` maps of a scenario, merged.
-struct Written {
-    usual: Option<Node>,
-    own: Vec<(NodeId, Node)>,
-    /// In order of time, each with the number of its upgrade.
-    upgrades: Vec<(usize, Node)>,
-}
-
-fn written(tree: &Node, upgrades: &[Upgrade]) -> Written {
-    let cluster = tree.get("config");
-    let mut special: BTreeMap<NodeId, Node> = BTreeMap::new();
-    for (node, index) in list(tree, "nodes").iter().zip(0..) {
-        if let Some(config) = node.get("config") {
-            special.insert(NodeId(index), merged(cluster, config));
-        }
-    }
-    let own = special.clone().into_iter().collect();
-    let mut in_time: Vec<usize> = (0..upgrades.len()).collect();
-    in_time.sort_by_key(|&number| upgrades[number].at);
-    let mut upgraded = Vec::new();
-    for number in in_time {
-        let Upgrade { node, entry, .. } = upgrades[number];
-        let Some(config) = list(tree, "faults")[entry].get("config") else { continue };
-        let merged = merged(special.get(&node).or(cluster), config);
-        upgraded.push((number, merged.clone()));
-        special.insert(node, merged);
-    }
-    Written { usual: cluster.cloned(), own, upgrades: upgraded }
-}
-
 /// Reads configs with the protocol's terms and the names of its flaws.
 pub(super) struct Reader<'a> {
     pub(super) terms: &'a mut dyn Terms,
@@ -56,18 +26,28 @@ impl Reader<'_> {
         tree: &Node,
         upgrades: &[Upgrade],
     ) -> Option<Configs<ConfigId>> {
-        let written = written(tree, upgrades);
-        let usual = match &written.usual {
+        let cluster = tree.get("config");
+        let usual = match cluster {
             Some(node) => self.read(check, node)?,
             None => self.terms.usual_config(),
         };
+        // The latest config of each node that has one of its own.
+        let mut latest: BTreeMap<NodeId, Node> = BTreeMap::new();
         let mut own = Vec::new();
-        for (node, config) in &written.own {
-            own.push((*node, self.read(check, config)?));
+        for (node, written) in (0..).map(NodeId).zip(list(tree, "nodes")) {
+            let Some(config) = written.get("config") else { continue };
+            let config = merged(cluster, config);
+            own.push((node, self.read(check, &config)?));
+            latest.insert(node, config);
         }
+        let mut in_time: Vec<(usize, &Upgrade)> = upgrades.iter().enumerate().collect();
+        in_time.sort_by_key(|(_, upgrade)| upgrade.at);
         let mut upgraded = vec![usual; upgrades.len()];
-        for (number, config) in &written.upgrades {
-            upgraded[*number] = self.read(check, config)?;
+        for (number, &Upgrade { node, entry, .. }) in in_time {
+            let Some(config) = list(tree, "faults")[entry].get("config") else { continue };
+            let config = merged(latest.get(&node).or(cluster), config);
+            upgraded[number] = self.read(check, &config)?;
+            latest.insert(node, config);
         }
         Some(Configs { usual, own, upgrades: upgraded })
     }
@@ -141,38 +121,27 @@ fn with(tree: &Node, drawn: &Node) -> Node {
     tree
 }
 
-fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
-    match tree.get(key).map(|node| &node.value) {
-        Some(Value::List(nodes)) => nodes,
-        _ => &[],
-    }
+/// The entries of a list of the scenario.
+pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
+    tree.get(key).map_or(&[], Node::items)
 }
 
-/// The config without `flaw: none`; `None` if its flaw is unknown.
+/// The config without `flaw: none`, which means no flaw, however the protocol's type writes that. `None` if its flaw is
+/// unknown.
 fn known_flaw(check: &mut Checker<'_>, node: &Node, flaws: &[&'static str]) -> Option<Node> {
-    let node = without_none(node).unwrap_or_else(|| node.clone());
-    if let Some(flaw) = node.get("flaw")
-        && let Some(text) = flaw.text()
-        && !flaws.contains(&text)
-    {
-        let help = match flaws {
-            [] => remove("flaw").because("this protocol has no planted flaws"),
-            _ => meant(text, flaws.iter().copied(), "The flaws are"),
-        };
-        check.error(&flaw.span, format!("there is no flaw `{text}`"), help);
-        return None;
+    let mut config = node.clone();
+    match node.get("flaw").and_then(|flaw| Some((&flaw.span, flaw.text()?))) {
+        Some((_, "none")) => config.set("flaw", None),
+        Some((span, text)) if !flaws.contains(&text) => {
+            let help = match flaws {
+                [] => remove("flaw").because("this protocol has no planted flaws"),
+                _ => meant(text, flaws.iter().copied(), "The flaws are"),
+            };
+            return check.reject(span, format!("there is no flaw `{text}`"), help);
+        }
+        _ => {}
     }
-    Some(node)
-}
-
-/// The config without `flaw: none`, if that is written: it means no flaw, however the protocol's type writes that.
-fn without_none(node: &Node) -> Option<Node> {
-    let mut correct = node.clone();
-    let none = node.get("flaw").is_some_and(|flaw| flaw.text() == Some(NO_FLAW));
-    none.then(|| {
-        correct.set("flaw", None);
-        correct
-    })
+    Some(config)
 }
 
 /// Reads each key by itself, because a protocol's own type stops at its first error.
@@ -193,21 +162,16 @@ fn read_each_key(
 
 /// A config over the one before it: keys that it does not set keep their value.
 pub(in crate::scenario) fn merged(before: Option<&Node>, own: &Node) -> Node {
-    before.map_or_else(|| own.clone(), |before| merge(before, own))
-}
-
-fn merge(cluster: &Node, own: &Node) -> Node {
-    let (Value::Map(usual), Value::Map(special)) = (&cluster.value, &own.value) else {
+    let (Some(Value::Map(usual)), Value::Map(special)) = (before.map(|it| &it.value), &own.value)
+    else {
         return own.clone();
     };
     let mut entries = special.clone();
     for (key, value) in usual {
         match entries.iter_mut().find(|(known, _)| known.text() == key.text()) {
-            Some((_, special)) => *special = merge(value, special),
+            Some((_, special)) => *special = merged(Some(value), special),
             None => entries.push((key.clone(), value.clone())),
         }
     }
     Node { value: Value::Map(entries), ..own.clone() }
 }
-
-const NO_FLAW: &str = "none";

@@ -30,12 +30,13 @@ enum Meaning {
     Word(&'static str),
 }
 
-/// The words that stand for nodes in a fault, with their meaning.
-const WORDS: [(&str, &str); 4] = [
-    ("it", "the node that triggers the fault"),
-    ("receiver", "the receiver of the message"),
-    ("rest", "all other nodes"),
-    ("another", "one further node"),
+/// The words that stand for nodes in a fault, each with its meaning, and whether it has that in a fault that begins at a
+/// time too. Such a fault has no message, and so no receiver.
+const WORDS: [(&str, &str, bool); 4] = [
+    ("it", "the node that triggers the fault", true),
+    ("receiver", "the receiver of the message", false),
+    ("rest", "all other nodes", true),
+    ("another", "one further node", true),
 ];
 
 /// The names in the value of a fault that have a second meaning there. A fault `names_roles` if it begins at a time.
@@ -58,10 +59,9 @@ pub(super) fn names(
         }
         let role = topology.roles.iter().find(|role| names_roles && **role == word);
         let role = role.map(|role| Meaning::Role(role));
-        let stands_for = WORDS.iter().find(|known| known.0 == word).map(|known| known.1);
-        // A fault that begins at a time has no message, and so no receiver.
-        let stands_for = stands_for.filter(|_| !(names_roles && word == "receiver"));
-        if let Some(second) = role.or_else(|| stands_for.map(Meaning::Word)) {
+        let mut words = WORDS.iter().filter(|(.., at_a_time)| *at_a_time || !names_roles);
+        let stands_for = words.find(|known| known.0 == word).map(|known| Meaning::Word(known.1));
+        if let Some(second) = role.or(stands_for) {
             let span = value.start + start..value.start + start + word.len();
             let node = topology.names.find(word);
             found.push(Doubtful { name: word.to_owned(), span, node, second });

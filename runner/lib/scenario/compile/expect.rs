@@ -176,10 +176,8 @@ fn reply(document: &Document) -> Option<&(At<String>, At<Duration>)> {
 pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> Option<Duration> {
     let within = &section(&document.expect)?.answered_within;
     let length = check.length(within)?;
-    if length.is_zero()
-        && let Some(at) = within
-    {
-        check.error(&at.span, "no answer comes in no time", write("2s"));
+    if length.is_zero() {
+        check.error(&within.as_ref()?.span, "no answer comes in no time", write("2s"));
     }
     Some(length)
 }
@@ -263,8 +261,7 @@ fn find(
     if let Some((sort, there)) = elsewhere(words, text) {
         let what = format!("`{text}` does not belong under `{tense}`");
         let help = format!("it is {sort}: {there}");
-        check.error(&name.span, what, there.and(cut()).in_words(help));
-        return None;
+        return check.reject(&name.span, what, there.and(cut()).in_words(help));
     }
     let all_of_them = (tense == "always").then_some(ALL);
     let allowed = || all_of_them.into_iter().chain(allowed.iter().copied());
@@ -273,8 +270,7 @@ fn find(
         Some(meant) => write(meant).in_words(format!("did you mean `{meant}`? {here}")),
         None => choose(allowed(), here),
     };
-    check.error(&name.span, format!("there is no property or point `{text}`"), help);
-    None
+    check.reject(&name.span, format!("there is no property or point `{text}`"), help)
 }
 
 /// The kind of a misplaced name, and its place.

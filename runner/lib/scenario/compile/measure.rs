@@ -75,14 +75,13 @@ fn find(
     known: &[&'static str],
 ) -> Option<&'static str> {
     let text = name.value.as_deref()?;
-    let found = known.iter().find(|known| **known == text).copied();
-    if found.is_none() && (words.always.contains(&text) || words.eventually.contains(&text)) {
-        let what = format!("`{text}` is a property, not a {sort}");
-        let help = cut().because("under `expect` the report counts the runs that keep it");
-        check.error(&name.span, what, help);
-    } else if found.is_none() {
-        let help = meant(text, known.iter().copied(), "There are");
-        check.error(&name.span, format!("there is no {sort} `{text}`"), help);
+    if let Some(found) = known.iter().find(|known| **known == text) {
+        return Some(found);
     }
-    found
+    if words.always.contains(&text) || words.eventually.contains(&text) {
+        let help = cut().because("under `expect` the report counts the runs that keep it");
+        return check.reject(&name.span, format!("`{text}` is a property, not a {sort}"), help);
+    }
+    let help = meant(text, known.iter().copied(), "There are");
+    check.reject(&name.span, format!("there is no {sort} `{text}`"), help)
 }

@@ -39,11 +39,8 @@ pub(super) fn network(
             check.error(&at.span, "this link has no settings", link_setting());
         }
         if from.len() * to.len() > MOST_LINKS {
-            check.error(
-                &arrow.span,
-                "these are too many links",
-                "name fewer: the limit is 1_000_000",
-            );
+            let help = "name fewer: the limit is 1_000_000";
+            check.error(&arrow.span, "these are too many links", help);
             continue;
         }
         for from in from {
@@ -73,8 +70,7 @@ fn scheduler(
             Some(name) => write(format!("{{ {name}: 10ms }}")).because("its name, and its delay"),
             None => remove("scheduler").because(format!("{} has none", words.protocol)),
         };
-        check.error(&at.span, "`scheduler` needs exactly one entry", help);
-        return None;
+        return check.reject(&at.span, "`scheduler` needs exactly one entry", help);
     };
     let text = name.value.as_deref()?;
     let names = || words.schedulers.iter().copied();
@@ -83,8 +79,7 @@ fn scheduler(
             [] => remove("scheduler").because(format!("{} has none", words.protocol)),
             _ => meant(text, names(), "The schedulers are"),
         };
-        check.error(&name.span, format!("there is no scheduler `{text}`"), help);
-        return None;
+        return check.reject(&name.span, format!("there is no scheduler `{text}`"), help);
     };
     let late_by = check.positive(&Some(late.clone()), "the delay", write("10ms"))?;
     Some((known, late_by))
@@ -148,20 +143,12 @@ fn regions(check: &mut Checker<'_>, topology: &Topology, spec: &NetworkSpec) -> 
             continue;
         };
         let mut find = |name: &str, span: &Range<usize>| {
-            let position = names.iter().position(|known| *known == name);
-            match position {
-                Some(position) => {
-                    named[position] = true;
-                    u16::try_from(position).ok()
-                }
-                None => {
-                    let what = format!("no node is in the region `{name}`");
-                    let known = names.iter().copied();
-                    let help = meant(name, known, "The nodes' regions are");
-                    check.error(span, what, help);
-                    None
-                }
-            }
+            let Some(position) = names.iter().position(|known| *known == name) else {
+                let help = meant(name, names.iter().copied(), "The nodes' regions are");
+                return check.reject(span, format!("no node is in the region `{name}`"), help);
+            };
+            named[position] = true;
+            u16::try_from(position).ok()
         };
         let (from, to) = (find(from.text, &from.span), find(to.text, &to.span));
         if let (Some(from), Some(to), Some(latency)) = (from, to, latency.value) {

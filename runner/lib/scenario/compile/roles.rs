@@ -9,7 +9,7 @@ use sim_core::world::World;
 use sim_yaml::{Node, Value};
 
 use super::checker::Checker;
-use super::config::Reader;
+use super::config::{Reader, list};
 use crate::scenario::remedy::{meant, remove};
 use crate::scenario::vocabulary::Vocabulary;
 use crate::text::names::Names;
@@ -66,8 +66,7 @@ const NAMED: usize = 4;
 
 /// The role that each node of the list names.
 fn named(tree: &Node) -> Vec<Option<&Node>> {
-    let nodes = tree.get("nodes").map_or(&[][..], Node::items);
-    nodes.iter().map(|node| node.get("role")).collect()
+    list(tree, "nodes").iter().map(|node| node.get("role")).collect()
 }
 
 /// The scenario with each node at a position that has the role which it names. The other nodes keep their order. `None` if no

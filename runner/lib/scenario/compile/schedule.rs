@@ -8,12 +8,12 @@ use sim_core::protocol::Kind;
 use sim_core::schedule::{Chosen, ChosenFate, StepName};
 use sim_core::world::Endpoint;
 
-use super::checker::{Checker, Word, section, span};
+use super::checker::{Checker, Word, given, section, span};
 use super::topology::Topology;
 use crate::scenario::Decision;
 use crate::scenario::de::At;
 use crate::scenario::remedy::{Remedy, cut_entry, meant, remove, replace, set, write};
-use crate::scenario::schema::{DecisionSpec, Document, Is, Maybe, WhenSpec};
+use crate::scenario::schema::{DecisionSpec, Document, Is, WhenSpec};
 use crate::scenario::vocabulary::Vocabulary;
 
 pub(super) fn schedule(
@@ -28,48 +28,60 @@ pub(super) fn schedule(
         let Some(spec) = &at.value else { continue };
         let Some((key, anchor)) = key(check, at, spec) else { continue };
         check_extras(check, key, spec);
+        let Some(text) = anchor.value.as_deref() else { continue };
+        let (at, word) = (&anchor.span, check.word(&anchor.span, text));
+        let entry = Entry { topology, words, spec, at, word };
         let chosen = match key {
-            "message" => message(check, topology, words, spec),
-            "choice" => choice(check, topology, words, spec),
-            "sync" => sync(check, topology, spec),
-            "left" => left(check, topology, spec),
-            _ => crash(check, topology, words, spec),
+            "message" => message(check, entry),
+            "choice" => choice(check, entry),
+            "sync" => sync(check, entry),
+            "left" => left(check, entry),
+            _ => crash(check, entry),
         };
         let Some(chosen) = chosen else { continue };
         if decisions.iter().any(|other| is_about_the_same(&other.chosen, &chosen)) {
-            check.error(&anchor, "this is decided twice", cut_entry());
+            check.error(at, "this is decided twice", cut_entry());
         }
-        let line = check.text[..anchor.start.min(check.text.len())].matches('\n').count() + 1;
-        decisions.push(Decision { line, anchor: written(key, spec), chosen });
+        let line = check.text[..at.start.min(check.text.len())].matches('\n').count() + 1;
+        decisions.push(Decision { line, anchor: written(key, text, spec), chosen });
     }
     decisions
 }
 
-/// The key that names what an entry decides, and its position.
-fn key(
+/// An entry of the schedule, and the names that it can use.
+struct Entry<'a> {
+    topology: &'a Topology,
+    words: &'a Vocabulary,
+    spec: &'a DecisionSpec,
+    /// The position and the text of the value that names what it decides.
+    at: &'a Range<usize>,
+    word: Word<'a>,
+}
+
+/// The key that names what an entry decides, and its value.
+fn key<'s>(
     check: &mut Checker<'_>,
     at: &At<DecisionSpec>,
-    spec: &DecisionSpec,
-) -> Option<(&'static str, Range<usize>)> {
+    spec: &'s DecisionSpec,
+) -> Option<(&'static str, &'s At<String>)> {
     let keys = [
-        ("message", span(&spec.message)),
-        ("choice", span(&spec.choice)),
-        ("sync", span(&spec.sync)),
-        ("left", span(&spec.left)),
-        ("crash", span(&spec.crash)),
+        ("message", &spec.message),
+        ("choice", &spec.choice),
+        ("sync", &spec.sync),
+        ("left", &spec.left),
+        ("crash", &spec.crash),
     ];
-    let mut given: Vec<(&str, Range<usize>)> =
-        keys.into_iter().filter_map(|(key, span)| Some((key, span?))).collect();
-    given.sort_by_key(|(_, span)| span.start);
+    let mut given: Vec<(&str, &At<String>)> =
+        keys.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
+    given.sort_by_key(|(_, value)| value.span.start);
     let mut given = given.into_iter();
     let Some(first) = given.next() else {
         let help = cut_entry().or("name its message, choice, sync, left or crash");
-        check.error(&at.span, "this entry decides nothing", help);
-        return None;
+        return check.reject(&at.span, "this entry decides nothing", help);
     };
-    for (key, span) in given {
+    for (key, At { span, .. }) in given {
         let what = format!("one decision cannot be about a {} and a {key}", first.0);
-        check.error(&span, what, remove(key).or(format!("begin another entry: `- {key}: …`")));
+        check.error(span, what, remove(key).or(format!("begin another entry: `- {key}: …`")));
     }
     Some(first)
 }
@@ -96,28 +108,17 @@ fn check_extras(check: &mut Checker<'_>, key: &str, spec: &DecisionSpec) {
     }
 }
 
-fn message(
-    check: &mut Checker<'_>,
-    topology: &Topology,
-    words: &Vocabulary,
-    spec: &DecisionSpec,
-) -> Option<Chosen> {
-    let at = spec.message.as_ref()?;
-    let word = check.word(&at.span, at.value.as_deref()?);
+fn message(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, words, spec, at, word } = entry;
     let fate = fate(check, at, spec);
     let Some((from, rest)) = word.split_once("->") else {
         let what = format!("`{}` is not a message", word.text);
-        check.error(&word.span, what, a_message(topology, words));
-        return None;
+        return check.reject(&word.span, what, a_message(topology, words));
     };
     let Some((to, kind)) = rest.split_once(" ") else {
         let kind = words.messages.first().copied().unwrap_or("…");
-        check.error(
-            &word.span,
-            "the kind of message is missing",
-            write(format!("{} {kind}#1", word.text)),
-        );
-        return None;
+        let help = write(format!("{} {kind}#1", word.text));
+        return check.reject(&word.span, "the kind of message is missing", help);
     };
     let (from, to) = (one_end(check, topology, &from), one_end(check, topology, &to));
     let numbered = numbered(check, &kind);
@@ -129,22 +130,16 @@ fn message(
         (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => Parcel::Request,
         (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => Parcel::Reply,
         (Endpoint::Client(_), Endpoint::Client(_)) => {
-            check.error(
-                &word.span,
-                "clients send nothing to each other",
-                a_message(topology, words),
-            );
-            return None;
+            let help = a_message(topology, words);
+            return check.reject(&word.span, "clients send nothing to each other", help);
         }
         (Endpoint::Client(_), Endpoint::Seat(_)) => {
             let what = format!("a client sends no `{}`", kind.text);
-            check.error(&kind.span, what, write("request").because("it sends requests"));
-            return None;
+            return check.reject(&kind.span, what, write("request").because("it sends requests"));
         }
         (Endpoint::Seat(_), Endpoint::Client(_)) => {
             let what = format!("a client receives no `{}`", kind.text);
-            check.error(&kind.span, what, write("reply").because("it receives replies"));
-            return None;
+            return check.reject(&kind.span, what, write("reply").because("it receives replies"));
         }
     };
     if let Some(copy) = span(&spec.copy).filter(|_| !matches!(what, Parcel::Message(_))) {
@@ -155,12 +150,11 @@ fn message(
     Some(Chosen::Message { sent: Sent { from, to, what }, nth, fate: fate? })
 }
 
-fn fate(check: &mut Checker<'_>, at: &At<String>, spec: &DecisionSpec) -> Option<ChosenFate> {
+fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Option<ChosenFate> {
     let (after, copy) = (check.length(&spec.delay), check.length(&spec.copy));
     match &spec.drop {
         Some(drop) if drop.value == Some(false) => {
-            check.error(&drop.span, "this decides nothing", write("true").or(cut_entry()));
-            None
+            check.reject(&drop.span, "this decides nothing", write("true").or(cut_entry()))
         }
         Some(drop) if spec.delay.is_some() || spec.copy.is_some() => {
             let what = "a dropped message has no `delay` or `copy`";
@@ -168,45 +162,31 @@ fn fate(check: &mut Checker<'_>, at: &At<String>, spec: &DecisionSpec) -> Option
             let given =
                 others.zip([spec.delay.is_some(), spec.copy.is_some()]).filter(|(_, given)| *given);
             let rest = given.map(|(key, _)| remove(key)).reduce(Remedy::and);
-            check.error(&drop.span, what, remove("drop").or(rest.unwrap_or_default()));
-            None
+            check.reject(&drop.span, what, remove("drop").or(rest.unwrap_or_default()))
         }
         Some(drop) => drop.value.map(|_| ChosenFate::Lost),
         None if spec.delay.is_none() && spec.copy.is_none() => {
             let help = set("delay", "120ms").or(set("copy", "5ms")).or(set("drop", "true"));
-            check.error(&at.span, "this decision has no outcome", help);
-            None
+            check.reject(at, "this decision has no outcome", help)
         }
         None => Some(ChosenFate::Arrives { after, copy }),
     }
 }
 
-fn choice(
-    check: &mut Checker<'_>,
-    topology: &Topology,
-    words: &Vocabulary,
-    spec: &DecisionSpec,
-) -> Option<Chosen> {
-    let at = spec.choice.as_ref()?;
-    let word = check.word(&at.span, at.value.as_deref()?);
+fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, words, spec, at, word } = entry;
     let Some(is) = &spec.is else {
         let is_timer = word.text.contains(' ');
         let help = set("is", if is_timer { "180ms" } else { "0" });
-        check.error(&at.span, "`choice` lacks `is`", help);
-        return None;
+        return check.reject(at, "`choice` lacks `is`", help);
     };
-    let (node, timer) = match word.split_once(" ") {
-        Some((node, timer)) => (node, Some(timer)),
-        None => (word, None),
-    };
-    let Some(timer) = timer else {
-        let (node, nth) = numbered(check, &node)?;
+    let Some((node, timer)) = word.split_once(" ") else {
+        let (node, nth) = numbered(check, &word)?;
         let seat = seat(check, topology, &node)?;
         let Is::Pick(is) = is_a(check, is, "0")? else {
             let help =
                 write("1").because("options count from 0; of a chance, 1 means that it happens");
-            check.error(&is.span, "this choice is a number, not a length", help);
-            return None;
+            return check.reject(&is.span, "this choice is a number, not a length", help);
         };
         return Some(Chosen::Choice { seat, nth, is });
     };
@@ -216,68 +196,55 @@ fn choice(
     match is_a(check, is, "180ms")? {
         Is::Length(is) => Some(Chosen::Timer { seat: seat?, timer: timer.text.into(), nth, is }),
         Is::Pick(_) => {
-            check.error(&is.span, "the length of a timer needs a unit", in_milliseconds(check, is));
-            None
+            check.reject(&is.span, "the length of a timer needs a unit", in_milliseconds(check, is))
         }
     }
 }
 
-fn sync(check: &mut Checker<'_>, topology: &Topology, spec: &DecisionSpec) -> Option<Chosen> {
-    let at = spec.sync.as_ref()?;
-    let word = check.word(&at.span, at.value.as_deref()?);
+fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, spec, at, word, .. } = entry;
     let Some(is) = &spec.is else {
-        check.error(&at.span, "`sync` lacks `is`", set("is", "20ms").because("so long it takes"));
-        return None;
+        let help = set("is", "20ms").because("so long it takes");
+        return check.reject(at, "`sync` lacks `is`", help);
     };
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
     match is_a(check, is, "20ms")? {
         Is::Length(is) => Some(Chosen::Sync { seat, nth, is }),
         Is::Pick(_) => {
-            check.error(&is.span, "the length of a sync needs a unit", in_milliseconds(check, is));
-            None
+            check.reject(&is.span, "the length of a sync needs a unit", in_milliseconds(check, is))
         }
     }
 }
 
 /// The unsynced writes that survive a crash.
-fn left(check: &mut Checker<'_>, topology: &Topology, spec: &DecisionSpec) -> Option<Chosen> {
-    let at = spec.left.as_ref()?;
-    let word = check.word(&at.span, at.value.as_deref()?);
+fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, spec, at, word, .. } = entry;
     let Some(kept) = &spec.kept else {
         let help = set("kept", "0");
         let help = help
             .because("so many survive, from the oldest; with `torn: true` half the next one does");
-        check.error(&at.span, "`left` lacks `kept`", help);
-        return None;
+        return check.reject(at, "`left` lacks `kept`", help);
     };
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
-    let torn = spec.torn.as_ref().is_some_and(|torn| torn.value == Some(true));
+    let torn = given(&spec.torn) == Some(true);
     Some(Chosen::Left { seat, nth, is: Left { kept: kept.value?.into(), torn } })
 }
 
-fn crash(
-    check: &mut Checker<'_>,
-    topology: &Topology,
-    words: &Vocabulary,
-    spec: &DecisionSpec,
-) -> Option<Chosen> {
-    let at = spec.crash.as_ref()?;
-    let word = check.word(&at.span, at.value.as_deref()?);
+fn crash(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, words, spec, at, word } = entry;
     let seat = seat(check, topology, &word);
     let lasting = check.length(&spec.lasting);
     let Some(when) = &spec.when else {
         let step = words.messages.first().copied().unwrap_or("start");
         let help = set("when", format!("{{ step: {step}#1, after_effect: 1 }}"));
-        check.error(&at.span, "`crash` lacks `when`", help);
-        return None;
+        return check.reject(at, "`crash` lacks `when`", help);
     };
     let (step, nth) = step(check, words, when)?;
     let Some(after) = &when.value.as_ref()?.after_effect else {
         let help = set("after_effect", "1").because("0 crashes before the first effect");
-        check.error(&when.span, "`when` lacks `after_effect`", help);
-        return None;
+        return check.reject(&when.span, "`when` lacks `after_effect`", help);
     };
     let after = usize::try_from(after.value?).ok()?;
     Some(Chosen::Crash { seat: seat?, step, nth, crash: MidStepCrash { after, lasting } })
@@ -287,8 +254,7 @@ fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Optio
     let spec = at.value.as_ref()?;
     let Some(step) = &spec.step else {
         let step = words.messages.first().copied().unwrap_or("start");
-        check.error(&at.span, "`when` lacks `step`", set("step", format!("{step}#1")));
-        return None;
+        return check.reject(&at.span, "`when` lacks `step`", set("step", format!("{step}#1")));
     };
     let word = check.word(&step.span, step.value.as_deref()?);
     let (name, nth) = numbered(check, &word)?;
@@ -317,8 +283,7 @@ pub(super) fn step_name(
             let all = words.messages.iter().chain(words.timers).chain(others).copied();
             let all = all.chain(others_too);
             let help = meant(unknown, all, "Steps are named");
-            check.error(&name.span, format!("no step is called `{unknown}`"), help);
-            None
+            check.reject(&name.span, format!("no step is called `{unknown}`"), help)
         }
     }
 }
@@ -337,19 +302,14 @@ fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u
             let whole = format!("{}#{number}", word.text);
             replace(word.span.start..end, &whole).because("a # behind a blank begins a comment")
         };
-        check.error(&word.span, format!("`{}` lacks a number", word.text), help);
-        return None;
+        return check.reject(&word.span, format!("`{}` lacks a number", word.text), help);
     };
     match number.text.replace('_', "").parse::<u64>() {
-        Ok(0) => {
-            check.error(&number.span, "numbers begin at 1", write("1"));
-            None
-        }
+        Ok(0) => check.reject(&number.span, "numbers begin at 1", write("1")),
         Ok(nth) => Some((name, nth)),
         Err(_) => {
             let what = format!("`{}` is not a number", number.text);
-            check.error(&number.span, what, write("1"));
-            None
+            check.reject(&number.span, what, write("1"))
         }
     }
 }
@@ -361,8 +321,7 @@ fn one_end(check: &mut Checker<'_>, topology: &Topology, word: &Word<'_>) -> Opt
         [end] => Some(end),
         _ => {
             let what = "a message has one sender and one receiver";
-            check.error(&word.span, what, write(topology.name(ends[0])));
-            None
+            check.reject(&word.span, what, write(topology.name(ends[0])))
         }
     }
 }
@@ -376,13 +335,11 @@ pub(super) fn message_kind(
     words: &Vocabulary,
     word: &Word<'_>,
 ) -> Option<Kind> {
-    let kind = words.messages.iter().position(|known| *known == word.text);
-    if kind.is_none() {
-        let names = words.messages.iter().copied();
-        let help = meant(word.text, names, "The messages are");
-        check.error(&word.span, format!("there is no message `{}`", word.text), help);
-    }
-    kind.and_then(|kind| u8::try_from(kind).ok()).map(Kind)
+    let Some(kind) = words.messages.iter().position(|known| *known == word.text) else {
+        let help = meant(word.text, words.messages.iter().copied(), "The messages are");
+        return check.reject(&word.span, format!("there is no message `{}`", word.text), help);
+    };
+    u8::try_from(kind).ok().map(Kind)
 }
 
 /// Rejects an unknown timer. A protocol that lists no timers accepts any name: the run shows whether it exists.
@@ -390,10 +347,8 @@ fn check_timer(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> 
     if words.timers.is_empty() || words.timers.contains(&head(word.text)) {
         return Some(());
     }
-    let names = words.timers.iter().copied();
-    let help = meant(word.text, names, "The timers are");
-    check.error(&word.span, format!("there is no timer `{}`", word.text), help);
-    None
+    let help = meant(word.text, words.timers.iter().copied(), "The timers are");
+    check.reject(&word.span, format!("there is no timer `{}`", word.text), help)
 }
 
 /// `Retry` of `Retry(3)`.
@@ -431,18 +386,10 @@ fn is_about_the_same(one: &Chosen, other: &Chosen) -> bool {
 }
 
 /// The name of a decision in reports: `message: A -> B AppendEntries#3`.
-fn written(key: &str, spec: &DecisionSpec) -> String {
-    let text = |field: &Maybe<String>| field.as_ref().and_then(|at| at.value.clone());
-    let anchor = match key {
-        "message" => text(&spec.message),
-        "choice" => text(&spec.choice),
-        "sync" => text(&spec.sync),
-        "left" => text(&spec.left),
-        _ => text(&spec.crash),
-    };
-    let step = spec.when.as_ref().and_then(|when| text(&when.value.as_ref()?.step));
+fn written(key: &str, value: &str, spec: &DecisionSpec) -> String {
+    let step = section(&spec.when).and_then(|when| section(&when.step));
     let step = step.map(|step| format!(" in {step}")).unwrap_or_default();
-    format!("{key}: {}{step}", anchor.unwrap_or_default())
+    format!("{key}: {value}{step}")
 }
 
 /// The first message between two nodes.

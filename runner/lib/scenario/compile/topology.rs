@@ -1,7 +1,7 @@
 //! The nodes, groups and clients of a scenario, and the lists that name them.
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use sim_core::id::{ClientId, NodeId, Seat};
@@ -107,60 +107,56 @@ impl Topology {
     fn add_named(&mut self, check: &mut Checker<'_>, list: &[At<NodeSpec>]) {
         let mut names: Vec<String> = Vec::new();
         for (node, index) in list.iter().zip(0..) {
-            let node_id = NodeId(index);
-            let (name, span) = match &node.value {
-                // The empty name keeps the numbers of the nodes behind it.
-                None => ("", node.span.clone()),
-                Some(NodeSpec::Name(name)) => (name.as_str(), node.span.clone()),
-                Some(NodeSpec::Full(full)) => {
-                    self.add_details(check, node_id, full);
-                    match &full.name {
-                        Some(name) => {
-                            (name.value.as_deref().unwrap_or_default(), name.span.clone())
-                        }
-                        None => {
-                            let help = set("name", unused(&names));
-                            check.error(&node.span, "this node has no name", help);
-                            ("", node.span.clone())
-                        }
-                    }
-                }
-            };
-            if !name.is_empty() {
-                check_name(check, name, &span);
-                if names.iter().any(|known| known == name) {
-                    let what = format!("a second node is called `{name}`");
-                    check.error(
-                        &span,
-                        what,
-                        write(unused(&names)).because("each node has its own"),
-                    );
-                    names.push(String::new());
-                    continue;
-                }
-            }
-            names.push(name.to_owned());
+            // An empty name keeps the numbers of the nodes behind it.
+            let name = self.add_node(check, NodeId(index), node, &names);
+            names.push(name.unwrap_or_default().to_owned());
         }
         self.count = u32::try_from(names.len()).unwrap_or(u32::MAX);
         self.names = Names::new(names);
     }
 
+    /// Adds the details of a node; returns its name, if it has one that none of the nodes before it has.
+    fn add_node<'n>(
+        &mut self,
+        check: &mut Checker<'_>,
+        id: NodeId,
+        node: &'n At<NodeSpec>,
+        before: &[String],
+    ) -> Option<&'n str> {
+        let (name, span) = match node.value.as_ref()? {
+            NodeSpec::Name(name) => (name, &node.span),
+            NodeSpec::Full(full) => {
+                self.add_details(check, id, full);
+                let Some(name) = &full.name else {
+                    let help = set("name", unused(before));
+                    return check.reject(&node.span, "this node has no name", help);
+                };
+                (name.value.as_ref()?, &name.span)
+            }
+        };
+        if name.is_empty() {
+            return None;
+        }
+        check_name(check, name, span);
+        if before.contains(name) {
+            let help = write(unused(before)).because("each node has its own");
+            return check.reject(span, format!("a second node is called `{name}`"), help);
+        }
+        Some(name)
+    }
+
     fn add_details(&mut self, check: &mut Checker<'_>, node: NodeId, full: &FullNode) {
-        if let Some((start, text)) =
-            full.start.as_ref().and_then(|at| Some((at, at.value.as_ref()?)))
-        {
+        if let Some(At { span, value: Some(text) }) = &full.start {
             if text == "later" {
                 self.late.push(node);
             } else {
                 let what = format!("a node cannot start `{text}`");
                 let help = write("later").because("a `start` fault starts it");
-                check.error(&start.span, what, help);
+                check.error(span, what, help);
             }
         }
-        if let Some(region) =
-            full.region.as_ref().and_then(|at| Some((at.value.clone()?, at.span.clone())))
-        {
-            self.regions.push((node, region.0, region.1));
+        if let Some(At { span, value: Some(region) }) = &full.region {
+            self.regions.push((node, region.clone(), span.clone()));
         }
         if given(&full.spared) == Some(true) {
             self.spared.push(Seat(node.0));
@@ -263,8 +259,7 @@ impl Topology {
             [Endpoint::Seat(seat)] => Some(NodeId(seat.0)),
             _ => {
                 let what = format!("`{}` is not a single node", word.text);
-                check.error(&word.span, what, self.known());
-                None
+                check.reject(&word.span, what, self.known())
             }
         }
     }
@@ -319,28 +314,24 @@ impl Topology {
                 [from, to] => write(format!("{from} -> {to}")),
                 _ => "write a link as `A -> B`, or in quotes `\"A,B -> C\"`".into(),
             };
-            check.error(&word.span, what, help);
-            return None;
+            return check.reject(&word.span, what, help);
         };
         if from.text.ends_with('<') {
             let what = "a link has one direction";
             let help = write(word.text.replace("<->", "->"));
-            check.error(&word.span, what, help.because("the other one is another entry"));
-            return None;
+            return check.reject(&word.span, what, help.because("the other one is another entry"));
         }
         let (from, to) = (self.endpoints(check, from), self.endpoints(check, to));
         if let Some(both) = from.iter().find(|end| to.contains(end)) {
             let what = format!("`{}` is on both sides", self.name(*both));
-            check.error(&word.span, what, "the ends of a link differ: name another node");
-            return None;
+            return check.reject(&word.span, what, "the ends of a link differ: name another node");
         }
         (!from.is_empty() && !to.is_empty()).then_some((from, to))
     }
 
     fn ends(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<Vec<Endpoint>> {
         if word.text.is_empty() {
-            check.error(&word.span, "a name is missing here", self.known());
-            return None;
+            return check.reject(&word.span, "a name is missing here", self.known());
         }
         if let Some(seat) = self.placeholder(word.text) {
             return Some(vec![Endpoint::Seat(seat)]);
@@ -351,8 +342,7 @@ impl Topology {
         {
             let what = format!("a fault names one role, and this one names `{first}` already");
             let help = write("rest").or(format!("begin another fault for the {}", word.text));
-            check.error(&word.span, what, help);
-            return None;
+            return check.reject(&word.span, what, help);
         }
         if let Some(group) = self.groups.get(word.text) {
             let exists = group.iter().all(|&node| self.check_exists(check, word, node));
@@ -372,8 +362,7 @@ impl Topology {
                 0 => set_at(["clients"], "{ count: 1, rate: 10/s }"),
                 count => one_client(count),
             };
-            check.error(&word.span, what, help);
-            return None;
+            return check.reject(&word.span, what, help);
         }
         // A scenario without nodes is reported already.
         if self.count > 0 {
@@ -495,12 +484,8 @@ fn workload(document: &Document) -> u32 {
 
 fn clients(document: &Document) -> u32 {
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
-    let mut through: Vec<&str> = lines
-        .iter()
-        .filter_map(|line| line.value.as_ref()?.through.as_ref()?.value.as_deref())
-        .collect();
-    through.sort_unstable();
-    through.dedup();
+    let through: BTreeSet<&String> =
+        lines.iter().filter_map(|line| section(&line.value.as_ref()?.through)).collect();
     workload(document).saturating_add(u32::try_from(through.len()).unwrap_or(u32::MAX))
 }
 

@@ -8,17 +8,10 @@ use crate::scenario::error::Problem;
 use crate::scenario::remedy::{Remedy, meant};
 
 /// An error on its way up to the next [`At`](super::At), which records it.
-#[derive(Debug)]
+/// Its text has the form that [`Problem::from_text`] reads.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", .0.text())]
 pub(super) struct ReadError(pub(super) Box<Problem>);
-
-impl std::error::Error for ReadError {}
-
-/// The form that [`Problem::from_text`] reads.
-impl fmt::Display for ReadError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0.text())
-    }
-}
 
 impl de::Error for ReadError {
     fn custom<T: fmt::Display>(message: T) -> Self {
