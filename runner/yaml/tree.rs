@@ -73,8 +73,7 @@ impl Node {
 
     /// The key and the value under it, if this is a map that has it.
     pub fn entry(&self, key: &str) -> Option<(&Self, &Self)> {
-        let Value::Map(entries) = &self.value else { return None };
-        let (key, value) = entries.iter().find(|(known, _)| known.text() == Some(key))?;
+        let (key, value) = self.entries().iter().find(|(known, _)| known.text() == Some(key))?;
         Some((key, value))
     }
 

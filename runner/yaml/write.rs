@@ -46,73 +46,45 @@ fn entry(out: &mut String, key: &Node, value: &Node, column: usize) {
     {
         return folded(out, text);
     }
-    let flow = if is_scalar(value) { word(value, false) } else { in_brackets(value) };
+    let flow = on_one_line(value);
     let fits = column + key.len() + flow.len() + 2 <= WIDTH && !is_plan(value);
     if is_scalar(value) || fits {
         out.push_str(&format!(" {flow}\n"));
         return;
     }
     out.push('\n');
-    if key == SCRIPT && column == 0 { lines(out, value) } else { block(out, value, column + 2) }
+    let (is_script, column) = (key == SCRIPT && column == 0, column + 2);
+    block(out, value.entries(), column, &" ".repeat(column));
+    let dash = format!("{}- ", " ".repeat(column));
+    for item in value.items() {
+        match item.entries() {
+            _ if is_script => out.push_str(&format!("{dash}{}\n", in_brackets(item))),
+            [] => out.push_str(&format!("{dash}{}\n", on_one_line(item))),
+            entries => block(out, entries, column + 2, &dash),
+        }
+    }
 }
 
 /// The key whose entries are always written on one line each.
 const SCRIPT: &str = "script";
 
-/// Writes each line of a script on a line of its own.
-fn lines(out: &mut String, value: &Node) {
-    let Value::List(items) = &value.value else { return block(out, value, 2) };
-    for item in items {
-        let line = in_brackets(item);
-        out.push_str(&format!("  - {line}\n"));
-    }
-}
-
 /// Whether a value is a list of maps, such as faults or decisions: these are always blocks.
 fn is_plan(node: &Node) -> bool {
-    let Value::List(items) = &node.value else { return false };
-    items.iter().any(|item| matches!(item.value, Value::Map(_)))
+    node.items().iter().any(|item| matches!(item.value, Value::Map(_)))
 }
 
-fn block(out: &mut String, value: &Node, column: usize) {
+/// Writes the keys of a map in this column; `first` stands before the first key.
+fn block(out: &mut String, entries: &[(Node, Node)], column: usize, first: &str) {
     let indent = " ".repeat(column);
-    match &value.value {
-        Value::Map(entries) => {
-            for (key, value) in entries {
-                out.push_str(&indent);
-                entry(out, key, value, column);
-            }
-        }
-        Value::List(items) => {
-            for item in items {
-                out.push_str(&indent);
-                out.push_str("- ");
-                match &item.value {
-                    Value::Map(entries) if !entries.is_empty() => {
-                        for (place, (key, value)) in entries.iter().enumerate() {
-                            if place > 0 {
-                                out.push_str(&" ".repeat(column + 2));
-                            }
-                            entry(out, key, value, column + 2);
-                        }
-                    }
-                    _ => {
-                        out.push_str(&if is_scalar(item) {
-                            word(item, false)
-                        } else {
-                            in_brackets(item)
-                        });
-                        out.push('\n');
-                    }
-                }
-            }
-        }
-        Value::Null | Value::Scalar { .. } => {
-            out.push_str(&indent);
-            out.push_str(&word(value, false));
-            out.push('\n');
-        }
+    for (place, (key, value)) in entries.iter().enumerate() {
+        out.push_str(if place == 0 { first } else { &indent });
+        entry(out, key, value, column);
     }
+}
+
+/// A value that stands outside of brackets, on one line.
+fn on_one_line(node: &Node) -> String {
+    if is_scalar(node) { word(node, false) } else { in_brackets(node) }
 }
 
 /// Writes a long text as a folded block, broken at its blanks.
