@@ -419,8 +419,7 @@ fn u32_below(draw: &mut Draw, bound: u32) -> u32 {
 }
 
 fn pick<'a, T>(from: &'a [T], draw: &mut Draw) -> &'a T {
-    let position = draw.below(from.len() as u64);
-    &from[usize::try_from(position).expect("below a length")]
+    &from[draw.index(from.len())]
 }
 
 #[cfg(test)]

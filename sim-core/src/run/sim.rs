@@ -112,7 +112,7 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     /// The traps of the world, if it has any.
     traps: Option<Box<Traps>>,
     /// The reply to swap, if one is to be.
-    swap: Option<Box<Swap<P>>>,
+    swap: Option<Box<Swap>>,
     /// The input of the current step, if there is a decider or a trap.
     cause: Option<unplanned::InputKind<P::Timer>>,
     /// The number of crashes outside the fault schedule.

@@ -19,7 +19,21 @@ pub(crate) struct Timers<T> {
     slots: Vec<Slot<T>>,
     /// The slots after the first few, by the hash of their names: a protocol that has a timer for
     /// each request soon has thousands.
-    by_name: BTreeSet<(u64, u32)>,
+    by_name: ByName,
+}
+
+/// Pairs of a name's hash and a slot. Its methods are not generic, so that the tree is compiled once.
+struct ByName(BTreeSet<(u64, u32)>);
+
+impl ByName {
+    fn insert(&mut self, name: u64, slot: u32) {
+        self.0.insert((name, slot));
+    }
+
+    fn find(&self, name: u64, is_it: &dyn Fn(usize) -> bool) -> Option<usize> {
+        let named = self.0.range((name, 0)..).take_while(|(other, _)| *other == name);
+        named.map(|(_, slot)| *slot as usize).find(|slot| is_it(*slot))
+    }
 }
 
 /// So many slots are searched one after another, which is faster for a protocol with few timers.
@@ -58,12 +72,12 @@ pub(crate) enum Surfaced {
 
 impl<T: Copy + Eq + Hash> Timers<T> {
     pub(crate) const fn new() -> Self {
-        Self { slots: Vec::new(), by_name: BTreeSet::new() }
+        Self { slots: Vec::new(), by_name: ByName(BTreeSet::new()) }
     }
 
     pub(crate) fn clear(&mut self) {
         self.slots.clear();
-        self.by_name.clear();
+        self.by_name.0.clear();
     }
 
     #[inline]
@@ -75,10 +89,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
 
     #[inline(never)]
     fn find_by_name(&self, timer: T) -> Option<usize> {
-        let name = content(&timer);
-        let mut slots =
-            self.by_name.range((name, 0)..=(name, u32::MAX)).map(|(_, slot)| *slot as usize);
-        slots.find(|slot| self.slots[*slot].timer == timer)
+        self.by_name.find(content(&timer), &|slot| self.slots[slot].timer == timer)
     }
 
     /// The slot of a timer, and its number.
@@ -96,7 +107,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         let number = u32::try_from(slot).expect("more than 2³² timers");
         self.slots.push(Slot { timer, name, key, count: 0, expiry: Expiry::default() });
         if slot >= FEW {
-            self.by_name.insert((name, number));
+            self.by_name.insert(name, number);
         }
         slot
     }

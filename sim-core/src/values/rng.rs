@@ -99,6 +99,11 @@ impl Draw {
         if low(product) < bound { self.fairly(product, bound) } else { high(product) }
     }
 
+    /// An index of a list of this length.
+    pub(crate) fn index(&mut self, length: usize) -> usize {
+        usize::try_from(self.below(length as u64)).expect("below a usize")
+    }
+
     /// Rejects the words that would make some numbers more likely than others.
     #[cold]
     fn fairly(&mut self, mut product: u128, bound: u64) -> u64 {

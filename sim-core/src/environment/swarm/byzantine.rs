@@ -51,8 +51,7 @@ impl Swarm {
         let count = least + u32_below(draw, bound - least + 1);
         let mut honest: Vec<u32> = (0..nodes).collect();
         for _ in 0..count {
-            let left = u32::try_from(honest.len()).expect("as many as there are nodes");
-            let node = honest.swap_remove(u32_below(draw, left) as usize);
+            let node = honest.swap_remove(draw.index(honest.len()));
             let how = match *pick(&liars.how, draw) {
                 How::Late(_) => How::Late(between(draw, liars.late)),
                 how => how,

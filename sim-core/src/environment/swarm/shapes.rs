@@ -143,8 +143,7 @@ fn divide(shape: Shape, mut order: Vec<Seat>, draw: &mut Draw) -> Vec<FaultKind>
             let groups = 2 + usize::from(draw.below(2) == 1);
             let mut divided = vec![Vec::new(); groups];
             for seat in order {
-                divided[usize::try_from(draw.below(groups as u64)).expect("below a usize")]
-                    .push(seat);
+                divided[draw.index(groups)].push(seat);
             }
             let divided: Vec<&[Seat]> =
                 divided.iter().filter(|group| !group.is_empty()).map(Vec::as_slice).collect();

@@ -9,7 +9,7 @@ use crate::client::{Answer, Client, ClientAct, ClientContext, ClientSetup, Scrip
 use crate::decide::{Parcel, Sent, ask};
 use crate::hash::content;
 use crate::history::Outcome;
-use crate::id::{ClientId, NodeId, RequestId, Seat};
+use crate::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
 use crate::network::{Fate, Link, Passage, Port};
 use crate::protocol::Protocol;
 use crate::rng::Key;
@@ -111,10 +111,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         for client in 0..self.world.clients.count {
             self.seat_client(ClientId(client), Place::Own);
         }
-        let mut beside: Vec<NodeId> = self.script.iter().map(|line| line.through).collect();
-        beside.sort();
-        beside.dedup();
-        for (client, node) in (self.world.clients.count..).zip(beside) {
+        let beside: NodeSet = self.script.iter().map(|line| line.through).collect();
+        for (client, node) in (self.world.clients.count..).zip(beside.iter()) {
             self.seat_client(ClientId(client), Place::Beside(Seat(node.0)));
         }
     }

@@ -185,7 +185,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// The number of effects after which a pending mid-step crash falls.
     fn crash_point(&mut self, seat: Seat, effects: usize) -> Option<usize> {
         let mut draw = self.nodes[seat.index()].pending_crash.take()?;
-        let drawn = usize::try_from(draw.below(effects as u64 + 1)).expect("below a usize");
+        let drawn = draw.index(effects + 1);
         Some(ask(self.decider.as_ref(), drawn, |decider, drawn| {
             decider.crash_point(seat, effects, drawn).min(effects)
         }))

@@ -1,6 +1,8 @@
 //! A reply swapped for another one: a test of the properties, which have to notice it.
 
+use std::any::Any;
 use std::collections::BTreeMap;
+use std::fmt::Debug;
 
 use crate::context::Effect;
 use crate::hash::content;
@@ -11,28 +13,29 @@ use crate::time::{Duration, Time};
 use crate::world::World;
 
 /// Swaps one reply of a correct node for another one that the same kind of request got earlier in the run.
-pub(super) struct Swap<P: Protocol> {
+pub(super) struct Swap {
     draw: Draw,
     /// The swap follows this instant.
     after: Time,
     /// The latest request of each client, by its number and kind.
     asked: BTreeMap<ClientId, (u32, usize)>,
-    kinds: Vec<Kind<P::Reply>>,
+    kinds: Vec<Kind>,
     /// The kind whose reply is swapped.
     chosen: Option<usize>,
     is_done: bool,
 }
 
 /// A kind of request, and the different replies to it.
-struct Kind<R> {
+struct Kind {
     name: String,
-    replies: Vec<R>,
+    /// Each with its hash.
+    replies: Vec<(u64, Box<dyn Any>)>,
 }
 
 /// The most replies that are remembered for a kind of request.
 const MEMORY: usize = 64;
 
-impl<P: Protocol> Swap<P> {
+impl Swap {
     pub(super) fn new(keys: &Keys, world: &World) -> Self {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
         let served = world.clients.until.min(world.end).since(Time::ZERO);
@@ -48,7 +51,7 @@ impl<P: Protocol> Swap<P> {
     }
 
     /// A request reaches a node.
-    pub(super) fn requested(&mut self, id: RequestId, request: &P::Request) {
+    pub(super) fn requested(&mut self, id: RequestId, request: &dyn Debug) {
         let name = kind_of(&format!("{request:?}"));
         let known = self.kinds.iter().position(|kind| kind.name == name);
         let kind = known.unwrap_or_else(|| {
@@ -59,37 +62,39 @@ impl<P: Protocol> Swap<P> {
     }
 
     /// Rewrites the effects of a step.
-    pub(super) fn rewrite(&mut self, now: Time, effects: &mut [Effect<P>]) {
+    pub(super) fn rewrite<P: Protocol>(&mut self, now: Time, effects: &mut [Effect<P>]) {
         for effect in effects {
             let Effect::Reply { request, reply } = effect else { continue };
-            let asked = self.asked.get(&request.client);
-            let Some(&(_, kind)) = asked.filter(|(number, _)| *number == request.number) else {
-                continue;
-            };
-            let own = content(reply);
-            let replies = &mut self.kinds[kind].replies;
-            let is_new = replies.iter().all(|other| content(other) != own);
-            if is_new && replies.len() < MEMORY {
-                replies.push(reply.clone());
-            }
-            if self.is_done || now < self.after {
-                continue;
-            }
-            let kinds = self.kinds.len() as u64;
-            let draw = &mut self.draw;
-            let chosen = *self.chosen.get_or_insert_with(|| below(draw, kinds));
-            let others = self.kinds[kind].replies.iter().filter(|other| content(other) != own);
-            let others: Vec<&P::Reply> = others.collect();
-            if chosen == kind && !others.is_empty() {
-                *reply = others[below(draw, others.len() as u64)].clone();
-                self.is_done = true;
+            let other = self.replied(now, *request, content(reply), Box::new(reply.clone()));
+            if let Some(other) = other.and_then(|other| other.downcast_ref::<P::Reply>()) {
+                *reply = other.clone();
             }
         }
     }
-}
 
-fn below(draw: &mut Draw, bound: u64) -> usize {
-    usize::try_from(draw.below(bound)).expect("below a usize")
+    /// Remembers a reply, which has this hash. Returns the reply that takes its place, if it is swapped.
+    fn replied(
+        &mut self,
+        now: Time,
+        id: RequestId,
+        own: u64,
+        reply: Box<dyn Any>,
+    ) -> Option<&dyn Any> {
+        let &(_, kind) = self.asked.get(&id.client).filter(|(number, _)| *number == id.number)?;
+        let kinds = self.kinds.len();
+        let replies = &mut self.kinds[kind].replies;
+        if replies.len() < MEMORY && replies.iter().all(|(other, _)| *other != own) {
+            replies.push((own, reply));
+        }
+        if self.is_done || now < self.after {
+            return None;
+        }
+        let chosen = *self.chosen.get_or_insert_with(|| self.draw.index(kinds));
+        let others = replies.iter().filter(|(other, _)| *other != own);
+        let others: Vec<&dyn Any> = others.map(|(_, reply)| &**reply).collect();
+        self.is_done = chosen == kind && !others.is_empty();
+        self.is_done.then(|| others[self.draw.index(others.len())])
+    }
 }
 
 /// The kind of a printed request: its words, without numbers and the names of keys and nodes.
