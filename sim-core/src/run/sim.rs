@@ -6,6 +6,7 @@
 
 mod clients;
 mod corrupt;
+mod deadlines;
 mod disks;
 mod faults;
 mod lifecycle;
@@ -45,6 +46,7 @@ use crate::trace::{Happening, Trace};
 use crate::world::{Traffic, World};
 
 use clients::ClientSeat;
+use deadlines::Deadlines;
 use properties::Properties;
 use swap::Swap;
 use traps::Traps;
@@ -95,6 +97,7 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     /// Messages that a clog holds back, oldest first.
     held: Vec<(Link, Event<P>)>,
     properties: Properties<P>,
+    deadlines: Deadlines,
     counters: Counters,
     /// When each coverage point was first reached.
     firsts: Vec<Time>,
@@ -172,7 +175,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             cx: None,
             spare: Vec::new(),
             held: Vec::new(),
-            properties: Properties::new(),
+            properties: Properties { invariants: Vec::new(), goals: Vec::new() },
+            deadlines: Deadlines::default(),
             counters: Counters::default(),
             firsts: Vec::new(),
             fingerprint: Fingerprint::default(),
@@ -235,7 +239,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         cx.disarm_all();
         cx.choices_mut().decided_by(None, Seat(0));
         self.held.clear();
-        self.properties.restart(&setup.world, setup.invariants, setup.goals, setup.reply_within);
+        self.deadlines.restart(&setup.world, setup.reply_within);
+        for (name, within, goal) in &setup.goals {
+            self.deadlines.watch(name, *within, goal.must_last());
+        }
+        self.properties = Properties { invariants: setup.invariants, goals: setup.goals };
         self.history.clear();
         self.late.clear();
         self.begins_when_free = false;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::properties::Overdue;
+use super::deadlines::Overdue;
 use super::{Event, Simulation};
 use crate::check::builtin;
 use crate::client::{Answer, Client, ClientAct, ClientContext, ClientSetup, Scripted};
@@ -377,7 +377,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     fn complete(&mut self, client: ClientId, outcome: Outcome<C::Told>) {
         let answered = matches!(outcome, Outcome::Ok(_));
-        let overdue = self.judge_answer(self.clients[client.index()].arrived, answered);
+        let arrived = self.clients[client.index()].arrived;
+        let overdue = self.deadlines.judge_answer(self.now, arrived, answered);
         let operation = self.history.complete(client, outcome, self.now);
         let id = operation.id;
         self.fingerprint.absorb(content(&operation.outcome));
@@ -396,7 +397,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             (None, Some(Overdue { how, only_at_the_end })) => {
                 let message = format!("{id} {asked:?} {how}: outcome {told}");
                 if only_at_the_end {
-                    self.properties.give_up(message);
+                    self.deadlines.given_up.get_or_insert(message);
                     None
                 } else {
                     Some((builtin::REPLY, message))

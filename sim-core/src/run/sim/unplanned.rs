@@ -75,7 +75,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// The crash took place: from now on it counts as a fault, and its duration runs.
     pub(super) fn begin_unplanned_crash(&mut self, seat: Seat, crash: Unplanned) {
-        self.properties.fault_changed(self.now);
+        self.deadlines.fault_changed(self.now);
         let Unplanned { number: crash, lasting, over } = crash;
         if let Some(lasting) = lasting {
             let end = self.now.saturating_add(lasting).min(over.max(self.now));
@@ -84,7 +84,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     pub(super) fn end_unplanned_crash(&mut self, seat: Seat, crash: u32) {
-        self.properties.fault_changed(self.now);
+        self.deadlines.fault_changed(self.now);
         self.release(seat, Holder::Unplanned(crash));
     }
 }

@@ -1,0 +1,221 @@
+//! The deadlines of liveness goals and of replies. Nothing here is generic, so it is compiled once.
+
+use crate::check::builtin;
+use crate::id::RequestId;
+use crate::time::{Duration, Time};
+use crate::world::World;
+
+/// The deadlines of a run, and which goals are still open.
+#[derive(Default)]
+pub(super) struct Deadlines {
+    /// One for each goal, in the order of the goals.
+    pub(super) goals: Vec<GoalDeadline>,
+    /// The number of goals that are not yet reached and need not last.
+    pub(super) open: usize,
+    pub(super) reply_within: Option<Duration>,
+    last_fault: Time,
+    end: Time,
+    /// When the next goal that was reached is looked at again.
+    pub(super) look_again: Time,
+    /// Until when no goal has to be looked at: every event asks for it.
+    pub(super) idle_until: Time,
+    /// Whether a client was answered since the last fault. An earlier answer does not show that the
+    /// cluster recovered.
+    answered: bool,
+    /// The first request that its client gave up after the reply was due.
+    pub(super) given_up: Option<String>,
+}
+
+/// A request that violates the reply deadline.
+pub(super) struct Overdue {
+    pub(super) how: String,
+    /// Whether it is reported at the end of the run only: a later violation may be more specific.
+    pub(super) only_at_the_end: bool,
+}
+
+/// A state that need not last must hold at some instant of the window after the last fault. If a fault stays until the
+/// end, such as a partition, it must hold in the last window of the run too: a state can survive the beginning of a fault
+/// for a moment, and then never come again. So that moment is never in the last window, which is at most as long as the
+/// first one, and as half of the time since the last fault.
+pub(super) struct GoalDeadline {
+    name: &'static str,
+    within: Duration,
+    pub(super) deadline: Time,
+    pub(super) must_last: bool,
+    pub(super) reached: bool,
+    window: Window,
+}
+
+/// The window in which a state is awaited.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Window {
+    /// The one after the last fault.
+    First,
+    /// This one, while the last window of the run has begun.
+    Both,
+    /// The last window of the run, which has this length.
+    Last(Duration),
+}
+
+impl Deadlines {
+    /// Starts another run, without goals.
+    pub(super) fn restart(&mut self, world: &World, reply_within: Option<Duration>) {
+        (self.last_fault, self.end) = (world.calm_from(), world.end);
+        self.goals.clear();
+        self.open_goals();
+        self.reply_within = reply_within;
+        (self.answered, self.given_up) = (false, None);
+    }
+
+    /// Adds the deadline of the next goal.
+    pub(super) fn watch(&mut self, name: &'static str, within: Duration, must_last: bool) {
+        let (deadline, reached, window) = (self.calm_after(within), false, Window::First);
+        self.goals.push(GoalDeadline { name, within, deadline, must_last, reached, window });
+        self.open_goals();
+    }
+
+    /// A fault outside the schedule begins or ends: the deadlines after the last fault count from
+    /// now.
+    pub(super) fn fault_changed(&mut self, now: Time) {
+        if now <= self.last_fault {
+            return;
+        }
+        self.last_fault = now;
+        (self.answered, self.given_up) = (false, None);
+        for watched in &mut self.goals {
+            watched.deadline = now.saturating_add(watched.within);
+            (watched.reached, watched.window) = (false, Window::First);
+        }
+        self.open_goals();
+    }
+
+    /// Counts the goals that are open, and plans the last look at them.
+    fn open_goals(&mut self) {
+        self.open = self.goals.iter().filter(|watched| watched.is_open()).count();
+        let calm = self.end.since(self.last_fault);
+        let windows =
+            self.goals.iter().filter_map(|watched| watched.window_to_come(self.end, calm));
+        self.look_again = windows.max().map_or(Time::MAX, |length| before(self.end, length));
+        self.update_idle();
+    }
+
+    #[inline]
+    pub(super) fn update_idle(&mut self) {
+        self.idle_until = match self.look_again {
+            // Not at the same instant: several faults may end together.
+            _ if self.open > 0 => self.last_fault,
+            Time::MAX => Time::MAX,
+            again => Time::from_nanos(again.as_nanos().saturating_sub(1)),
+        };
+    }
+
+    /// Opens the goals again whose last window begins.
+    pub(super) fn open_again(&mut self, now: Time) {
+        let calm = self.end.since(self.last_fault);
+        for watched in &mut self.goals {
+            let length = watched.window_to_come(self.end, calm);
+            let Some(length) = length.filter(|length| before(self.end, *length) <= now) else {
+                continue;
+            };
+            if watched.reached {
+                (watched.reached, watched.deadline) = (false, self.end);
+                watched.window = Window::Last(length);
+            } else {
+                watched.window = Window::Both;
+            }
+        }
+        self.open_goals();
+    }
+
+    /// The name of a goal that was missed, by its index, and the explanation.
+    pub(super) fn missed(&self, goal: usize, waiting_for: &str) -> (&'static str, String) {
+        let GoalDeadline { name, deadline, window, .. } = self.goals[goal];
+        if let Window::Last(length) = window {
+            return (name, format!("not in the last {length} of the run: {waiting_for}"));
+        }
+        let within = deadline.since(self.last_fault);
+        (name, format!("not within {within} of the last fault: {waiting_for}"))
+    }
+
+    /// The properties that were judged in a run with this end.
+    pub(super) fn judged(&self, end: Time) -> Vec<&'static str> {
+        let reached = |watched: &GoalDeadline| watched.reached && !watched.must_last;
+        let goals = self.goals.iter().filter(|watched| reached(watched) || watched.deadline <= end);
+        let in_time = |&within: &Duration| self.calm_after(within) < end && self.answered;
+        let reply = self.reply_within.filter(in_time);
+        goals.map(|watched| watched.name).chain(reply.map(|_| builtin::REPLY)).collect()
+    }
+
+    /// The first instant at which a deadline of this length has passed since the last fault.
+    const fn calm_after(&self, within: Duration) -> Time {
+        self.last_fault.saturating_add(within)
+    }
+
+    /// When the reply to a request is due, if there is a reply deadline.
+    fn due(&self, arrived: Time) -> Option<Time> {
+        Some(arrived.max(self.last_fault).saturating_add(self.reply_within?))
+    }
+
+    /// How a request that still waits at the end violates the reply deadline, if it does. It has no id while it waits for
+    /// its client.
+    pub(super) fn judge_open(
+        &self,
+        id: Option<RequestId>,
+        arrived: Time,
+        end: Time,
+    ) -> Option<String> {
+        let waited = rounded(end.since(arrived));
+        (self.due(arrived)? < end).then(|| match id {
+            Some(id) => format!("{id} was not answered: it has waited {waited} at the end"),
+            None => format!("a request has waited {waited} for its client at the end"),
+        })
+    }
+
+    /// How an operation that ends now violates the reply deadline, if it does.
+    pub(super) fn judge_answer(
+        &mut self,
+        now: Time,
+        arrived: Time,
+        answered: bool,
+    ) -> Option<Overdue> {
+        let (within, due) = (self.reply_within?, self.due(arrived)?);
+        if answered {
+            self.answered |= now > self.last_fault;
+            (now > due).then(|| {
+                let took = rounded(now.since(arrived));
+                Overdue { how: format!("was answered only after {took}"), only_at_the_end: false }
+            })
+        } else {
+            // Requests that were sent before the deadline applied may be given up before their
+            // reply is due.
+            let only_at_the_end = arrived < self.calm_after(within);
+            let overdue = || Overdue { how: "was not answered".into(), only_at_the_end };
+            (!only_at_the_end || now > due).then(overdue)
+        }
+    }
+}
+
+/// A length rounded down to microseconds, or to milliseconds from one second on.
+const fn rounded(length: Duration) -> Duration {
+    let nanos = length.as_nanos();
+    Duration::from_nanos(nanos - nanos % if nanos < 1_000_000_000 { 1_000 } else { 1_000_000 })
+}
+
+impl GoalDeadline {
+    #[inline]
+    pub(super) const fn is_open(&self) -> bool {
+        !self.reached && !self.must_last
+    }
+
+    /// The length of its last window in a run that is calm for so long, if the window is still to come.
+    fn window_to_come(&self, end: Time, calm: Duration) -> Option<Duration> {
+        let is_judged = self.deadline <= end && !self.must_last;
+        let half = rounded(Duration::from_nanos(calm.as_nanos() / 2));
+        (is_judged && self.window == Window::First).then(|| self.within.min(half))
+    }
+}
+
+/// The instant so long before another one.
+const fn before(time: Time, length: Duration) -> Time {
+    Time::from_nanos(time.as_nanos().saturating_sub(length.as_nanos()))
+}
