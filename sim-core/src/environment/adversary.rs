@@ -10,8 +10,9 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use crate::chance::Chance;
+use crate::choice::Choices;
 use crate::context::{Context, Destination, Effect};
-use crate::id::{NodeId, NodeSet};
+use crate::id::{NodeId, NodeSet, Peers};
 use crate::protocol::Protocol;
 use crate::time::Duration;
 
@@ -193,6 +194,29 @@ const MEMORY: usize = 32;
 /// How often it attacks where it has a choice.
 const HALF: Chance = Chance::from_percent(50);
 
+impl Lie {
+    /// The receivers of a message that are attacked, and the others.
+    fn divide(&self, to: &Destination, peers: Peers, choices: &mut Choices) -> (NodeSet, NodeSet) {
+        let receivers: NodeSet = match to {
+            Destination::One(node) => [*node].into_iter().collect(),
+            Destination::Many(nodes) => nodes.clone(),
+            Destination::Others => peers.into_iter().collect(),
+        };
+        let (mut targets, mut others) = (NodeSet::new(), NodeSet::new());
+        for node in receivers.iter() {
+            let is_target = match &self.towards {
+                Some(towards) => towards.contains(node),
+                // Equivocation needs at least two versions, so only some receivers get the forged
+                // one.
+                None => self.how != How::Equivocate || choices.chance(HALF),
+            };
+            let side = if is_target { &mut targets } else { &mut others };
+            side.insert(node);
+        }
+        (targets, others)
+    }
+}
+
 impl<P: Protocol> GenericAdversary<P> {
     pub(crate) const fn new(lie: Lie, forge: Option<Forge<P>>) -> Self {
         Self { lie, forge, remembered: VecDeque::new(), honest: Vec::new() }
@@ -209,7 +233,7 @@ impl<P: Protocol> GenericAdversary<P> {
     fn recall(
         &self,
         cx: &mut Context<P>,
-        fits: impl Fn(&P::Message) -> bool,
+        fits: &dyn Fn(&P::Message) -> bool,
     ) -> Option<P::Message> {
         let fitting = self.remembered.iter().filter(|message| fits(message)).count() as u64;
         if fitting == 0 {
@@ -230,41 +254,20 @@ impl<P: Protocol> GenericAdversary<P> {
                     let differs = |old: &P::Message| {
                         P::kind(old) == kind && crate::hash::content(old) != said
                     };
-                    self.recall(cx, differs)
+                    self.recall(cx, &differs)
                 }
             },
-            How::Parrot => cx.chance(HALF).then(|| self.recall(cx, |_| true)).flatten(),
+            How::Parrot => cx.chance(HALF).then(|| self.recall(cx, &|_| true)).flatten(),
             How::Mute | How::Late(_) | How::Replay | How::Twins | How::Amnesia => None,
         }
     }
 
     /// The receivers of a message that it attacks.
-    fn targets(&self, cx: &mut Context<P>, to: &NodeSet) -> NodeSet {
-        let mut targets = NodeSet::new();
-        for node in to.iter() {
-            let lies = match &self.lie.towards {
-                Some(towards) => towards.contains(node),
-                // Equivocation needs at least two versions, so only some receivers get the forged
-                // one.
-                None => self.lie.how != How::Equivocate || cx.chance(HALF),
-            };
-            if lies {
-                targets.insert(node);
-            }
-        }
-        targets
-    }
-
     fn send(&mut self, cx: &mut Context<P>, to: Destination, message: P::Message) {
-        let receivers = match &to {
-            Destination::One(node) => [*node].into_iter().collect(),
-            Destination::Many(nodes) => nodes.clone(),
-            Destination::Others => cx.peers().into_iter().collect(),
-        };
-        let targets = self.targets(cx, &receivers);
+        let (targets, others) = self.lie.divide(&to, cx.peers(), cx.choices_mut());
         if self.lie.how == How::Replay {
             if cx.chance(HALF)
-                && let Some(old) = self.recall(cx, |_| true)
+                && let Some(old) = self.recall(cx, &|_| true)
             {
                 send_to(cx, targets, old);
             }
@@ -278,7 +281,6 @@ impl<P: Protocol> GenericAdversary<P> {
         if targets.is_empty() || (forged.is_none() && self.lie.how != How::Mute) {
             return cx.effects_mut().push(Effect::Send { to, message });
         }
-        let others = receivers.iter().filter(|&node| !targets.contains(node)).collect();
         send_to(cx, others, message);
         if let Some(lie) = forged {
             send_to(cx, targets, lie);

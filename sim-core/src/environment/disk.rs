@@ -9,7 +9,7 @@ use std::hash::{Hash, Hasher};
 
 use self::log::{Log, Written};
 pub use self::settings::DiskSettings;
-use self::volume::Volume;
+use self::volume::{Leave, Volume};
 use crate::chance::{Chance, Delay};
 use crate::decide::Left;
 use crate::fault::Ailment;
@@ -229,7 +229,7 @@ impl<P: Protocol> Disk<P> {
         losses: Losses<'_>,
     ) -> bool {
         let (covered, has_room) = (self.covered(upto), self.has_room());
-        let leave = |lost| {
+        let leave: Leave<'_> = &mut |lost| {
             let left = leave(Unsynced { may_tear: false, has_room, ..lost });
             Left { torn: false, ..left }
         };
@@ -261,7 +261,7 @@ impl<P: Protocol> Disk<P> {
     /// The process crashed: `leave` decides which unsynced writes survive.
     pub(crate) fn crash(&mut self, mut leave: impl FnMut(Unsynced) -> Left, losses: Losses<'_>) {
         let has_room = self.has_room();
-        let mut leave = |lost| leave(Unsynced { has_room, ..lost });
+        let leave: Leave<'_> = &mut |lost| leave(Unsynced { has_room, ..lost });
         if !self.is_clean() {
             // Without unsynced writes the numbering goes on: it is part of the key of the draws of
             // a failed sync.
@@ -273,7 +273,7 @@ impl<P: Protocol> Disk<P> {
             Some(files) => {
                 let written: Vec<_> = written.collect();
                 let calls: Vec<_> = written.iter().map(|it| (files.call)(it.record())).collect();
-                self.volume.crash(&calls, &mut leave, losses);
+                self.volume.crash(&calls, leave, losses);
             }
         }
     }

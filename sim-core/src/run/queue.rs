@@ -57,8 +57,7 @@ impl<E> Queue<E> {
         }
     }
 
-    /// The next arrival number, below all drawn ones: for the fault schedule, whose order is never
-    /// random.
+    /// The next arrival number, below all drawn ones.
     pub(crate) fn arrive_first(&mut self) -> Arrival {
         // The assertion keeps it far below an overflow.
         self.arrivals = self.arrivals.wrapping_add(1);
@@ -68,7 +67,25 @@ impl<E> Queue<E> {
 
     /// Queues an entry before all others of its instant; it takes no arrival number.
     pub(crate) fn push_before_all(&mut self, time: Time, event: E) {
-        self.push_as(time, Arrival(0), event);
+        self.push_apart(time, Arrival(0), event);
+    }
+
+    /// Queues an event before all with drawn numbers: for the fault schedule, whose order is never random.
+    pub(crate) fn push_first(&mut self, time: Time, event: E) {
+        let arrival = self.arrive_first();
+        self.push_apart(time, arrival, event);
+    }
+
+    /// As [`push`](Self::push), for a kind of event that is rare.
+    pub(crate) fn push_rare(&mut self, time: Time, event: E) {
+        let arrival = self.arrive();
+        self.push_apart(time, arrival, event);
+    }
+
+    /// One copy of [`push_as`](Self::push_as) for all callers that can afford a call.
+    #[inline(never)]
+    fn push_apart(&mut self, time: Time, arrival: Arrival, event: E) {
+        self.push_as(time, arrival, event);
     }
 
     /// Derives a drawn order of events at one instant from this key from now on.

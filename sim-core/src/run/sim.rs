@@ -43,7 +43,7 @@ use crate::scheduler::PutsOff;
 use crate::time::{Duration, Time};
 use crate::timers::{Deadline, Surfaced};
 use crate::trace::{Happening, Trace};
-use crate::world::{Traffic, World};
+use crate::world::{Limits, Traffic, World};
 
 use clients::ClientSeat;
 use deadlines::Deadlines;
@@ -505,45 +505,27 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// At one instant, faults come first, then processes, then clients. Only faults that hit
     /// processes at the start come after the processes: before, there would be none to hit.
     fn plan_beginning(&mut self) {
-        let strikes_at_once = |fault: &Fault| {
-            let strikes_process = matches!(
-                fault.kind,
-                FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }
-            );
-            strikes_process && fault.at == Time::ZERO
-        };
-        let queue = &mut self.queue;
-        let mut plan = |time, event| {
-            let arrival = queue.arrive_first();
-            queue.push_as(time, arrival, event);
-        };
         for (number, fault) in (0..).zip(&self.world.faults) {
             if !strikes_at_once(fault) {
-                plan(fault.at, Event::FaultBegins { fault: number });
+                self.queue.push_first(fault.at, Event::FaultBegins { fault: number });
             }
             if let Some(until) = fault.until {
-                plan(until, Event::FaultEnds { fault: number });
+                self.queue.push_first(until, Event::FaultEnds { fault: number });
             }
         }
         for seat in (0..self.world.seats()).map(Seat) {
-            let late = self.world.late.contains(&self.world.identity(seat));
-            // A twin that a fault creates starts when the fault begins.
-            let planned = |fault: &Fault| {
-                let own = Seat(self.world.identity(seat).0);
-                seat != own && fault.kind.doubles().contains(&own)
-            };
-            if !late && !self.world.faults.iter().any(planned) {
-                plan(Time::ZERO, Event::Start { seat });
+            if starts_at_once(&self.world, seat) {
+                self.queue.push_first(Time::ZERO, Event::Start { seat });
             }
         }
         for (number, fault) in (0..).zip(&self.world.faults) {
             if strikes_at_once(fault) {
-                plan(fault.at, Event::FaultBegins { fault: number });
+                self.queue.push_first(fault.at, Event::FaultBegins { fault: number });
             }
         }
         for (number, trap) in (0..).zip(&self.world.traps) {
             if trap.targets_current_role() {
-                plan(trap.from, Event::TrapSet { trap: number });
+                self.queue.push_first(trap.from, Event::TrapSet { trap: number });
             }
         }
         self.plan_clients();
@@ -704,27 +686,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[cold]
     fn exceed_limits(&mut self) {
-        let limits = self.world.limits;
-        if self.at_this_instant > limits.events_at_one_instant {
-            let many = limits.events_at_one_instant;
-            self.violate(
-                builtin::NO_RUNAWAY,
-                None,
-                format!(
-                    "more than {many} events at one instant; if that is right, raise \
-                     limits.events_at_one_instant"
-                ),
-            );
-        } else {
-            let many = limits.events;
-            self.violate(
-                builtin::NO_RUNAWAY,
-                None,
-                format!(
-                    "more than {many} events in one run; if that is right, raise limits.events"
-                ),
-            );
-        }
+        let message = runaway(self.world.limits, self.at_this_instant);
+        self.violate(builtin::NO_RUNAWAY, None, message);
     }
 
     /// Adds an event to the fingerprint (rule 11).
@@ -770,6 +733,33 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             trace.happened(self.now, &what());
         }
     }
+}
+
+/// Whether a fault hits processes when the run starts.
+fn strikes_at_once(fault: &Fault) -> bool {
+    let strikes_process = matches!(
+        fault.kind,
+        FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }
+    );
+    strikes_process && fault.at == Time::ZERO
+}
+
+/// Whether a seat starts with the run. A twin that a fault creates starts when the fault begins.
+fn starts_at_once(world: &World, seat: Seat) -> bool {
+    let node = world.identity(seat);
+    let own = Seat(node.0);
+    let creates = |fault: &Fault| seat != own && fault.kind.doubles().contains(&own);
+    !world.late.contains(&node) && !world.faults.iter().any(creates)
+}
+
+/// The message for a run that is beyond a limit.
+fn runaway(limits: Limits, at_this_instant: u32) -> String {
+    let (many, when, key) = if at_this_instant > limits.events_at_one_instant {
+        (limits.events_at_one_instant.into(), "at one instant", "events_at_one_instant")
+    } else {
+        (limits.events, "in one run", "events")
+    };
+    format!("more than {many} events {when}; if that is right, raise limits.{key}")
 }
 
 /// Counts one more. An overflow check would take most of the instructions here, and a run of 2⁶⁴

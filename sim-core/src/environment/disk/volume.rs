@@ -11,7 +11,7 @@ use crate::files::{Call, SECTOR, put};
 ///
 /// Nothing in this module is generic. Otherwise a file system would be compiled for every protocol,
 /// though most have no files.
-type Leave<'a> = &'a mut dyn FnMut(Unsynced) -> Left;
+pub(super) type Leave<'a> = &'a mut dyn FnMut(Unsynced) -> Left;
 
 #[derive(Default, Hash)]
 pub(crate) struct Volume {

@@ -137,7 +137,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.plan_arrival(client, self.world.clients.from);
         }
         for (number, line) in (0..).zip(&self.script) {
-            self.queue.push(line.at, Event::Scripted { line: number });
+            self.queue.push_rare(line.at, Event::Scripted { line: number });
         }
     }
 
@@ -304,6 +304,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             seat.cx.lines = Some(Vec::new());
         }
         call(&mut seat.machine, &mut seat.cx);
+        self.carry_out(client);
+    }
+
+    /// The part of [`drive`](Self::drive) that is compiled once for all handlers.
+    fn carry_out(&mut self, client: ClientId) {
+        let seat = &mut self.clients[client.index()];
         if let Some(trace) = &mut self.trace {
             trace.caused_by(Endpoint::Client(client), &seat.cx.lines.take().unwrap_or_default());
         }
@@ -419,19 +425,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// A line of the script that has not completed when the run ends violates its expectation,
     /// unless it was expected to stay unacknowledged.
     pub(super) fn judge_open_script(&mut self) {
-        let open = self.clients.iter().filter_map(|seat| seat.busy.flatten());
-        let queued = self.clients.iter().flat_map(|seat| &seat.queue).filter_map(|task| task.line);
-        let late = (0..).zip(&self.script).filter(|(_, line)| line.at > self.world.end);
-        let unfinished = open.chain(queued).chain(late.map(|(number, _)| number));
-        let unmet = |line: &Scripted<C::Task, C::Told>| {
-            let expected = line.expect.as_ref()?;
-            let unmet = !expected.is_met_by(&Outcome::Unknown);
-            unmet.then(|| format!("{:?}: expected {expected}, but it did not complete", line.task))
-        };
-        if let Some(message) =
-            unfinished.filter_map(|line| unmet(&self.script[line as usize])).next()
-        {
-            self.violate(builtin::SCRIPT, None, message);
+        let (mut unfinished, mut queued) = (Vec::new(), Vec::new());
+        for seat in &self.clients {
+            unfinished.extend(seat.busy.flatten());
+            for task in &seat.queue {
+                queued.extend(task.line);
+            }
+        }
+        unfinished.append(&mut queued);
+        for (number, line) in (0..).zip(&self.script) {
+            unfinished.extend((line.at > self.world.end).then_some(number));
+        }
+        for line in unfinished {
+            let Scripted { task, expect: Some(expected), .. } = &self.script[line as usize] else {
+                continue;
+            };
+            if !expected.is_met_by(&Outcome::Unknown) {
+                let message = format!("{task:?}: expected {expected}, but it did not complete");
+                return self.violate(builtin::SCRIPT, None, message);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ use crate::node::{Corruption, Input, Status};
 use crate::protocol::Protocol;
 use crate::rng::Key;
 use crate::trace::Happening;
+use crate::world::World;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Lets an adversary control a seat, from its next step to the end of the run: see
@@ -41,8 +42,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Marks a node as Byzantine: invariants and goals ignore it from now on.
     fn mark_byzantine(&mut self, node: NodeId) {
         let mut known = true;
-        for seat in self.world.seats_of(node) {
-            known &= std::mem::replace(&mut self.nodes[seat.index()].is_byzantine, true);
+        for seat in &mut self.nodes {
+            if seat.identity == node {
+                known &= std::mem::replace(&mut seat.is_byzantine, true);
+            }
         }
         if !known {
             self.properties.corrupted(self.now, node);
@@ -58,11 +61,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.mark_byzantine(node);
         match lie.how {
             How::Late(late) => {
-                let (from, to) = (self.ends_of(node), self.targets(lie));
+                let (from, to) = links(&self.world, node, lie);
                 self.network.delay(fault as usize, &from, &to, late);
             }
             How::Twins => {
-                if let Some(twin) = self.twin(node) {
+                if let Some(twin) = twin(&self.world, node) {
                     self.start(twin);
                 }
             }
@@ -93,7 +96,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             How::Late(_) => self.network.end(fault as usize),
             How::Twins => {
                 let node = self.world.identity(seat);
-                if let Some(twin) = self.twin(node) {
+                if let Some(twin) = twin(&self.world, node) {
                     self.crash(twin);
                 }
             }
@@ -116,22 +119,6 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             _ => None,
         };
         found.map(|(_, forge)| *forge)
-    }
-
-    fn twin(&self, node: NodeId) -> Option<Seat> {
-        self.world.seats_of(node).nth(1)
-    }
-
-    fn ends_of(&self, node: NodeId) -> Vec<Endpoint> {
-        self.world.seats_of(node).map(Endpoint::Seat).collect()
-    }
-
-    /// The targets of a Byzantine node, as ends of links.
-    fn targets(&self, lie: &Lie) -> Vec<Endpoint> {
-        match &lie.towards {
-            Some(nodes) => nodes.iter().flat_map(|node| self.ends_of(node)).collect(),
-            None => (0..self.world.seats()).map(|seat| Endpoint::Seat(Seat(seat))).collect(),
-        }
     }
 
     /// Shows an input to the adversaries of a seat, before its process gets it.
@@ -164,4 +151,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
     }
+}
+
+fn twin(world: &World, node: NodeId) -> Option<Seat> {
+    world.seats_of(node).nth(1)
+}
+
+/// The ends of the links from a Byzantine node to its targets.
+fn links(world: &World, node: NodeId, lie: &Lie) -> (Vec<Endpoint>, Vec<Endpoint>) {
+    let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
+    let targets = match &lie.towards {
+        Some(nodes) => nodes.iter().flat_map(ends_of).collect(),
+        None => (0..world.seats()).map(|seat| Endpoint::Seat(Seat(seat))).collect(),
+    };
+    (ends_of(node).collect(), targets)
 }

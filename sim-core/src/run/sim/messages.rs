@@ -114,7 +114,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.queue.push(self.now.saturating_add(after), event());
                 if let Some(after) = copy {
                     self.counters.duplicated += 1;
-                    self.queue.push(self.now.saturating_add(after), event());
+                    self.queue.push_rare(self.now.saturating_add(after), event());
                 }
             }
         }

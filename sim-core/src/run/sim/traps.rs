@@ -1,10 +1,9 @@
 //! Traps in a run: what triggers them, and the faults that they cause.
 
-use super::unplanned::InputKind;
 use super::{Event, Simulation};
 use crate::client::Client;
 use crate::context::Effect;
-use crate::decide::{MidStepCrash, ask};
+use crate::decide::{MidStepCrash, StepCause, ask};
 use crate::fault::Fault;
 use crate::id::Seat;
 use crate::network::Fate;
@@ -26,7 +25,7 @@ pub(super) struct Traps {
     roles: Vec<(u32, &'static str)>,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 struct State {
     /// How often its trigger has occurred.
     seen: u64,
@@ -38,10 +37,23 @@ struct State {
 impl Traps {
     /// The traps of a world, if it has any.
     pub(super) fn of(world: &World) -> Option<Box<Self>> {
-        let state = State { seen: 0, sprung: 0, ready: Time::ZERO };
-        let states = vec![state; world.traps.len()];
+        if world.traps.is_empty() {
+            return None;
+        }
+        let states = vec![State::default(); world.traps.len()];
         let roles = vec![(u32::MAX, ""); world.seats() as usize];
-        (!states.is_empty()).then(|| Box::new(Self { states, roles }))
+        Some(Box::new(Self { states, roles }))
+    }
+
+    /// Counts an occurrence of a trap's trigger; returns its ordinal if the trap may spring.
+    fn count(&mut self, number: usize, trap: &Trap, now: Time) -> Option<u64> {
+        if now < trap.from || now >= trap.until {
+            return None;
+        }
+        let state = &mut self.states[number];
+        state.seen += 1;
+        let is_counted = trap.nth.is_none_or(|nth| nth.max(1) == state.seen);
+        (is_counted && state.sprung < trap.times && now >= state.ready).then_some(state.seen)
     }
 }
 
@@ -64,13 +76,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let has_it = |seat: &Seat| {
             self.nodes[seat.index()].process.as_ref().is_some_and(|process| process.role() == role)
         };
-        let holders: Vec<Seat> = (0..self.world.seats()).map(Seat).filter(has_it).collect();
+        let holders = seats_that(&self.world, &has_it);
         if holders.is_empty() {
             return;
         }
         let Some(mut draw) = self.springs(number) else { return };
-        let place = draw.below(holders.len() as u64);
-        let it = holders[usize::try_from(place).expect("below a length")];
+        let it = holders[draw.index(holders.len())];
         self.spring(number, Targets { it, receiver: None, seats: self.world.seats() }, draw);
     }
 
@@ -119,31 +130,27 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn notice_step(
         &mut self,
         seat: Seat,
-        input: &InputKind<P::Timer>,
+        cause: &StepCause<'_>,
         effects: &[Effect<P>],
     ) -> Option<(MidStepCrash, Time)> {
-        let is_named = |when: &Trigger| matches!(when, Trigger::Step(step) if names(step, input));
+        let is_named = |when: &Trigger| matches!(when, Trigger::Step(step) if names(step, cause));
         self.notice(seat, None, is_named);
         let mut cut: Option<(MidStepCrash, Time)> = None;
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            if trap.blow != Blow::CutStep {
+            if !matches!(trap.blow, Blow::CutStep) {
                 continue;
             }
-            let when = trap.when.clone();
-            let place = match &when {
+            let place = match &trap.when {
                 Trigger::Role(role) => (self.new_role(seat) == Some(role)).then_some(None),
-                Trigger::Step(_) => is_named(&when).then_some(None),
-                _ => self.place(seat, &when, effects).map(Some),
+                Trigger::Step(_) => is_named(&trap.when).then_some(None),
+                when => self.place(seat, when, effects).map(Some),
             };
             let Some(place) = place.filter(|_| !effects.is_empty()) else { continue };
             let Some(mut draw) = self.springs(number) else { continue };
             self.has_sprung(number);
             let trap = &self.world.traps[number];
-            let after = place.unwrap_or_else(|| {
-                let drawn = draw.below(effects.len() as u64 + 1);
-                usize::try_from(drawn).expect("below a usize")
-            });
+            let after = place.unwrap_or_else(|| draw.index(effects.len() + 1));
             let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
             if cut.is_none_or(|(cut, _)| after < cut.after) {
                 cut = Some((MidStepCrash { after, lasting }, last_moment(trap)));
@@ -184,20 +191,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Counts an occurrence of a trap's trigger; returns its draws if the trap springs.
     fn springs(&mut self, number: usize) -> Option<Draw> {
-        let Trap { nth, from, until, chance, times, .. } = self.world.traps[number];
-        if self.now < from || self.now >= until {
-            return None;
-        }
-        let state = &mut self.traps.as_mut()?.states[number];
-        state.seen += 1;
-        let is_counted = nth.is_none_or(|nth| nth.max(1) == state.seen);
-        if !is_counted || state.sprung >= times || self.now < state.ready {
-            return None;
-        }
-        let key = self.keys.nemesis.about(TRAPS).about(number as u64).about(state.seen);
+        let trap = &self.world.traps[number];
+        let seen = self.traps.as_mut()?.count(number, trap, self.now)?;
+        let key = self.keys.nemesis.about(TRAPS).about(number as u64).about(seen);
         let key = ask(self.decider.as_ref(), key, |decider, key| decider.trap(number, key));
         let mut draw = key.draw();
-        draw.chance(chance).then_some(draw)
+        draw.chance(trap.chance).then_some(draw)
     }
 
     fn has_sprung(&mut self, number: usize) {
@@ -217,30 +216,33 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn spring(&mut self, number: usize, targets: Targets, mut draw: Draw) {
         let trap = &self.world.traps[number];
         let Blow::Fault(kind) = &trap.blow else { return };
-        let at = self.now.saturating_add(trap.after.draw(&mut draw).max(NEXT));
-        let last = last_moment(trap);
-        if at >= last {
-            return;
-        }
-        let until = trap.lasting.map(|lasting| {
-            let end = at.saturating_add(lasting.draw(&mut draw));
-            end.min(last).max(at.saturating_add(NEXT))
-        });
+        let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.has_sprung(number);
         let fault = Fault { at, until, kind };
         self.emit(|| Happening::Sprung { seat: targets.it, fault: &fault });
         let planned = u32::try_from(self.world.faults.len()).expect("fewer than 2³² faults");
         self.world.faults.push(fault);
-        let mut plan = |time, event| {
-            let arrival = self.queue.arrive_first();
-            self.queue.push_as(time, arrival, event);
-        };
-        plan(at, Event::FaultBegins { fault: planned });
+        self.queue.push_first(at, Event::FaultBegins { fault: planned });
         if let Some(until) = until {
-            plan(until, Event::FaultEnds { fault: planned });
+            self.queue.push_first(until, Event::FaultEnds { fault: planned });
         }
     }
+}
+
+fn seats_that(world: &World, qualify: &dyn Fn(&Seat) -> bool) -> Vec<Seat> {
+    (0..world.seats()).map(Seat).filter(qualify).collect()
+}
+
+/// The beginning and the end of the fault of a trap that springs now, unless it would begin too late.
+fn interval(trap: &Trap, now: Time, draw: &mut Draw) -> Option<(Time, Option<Time>)> {
+    let at = now.saturating_add(trap.after.draw(draw).max(NEXT));
+    let last = last_moment(trap);
+    if at >= last {
+        return None;
+    }
+    let end = trap.lasting.map(|lasting| at.saturating_add(lasting.draw(draw)));
+    Some((at, end.map(|end| end.min(last).max(at.saturating_add(NEXT)))))
 }
 
 /// The last instant at which faults of a trap may last: an event at the trap's end finds everything
@@ -268,13 +270,13 @@ fn tampered(tampering: Tampering, fate: Fate, draw: &mut Draw) -> Fate {
 }
 
 /// Whether a step has this name.
-fn names<T: std::fmt::Debug>(step: &StepName, input: &InputKind<T>) -> bool {
-    match (step, input) {
-        (StepName::Start, InputKind::Start)
-        | (StepName::Request, InputKind::Request)
-        | (StepName::Disk, InputKind::Disk) => true,
-        (StepName::Message(one), InputKind::Message(other)) => one == other,
-        (StepName::Timer(name), InputKind::Timer(timer)) => *name == format!("{timer:?}"),
+fn names(step: &StepName, cause: &StepCause<'_>) -> bool {
+    match (step, cause) {
+        (StepName::Start, StepCause::Start)
+        | (StepName::Request, StepCause::Request)
+        | (StepName::Disk, StepCause::Disk) => true,
+        (StepName::Message(one), StepCause::Message(other)) => one == other,
+        (StepName::Timer(name), StepCause::Timer(timer)) => *name == format!("{timer:?}"),
         _ => false,
     }
 }

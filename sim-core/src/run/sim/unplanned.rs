@@ -44,15 +44,6 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         effects: &[Effect<P>],
         planned: Option<usize>,
     ) -> Option<usize> {
-        let trapped = match self.traps {
-            Some(_) => self.notice_step(seat, input, effects),
-            None => None,
-        };
-        // The process may wait for its disk before it crashes, and must still restart before the
-        // trap ends.
-        let (trapped, over) = trapped.unzip();
-        let over = over.unwrap_or(Time::MAX);
-        let effects = effects.len();
         let cause = match input {
             InputKind::Start => StepCause::Start,
             InputKind::Message(kind) => StepCause::Message(*kind),
@@ -60,6 +51,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             InputKind::Request => StepCause::Request,
             InputKind::Disk => StepCause::Disk,
         };
+        let trapped = match self.traps {
+            Some(_) => self.notice_step(seat, &cause, effects),
+            None => None,
+        };
+        // The process may wait for its disk before it crashes, and must still restart before the
+        // trap ends.
+        let (trapped, over) = trapped.unzip();
+        let over = over.unwrap_or(Time::MAX);
+        let effects = effects.len();
         let step = StepBegun { seat, cause, effects };
         let wanted =
             ask(self.decider.as_ref(), trapped, |decider, trapped| decider.crash(&step, trapped));
@@ -79,7 +79,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let Unplanned { number: crash, lasting, over } = crash;
         if let Some(lasting) = lasting {
             let end = self.now.saturating_add(lasting).min(over.max(self.now));
-            self.queue.push(end, Event::CrashOver { seat, crash });
+            self.queue.push_rare(end, Event::CrashOver { seat, crash });
         }
     }
 
