@@ -157,16 +157,14 @@ impl CounterexampleBuilder {
         }
         for envelope in &result.sent {
             let (from, to, what) = (envelope.from, envelope.receiver(), envelope.parcel());
-            let sent = Sent { from, to, what };
-            let nth = self.nth_sent(sent);
-            let (content, at) = (content(envelope), self.now);
-            self.parcels.push(Parcel { content, sent, nth, at, arrives: None, copy: None });
+            self.sent(Sent { from, to, what }, content(envelope));
         }
     }
 
     // Not generic, so that it is not compiled again for each protocol.
-    fn nth_sent(&mut self, sent: Sent) -> u64 {
-        next(&mut self.sent, sent)
+    fn sent(&mut self, sent: Sent, content: u64) {
+        let (nth, at) = (next(&mut self.sent, sent), self.now);
+        self.parcels.push(Parcel { content, sent, nth, at, arrives: None, copy: None });
     }
 
     fn chose(&mut self, node: NodeId, picked: u64) {
@@ -206,37 +204,42 @@ impl CounterexampleBuilder {
         step: Move,
         input: &Input<P, C>,
     ) {
-        let now = self.now;
         match input {
             Input::Start => {}
-            Input::Crash => {
-                let kind = FaultKind::Crash { seats: vec![Seat(node.0)], mid_step: false };
-                self.crashes.push(Fault { at: now, until: Some(now + BEAT), kind });
-            }
-            Input::Receive(envelope) => {
-                let same = content(envelope);
-                let mut same = self.parcels.iter_mut().filter(|it| it.content == same);
-                if step.takes_twin() {
-                    let copied = same.find(|it| it.copy == Some(None));
-                    copied.expect("it was copied").copy = Some(Some(now));
-                } else {
-                    let first = same.find(|it| it.arrives.is_none()).expect("it was sent");
-                    first.arrives = Some(now);
-                    first.copy = step.is_copied.then_some(None);
-                }
-            }
-            Input::Timer(timer) => {
-                let timer = format!("{timer:?}");
-                let set = self.timer(node, &timer).expect("it was set");
-                (set.fires, set.over) = (true, Some(now));
-            }
-            Input::Synced(which) => {
-                let mut open =
-                    self.syncs.iter_mut().filter(|it| it.node == node && it.over.is_none());
-                open.nth(*which).expect("it was begun").over = Some(now);
-            }
-            Input::Ask(line, _) => self.asked.push((*line, now)),
+            Input::Crash => self.crashed(node),
+            Input::Receive(envelope) => self.arrived(content(envelope), step),
+            Input::Timer(timer) => self.fired(node, &format!("{timer:?}")),
+            Input::Synced(which) => self.sync_ended(node, *which),
+            Input::Ask(line, _) => self.asked.push((*line, self.now)),
         }
+    }
+
+    fn crashed(&mut self, node: NodeId) {
+        let kind = FaultKind::Crash { seats: vec![Seat(node.0)], mid_step: false };
+        self.crashes.push(Fault { at: self.now, until: Some(self.now + BEAT), kind });
+    }
+
+    fn arrived(&mut self, content: u64, step: Move) {
+        let mut same = self.parcels.iter_mut().filter(|it| it.content == content);
+        if step.takes_twin() {
+            let copied = same.find(|it| it.copy == Some(None));
+            copied.expect("it was copied").copy = Some(Some(self.now));
+        } else {
+            let first = same.find(|it| it.arrives.is_none()).expect("it was sent");
+            first.arrives = Some(self.now);
+            first.copy = step.is_copied.then_some(None);
+        }
+    }
+
+    fn fired(&mut self, node: NodeId, timer: &str) {
+        let now = self.now;
+        let set = self.timer(node, timer).expect("it was set");
+        (set.fires, set.over) = (true, Some(now));
+    }
+
+    fn sync_ended(&mut self, node: NodeId, which: usize) {
+        let mut open = self.syncs.iter_mut().filter(|it| it.node == node && it.over.is_none());
+        open.nth(which).expect("it was begun").over = Some(self.now);
     }
 
     fn call<P: Explorable>(&mut self, node: NodeId, call: &HandlerCall<P>, cut: Option<usize>) {

@@ -58,6 +58,7 @@ pub(super) struct Parts {
 const BROKEN: u32 = 1 << 31;
 
 /// The known steps.
+#[derive(Default)]
 pub(super) struct StepMemo {
     /// For each local state, whether the node is down.
     pub(super) is_down: Vec<bool>,
@@ -74,20 +75,6 @@ pub(super) struct StepMemo {
 }
 
 impl StepMemo {
-    pub(super) fn new() -> Self {
-        Self {
-            is_down: Vec::new(),
-            envelopes: Vec::new(),
-            outcomes: Vec::new(),
-            parts: Parts::default(),
-            sent: Vec::new(),
-            calls: Vec::new(),
-            moves: Table::new(),
-            answers: Vec::new(),
-            judgements: Table::new(),
-        }
-    }
-
     /// Its size in bytes.
     pub(super) fn size(&self) -> usize {
         let Parts { memories, locals, under_way } = &self.parts;

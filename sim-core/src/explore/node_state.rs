@@ -9,7 +9,7 @@ use crate::choice::Choice;
 use crate::client::{Answer, Client, ClientAct, ClientContext, ClientSetup};
 use crate::context::{Context, Destination, Effect};
 use crate::decide::{Left, Parcel};
-use crate::disk::Disk;
+use crate::disk::{Disk, Unsynced};
 use crate::id::Endpoint;
 use crate::id::{ClientId, NodeId, RequestId, Seat};
 use crate::protocol::{Cluster, DiskDone, Protocol, Tag};
@@ -110,6 +110,17 @@ pub(super) struct Remains {
     pub(super) way: Choice,
 }
 
+impl Remains {
+    /// Any number of writes may survive, and the first lost one may be torn.
+    fn of(lost: Unsynced, picked: u64) -> Self {
+        let kept = (0..=lost.writes).map(|kept| Left { kept, torn: false });
+        let torn = (0..lost.writes).map(|kept| Left { kept, torn: true });
+        let all: Vec<Left> = kept.chain(torn.filter(|_| lost.may_tear)).collect();
+        let left = all[usize::try_from(picked).expect("one of them")];
+        Self { left, way: Choice { of: all.len() as u64, picked } }
+    }
+}
+
 /// One handler call, as it is judged (rule 13).
 pub(super) struct HandlerCall<P: Protocol> {
     pub(super) node: NodeId,
@@ -189,15 +200,9 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
                 if P::DISK.files.is_none() {
                     return Left::NOTHING;
                 }
-                // Any number of writes may survive, and the first lost one may be torn.
-                let kept = (0..=lost.writes).map(|kept| Left { kept, torn: false });
-                let torn = (0..lost.writes).map(|kept| Left { kept, torn: true });
-                let torn = torn.filter(|_| lost.may_tear);
-                let all: Vec<Left> = kept.chain(torn).collect();
-                let picked = ways.get(remains.len()).copied().unwrap_or(0);
-                let left = all[usize::try_from(picked).expect("one of them")];
-                remains.push(Remains { left, way: Choice { of: all.len() as u64, picked } });
-                left
+                let place = Remains::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
+                remains.push(place);
+                place.left
             },
             None,
         );

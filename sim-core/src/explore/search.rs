@@ -406,7 +406,7 @@ impl Search {
     /// A search with these steps, and this number of renamings.
     pub(super) fn new(steps: Box<dyn Steps>, namings: usize) -> Self {
         let visited = (0..SHARDS).map(|_| Shard::new()).collect();
-        let (memo, log) = (StepMemo::new(), Vec::new());
+        let (memo, log) = (StepMemo::default(), Vec::new());
         let found = Found { stand_for: 1, namings, ..Found::default() };
         let (memories, nodes, never_started, candidates) = (0..0, 0..0, 0, 0);
         Self { steps, memo, visited, log, memories, nodes, never_started, found, candidates }

@@ -47,8 +47,8 @@ struct Numbered<T> {
 }
 
 impl<T> Numbered<T> {
-    const fn of(numbers: Table) -> Self {
-        Self { numbers, values: Vec::new() }
+    fn new() -> Self {
+        Self { numbers: Table::default(), values: Vec::new() }
     }
 
     /// The number of the value with this hash; a new one if it is unknown.
@@ -116,9 +116,9 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             names,
             cluster: model.cluster,
             budget: model.budget,
-            locals: Numbered::of(Table::new()),
-            envelopes: Numbered::of(Table::new()),
-            memories: Numbered::of(Table::new()),
+            locals: Numbered::new(),
+            envelopes: Numbered::new(),
+            memories: Numbered::new(),
             calls: Vec::new(),
             sources: Vec::new(),
             violations: Vec::new(),
@@ -135,7 +135,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             return known;
         }
         memo.is_down.push(is_down);
-        memo.parts.locals.push(self.part(|names| names.hash(&local)));
+        memo.parts.locals.push(terms(&self.names, &|names| names.hash(&local)));
         self.locals.number(hash, || local)
     }
 
@@ -146,17 +146,10 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
         memo.envelopes.push((envelope.to.0, envelope.is_copied()));
         for is_second in [false, true] {
-            let part = self.part(|names| names.hash(&(&envelope, is_second)));
+            let part = terms(&self.names, &|names| names.hash(&(&envelope, is_second)));
             memo.parts.under_way.push(part);
         }
         self.envelopes.number(hash, || envelope)
-    }
-
-    /// The terms of a value in the hashes of a state, given its own hash under each renaming. Empty
-    /// if there is only one naming.
-    fn part(&self, hash: impl Fn(&Names) -> u64) -> Box<[u64]> {
-        let names = if self.names.len() > 1 { &self.names[..] } else { &[] };
-        names.iter().map(|names| mix(hash(names))).collect()
     }
 
     /// The inputs that a node can get without a message, with their costs.
@@ -164,16 +157,24 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         if local.process.is_none() {
             return if local.starts() { vec![(Input::Start, 0)] } else { Vec::new() };
         }
-        let timers = local.timers.iter().filter_map(|timer| {
-            let cost = self.budget.timer(&format!("{timer:?}"))?;
-            Some((Input::Timer(*timer), cost))
-        });
-        let synced = (0..local.syncs.len()).map(|which| (Input::Synced(which), 0));
-        let idle = local.client.as_ref().filter(|client| !client.is_busy);
-        let line = idle.and_then(|client| self.scripts[local.me.index()].get(client.begun));
-        let asks = line.map(|(line, task)| (Input::Ask(*line, task.clone()), 0));
-        let crash = self.budget.crash().map(|cost| (Input::Crash, cost));
-        timers.chain(synced).chain(asks).chain(crash).collect()
+        let mut inputs = Vec::new();
+        for timer in &local.timers {
+            if let Some(cost) = self.budget.timer(&format!("{timer:?}")) {
+                inputs.push((Input::Timer(*timer), cost));
+            }
+        }
+        for which in 0..local.syncs.len() {
+            inputs.push((Input::Synced(which), 0));
+        }
+        if let Some(idle) = local.client.as_ref().filter(|client| !client.is_busy)
+            && let Some((line, task)) = self.scripts[local.me.index()].get(idle.begun)
+        {
+            inputs.push((Input::Ask(*line, task.clone()), 0));
+        }
+        if let Some(cost) = self.budget.crash() {
+            inputs.push((Input::Crash, cost));
+        }
+        inputs
     }
 
     /// Finds all outcomes of an input: every combination of choices, and every mid-step crash that
@@ -323,7 +324,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         if let Some(known) = self.memories.numbers.get(hash) {
             return known;
         }
-        let part = self.part(|names| content(&(name, invariant.memory_under(names))));
+        let part = terms(&self.names, &|names| content(&(name, invariant.memory_under(names))));
         memo.parts.memories.push(part);
         self.memories.number(hash, || (name, invariant))
     }
@@ -381,6 +382,13 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Steps for Stepper<P, C> {
     fn violation(&self, violation: u32) -> (&'static str, String) {
         self.violations[violation as usize].clone()
     }
+}
+
+/// The terms of a value in the hashes of a state, given its own hash under each renaming. Empty if
+/// there is only one naming.
+fn terms(names: &[Names], hash: &dyn Fn(&Names) -> u64) -> Box<[u64]> {
+    let names = if names.len() > 1 { names } else { &[] };
+    names.iter().map(|names| mix(hash(names))).collect()
 }
 
 /// The next combination of choices, unless all were tried.

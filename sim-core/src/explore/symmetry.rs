@@ -28,6 +28,22 @@ where
             && (model.alike)(&model.cluster, one, other);
         one == other || is_one
     };
+    let same = Names::same(nodes);
+    let is_asked_the_same = |names: &Names| {
+        model.script.iter().all(|line| {
+            names.of(line.through) == line.through
+                && names.hash(&line.task) == same.hash(&line.task)
+        })
+    };
+    permutations(nodes, &can_be, &is_asked_the_same)
+}
+
+/// The renamings that give each node a name that it `can_be`, and that are kept.
+fn permutations(
+    nodes: u32,
+    can_be: &dyn Fn(NodeId, NodeId) -> bool,
+    is_kept: &dyn Fn(&Names) -> bool,
+) -> Vec<Names> {
     let mut begun: Vec<Vec<NodeId>> = vec![Vec::new()];
     for node in (0..nodes).map(NodeId) {
         let longer = begun.iter().flat_map(|names| {
@@ -36,14 +52,7 @@ where
         });
         begun = longer.collect();
     }
-    let same = Names::same(nodes);
-    let is_asked_the_same = |names: &Names| {
-        model.script.iter().all(|line| {
-            names.of(line.through) == line.through
-                && names.hash(&line.task) == same.hash(&line.task)
-        })
-    };
-    begun.into_iter().map(Names::new).filter(is_asked_the_same).collect()
+    begun.into_iter().map(Names::new).filter(is_kept).collect()
 }
 
 /// The hashes of a state, one for each renaming, as sums like those of the search. Empty if there

@@ -10,11 +10,13 @@ pub(super) struct Table {
     len: usize,
 }
 
-impl Table {
-    pub(super) fn new() -> Self {
+impl Default for Table {
+    fn default() -> Self {
         Self { slots: vec![(EMPTY, 0); 64], len: 0 }
     }
+}
 
+impl Table {
     #[inline]
     pub(super) fn get(&self, key: u64) -> Option<u32> {
         let key = key.wrapping_add(1);
@@ -142,7 +144,7 @@ mod tests {
 
     #[test]
     fn a_table_grows_and_forgets_nothing() {
-        let mut table = Table::new();
+        let mut table = Table::default();
         (0..1_000).for_each(|key| table.insert(u64::from(key) << 32, key));
         assert!((0..1_000).all(|key| table.get(u64::from(key) << 32) == Some(key)));
         assert_eq!(table.get(7), None);
