@@ -200,23 +200,20 @@ impl Network {
         if let Some(after) = self.calm_delay(place, now) {
             return Fate::Arrives { after, copy: None };
         }
-        match self.passage(link) {
-            Passage::Cut => Fate::Cut,
-            _ => {
-                let message = self.key.about_both(place, now.as_nanos());
-                let settings = self.settings_of(link);
-                let lost = match &self.lanes {
-                    None => happens(message, LOSS, settings.loss),
-                    Some(lanes) => lanes.loses(key_of(self.key, link), message, now, settings.loss),
-                };
-                let fate = if lost { Fate::Lost } else { fate_over(&settings, message) };
-                let fate =
-                    if self.disturbances.is_empty() { fate } else { self.delayed(link, fate) };
-                match &mut self.lanes {
-                    None => fate,
-                    Some(lanes) => lanes.carry(link, self.key, (now, size), fate),
-                }
-            }
+        if self.passage(link) == Passage::Cut {
+            return Fate::Cut;
+        }
+        let message = self.key.about_both(place, now.as_nanos());
+        let settings = self.settings_of(link);
+        let lost = match &self.lanes {
+            None => happens(message, LOSS, settings.loss),
+            Some(lanes) => lanes.loses(key_of(self.key, link), message, now, settings.loss),
+        };
+        let fate = if lost { Fate::Lost } else { fate_over(&settings, message) };
+        let fate = if self.disturbances.is_empty() { fate } else { self.delayed(link, fate) };
+        match &mut self.lanes {
+            None => fate,
+            Some(lanes) => lanes.carry(link, self.key, (now, size), fate),
         }
     }
 

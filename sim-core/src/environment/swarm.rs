@@ -31,6 +31,9 @@ use crate::world::{Endpoint, LinkSettings, Pace, World};
 /// A range from which one value is drawn for each run. Both ends are included.
 pub type Span<T> = (T, T);
 
+/// Adds the faults of one feature to a world.
+type DrawFaults = fn(&Swarm, &mut World, &mut Draw);
+
 /// The faults that a seed may draw, and their bounds.
 ///
 /// ```
@@ -238,39 +241,30 @@ impl Swarm {
             let mut draw = keys.swarm.about(Feature::NodeCount as u64).draw();
             world.nodes = *pick(&self.node_count, &mut draw);
         }
-        if let Some(mut draw) = self.keeps(Feature::Corrupt, self.corrupt.as_ref(), keys) {
+        if let Some(mut draw) = self.keeps(Feature::Corrupt, keys) {
             self.draw_byzantine(&mut world, &mut draw);
         }
         world.seat_twins();
         let link = self.draw_strengths(&mut world, keys.swarm);
         self.draw_workload(&mut world, keys.swarm);
         world.safety_only = happens(Feature::Excess, self.excess, keys.swarm);
-        if let Some(mut draw) = self.keeps(Feature::Priorities, self.priorities.as_ref(), keys) {
+        if let Some(mut draw) = self.keeps(Feature::Priorities, keys) {
             self.draw_priorities(&mut world, link, &mut draw);
         }
-        if let Some(mut draw) = self.keeps(Feature::Partition, self.partition.as_ref(), keys) {
-            self.draw_partitions(&mut world, &mut draw);
-        }
-        if let Some(mut draw) = self.keeps(Feature::Crash, self.crash.as_ref(), keys) {
-            self.draw_crashes(&mut world, &mut draw);
-        }
-        if let Some(mut draw) = self.keeps(Feature::Pause, self.pause.as_ref(), keys) {
-            self.draw_pauses(&mut world, &mut draw);
-        }
-        if let Some(mut draw) = self.keeps(Feature::Clog, self.clog.as_ref(), keys) {
-            self.draw_clogs(&mut world, &mut draw);
-        }
-        if let Some(mut draw) = self.keeps(Feature::ClockStops, self.clock_stops.as_ref(), keys) {
-            self.draw_clock_stops(&mut world, &mut draw);
-        }
-        if let Some(mut draw) = self.keeps(Feature::Traps, self.traps.as_ref(), keys) {
-            self.draw_traps(&mut world, &mut draw);
-        }
-        if let Some(mut draw) = self.keeps(Feature::LateCopies, self.traps.as_ref(), keys) {
-            self.draw_late_copies(&mut world, &mut draw);
-        }
-        if let Some(mut draw) = self.keeps(Feature::Alone, self.pause.as_ref(), keys) {
-            self.draw_lonely_awakenings(&mut world, &mut draw);
+        let schedules: [(Feature, bool, DrawFaults); 8] = [
+            (Feature::Partition, self.partition.is_some(), Self::draw_partitions),
+            (Feature::Crash, self.crash.is_some(), Self::draw_crashes),
+            (Feature::Pause, self.pause.is_some(), Self::draw_pauses),
+            (Feature::Clog, self.clog.is_some(), Self::draw_clogs),
+            (Feature::ClockStops, self.clock_stops.is_some(), Self::draw_clock_stops),
+            (Feature::Traps, self.traps.is_some(), Self::draw_traps),
+            (Feature::LateCopies, self.traps.is_some(), Self::draw_late_copies),
+            (Feature::Alone, self.pause.is_some(), Self::draw_lonely_awakenings),
+        ];
+        for (feature, is_configured, draw_faults) in schedules {
+            if is_configured && let Some(mut draw) = self.keeps(feature, keys) {
+                draw_faults(self, &mut world, &mut draw);
+            }
         }
         self.draw_disks(&mut world, keys);
         self.draw_sites(&mut world, keys.swarm.about(Feature::Site as u64));
@@ -291,29 +285,21 @@ impl Swarm {
             let from = self.latency.map_or(Duration::ZERO, |span| span.0);
             link.latency = Delay::Uniform { from, to: longest };
         }
-        if let Some(loss) = self.strength(Feature::Loss, self.loss, key, chance_between) {
-            link.loss = loss;
-        }
-        if let Some(share) = self.strength(Feature::Duplicate, self.duplicate, key, chance_between)
-        {
-            link.duplicate = share;
-        }
-        if let Some(share) = self.strength(Feature::Reorder, self.reorder, key, chance_between) {
-            link.reorder = share;
-        }
+        let chance = |feature, span, usual: Chance| {
+            self.strength(feature, span, key, chance_between).unwrap_or(usual)
+        };
+        link.loss = chance(Feature::Loss, self.loss, link.loss);
+        link.duplicate = chance(Feature::Duplicate, self.duplicate, link.duplicate);
+        link.reorder = chance(Feature::Reorder, self.reorder, link.reorder);
         if link != world.network.link {
             self.draw_network(world, link);
         }
         if let Some(fsync) = self.strength(Feature::Fsync, self.fsync, key, Draw::between) {
             world.disk.fsync = Delay::Fixed(fsync);
         }
-        let (torn, lost) = (self.disks.torn_write, self.disks.lose_unsynced);
-        if let Some(torn) = self.strength(Feature::TornWrite, torn, key, chance_between) {
-            world.disk.torn_write = torn;
-        }
-        if let Some(lost) = self.strength(Feature::LoseUnsynced, lost, key, chance_between) {
-            world.disk.lose_unsynced = lost;
-        }
+        let (spans, disk) = (&self.disks, &mut world.disk);
+        disk.torn_write = chance(Feature::TornWrite, spans.torn_write, disk.torn_write);
+        disk.lose_unsynced = chance(Feature::LoseUnsynced, spans.lose_unsynced, disk.lose_unsynced);
         if let Some(skew) = self.strength(Feature::Skew, self.skew, key, Draw::between) {
             world.clocks.skew = (Duration::ZERO, skew);
         }
@@ -376,9 +362,8 @@ impl Swarm {
         draw.chance(self.keep_each).then(|| between(&mut draw, from, to))
     }
 
-    /// The draws of a family of faults, if it is configured and exists in this run.
-    fn keeps<T>(&self, feature: Feature, configured: Option<&T>, keys: &Keys) -> Option<Draw> {
-        configured?;
+    /// The draws of a family of faults, if this run keeps it.
+    fn keeps(&self, feature: Feature, keys: &Keys) -> Option<Draw> {
         let kept = keys.swarm.about(feature as u64).draw().chance(self.keep_each);
         kept.then(|| keys.nemesis.about(feature as u64).draw())
     }

@@ -227,6 +227,11 @@ impl<T: Copy> Lane<T> {
     }
 }
 
+/// Adds a decision, with its number, for the nth occurrence in a lane.
+fn choose<K: Ord, T>(lanes: &mut BTreeMap<K, Lane<T>>, lane: K, nth: u64, chosen: (usize, T)) {
+    lanes.entry(lane).or_default().chosen.insert(nth, chosen);
+}
+
 impl Schedule {
     /// A schedule of these decisions. If two concern the same occurrence, the later one counts.
     #[must_use]
@@ -235,34 +240,27 @@ impl Schedule {
         for (number, chosen) in decisions.iter().enumerate() {
             match chosen {
                 Chosen::Message { sent, nth, fate } => {
-                    let lane = schedule.messages.entry(*sent).or_default();
-                    lane.chosen.insert(*nth, (number, *fate));
+                    choose(&mut schedule.messages, *sent, *nth, (number, *fate))
                 }
                 Chosen::Timer { seat, timer, nth, is } => {
                     let timers = schedule.timers.entry(*seat).or_default();
-                    let lane = timers.entry(timer.clone()).or_default();
-                    lane.chosen.insert(*nth, (number, *is));
+                    choose(timers, timer.clone(), *nth, (number, *is));
                 }
                 Chosen::Choice { seat, nth, is } => {
-                    let lane = schedule.choices.entry(*seat).or_default();
-                    lane.chosen.insert(*nth, (number, *is));
+                    choose(&mut schedule.choices, *seat, *nth, (number, *is))
                 }
                 Chosen::Sync { seat, nth, is } => {
-                    let lane = schedule.syncs.entry(*seat).or_default();
-                    lane.chosen.insert(*nth, (number, *is));
+                    choose(&mut schedule.syncs, *seat, *nth, (number, *is))
                 }
                 Chosen::Left { seat, nth, is } => {
-                    let lane = schedule.lefts.entry(*seat).or_default();
-                    lane.chosen.insert(*nth, (number, *is));
+                    choose(&mut schedule.lefts, *seat, *nth, (number, *is))
                 }
                 Chosen::Crash { seat, step, nth, crash } => {
                     let crashes = schedule.crashes.entry(*seat).or_default();
-                    let lane = crashes.entry(step.clone()).or_default();
-                    lane.chosen.insert(*nth, (number, *crash));
+                    choose(crashes, step.clone(), *nth, (number, *crash));
                 }
                 Chosen::Gap { client, nth, is } => {
-                    let lane = schedule.gaps.entry(*client).or_default();
-                    lane.chosen.insert(*nth, (number, *is));
+                    choose(&mut schedule.gaps, *client, *nth, (number, *is))
                 }
             }
         }
@@ -304,24 +302,15 @@ impl Decider for Schedule {
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let Some(timers) = self.timers.get_mut(&seat) else { return drawn };
         print(&mut self.name, timer);
-        match timers.get_mut(&self.name).and_then(Lane::next) {
-            Some(chosen) => self.take(chosen),
-            None => drawn,
-        }
+        timers.get_mut(&self.name).and_then(Lane::next).map_or(drawn, |it| self.take(it))
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        match self.syncs.get_mut(&seat).and_then(Lane::next) {
-            Some(chosen) => self.take(chosen),
-            None => drawn,
-        }
+        self.syncs.get_mut(&seat).and_then(Lane::next).map_or(drawn, |it| self.take(it))
     }
 
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
-        match self.lefts.get_mut(&seat).and_then(Lane::next) {
-            Some(chosen) => self.take(chosen),
-            None => drawn,
-        }
+        self.lefts.get_mut(&seat).and_then(Lane::next).map_or(drawn, |it| self.take(it))
     }
 
     fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
@@ -350,10 +339,7 @@ impl Decider for Schedule {
     }
 
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        match self.gaps.get_mut(&client).and_then(Lane::next) {
-            Some(chosen) => self.take(chosen),
-            None => drawn,
-        }
+        self.gaps.get_mut(&client).and_then(Lane::next).map_or(drawn, |it| self.take(it))
     }
 }
 

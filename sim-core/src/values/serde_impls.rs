@@ -11,65 +11,28 @@ use crate::chance::{Chance, Delay};
 use crate::time::Duration;
 use crate::units::{Bandwidth, Between, DelayShape, Drift, Ppm, Rate, Shift, UnitError};
 
-impl<'de> Deserialize<'de> for Duration {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a duration with its unit, such as `50ms`"))
-    }
+/// Deserializes each type from its text, and names the notation that it expects.
+macro_rules! written {
+    ($($of:ty: $expecting:literal,)*) => {$(
+        impl<'de> Deserialize<'de> for $of {
+            fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                deserializer.deserialize_any(Written::new($expecting))
+            }
+        }
+    )*};
 }
 
-impl<'de> Deserialize<'de> for Chance {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer
-            .deserialize_any(Written::new("a chance with its unit, such as `2%` or `20ppm`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Rate {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a rate, such as `50/s`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Bandwidth {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a bandwidth, such as `10Mbit/s`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Ppm {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a drift, such as `200ppm`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Shift {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a jump, such as `+2s` or `-500ms`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Drift {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a drift, such as `+50ppm` or `-50ppm`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Between<Duration> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a range of durations, such as `1ms..10ms`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Between<Chance> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a range of chances, such as `0%..20%`"))
-    }
-}
-
-impl<'de> Deserialize<'de> for Between<Ppm> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(Written::new("a range of drifts, such as `0ppm..200ppm`"))
-    }
+written! {
+    Duration: "a duration with its unit, such as `50ms`",
+    Chance: "a chance with its unit, such as `2%` or `20ppm`",
+    Rate: "a rate, such as `50/s`",
+    Bandwidth: "a bandwidth, such as `10Mbit/s`",
+    Ppm: "a drift, such as `200ppm`",
+    Shift: "a jump, such as `+2s` or `-500ms`",
+    Drift: "a drift, such as `+50ppm` or `-50ppm`",
+    Between<Duration>: "a range of durations, such as `1ms..10ms`",
+    Between<Chance>: "a range of chances, such as `0%..20%`",
+    Between<Ppm>: "a range of drifts, such as `0ppm..200ppm`",
 }
 
 impl<'de> Deserialize<'de> for Delay {

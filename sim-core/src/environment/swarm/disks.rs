@@ -1,6 +1,6 @@
 //! Disk faults of a swarm: temporary ones, and those that lose data.
 
-use super::{AtMost, Feature, Outages, Span, Swarm, between, ppm_between, u32_below};
+use super::{AtMost, Feature, Outages, Span, Swarm, between, chance_between, u32_below};
 use crate::chance::{Chance, Delay};
 use crate::fault::{Ailment, Fault, FaultKind};
 use crate::id::Seat;
@@ -97,8 +97,8 @@ impl Swarm {
             (Feature::DiskSlow, &disks.slow, Ailment::Slow { fsync: Delay::NONE }),
         ];
         for (feature, outages, ails) in passing {
-            if let Some(mut draw) = self.keeps(feature, outages.as_ref(), keys)
-                && let Some(outages) = outages
+            if let Some(outages) = outages
+                && let Some(mut draw) = self.keeps(feature, keys)
             {
                 self.draw_outages(world, outages, &mut draw, |seat, draw| {
                     let ails = match ails {
@@ -113,8 +113,8 @@ impl Swarm {
         }
         let lasting = [(Feature::DiskRots, &disks.rots), (Feature::DiskForgets, &disks.forgets)];
         for (feature, decay) in lasting {
-            if let Some(mut draw) = self.keeps(feature, decay.as_ref(), keys)
-                && let Some(decay) = decay
+            if let Some(decay) = decay
+                && let Some(mut draw) = self.keeps(feature, keys)
             {
                 self.draw_decay(world, (feature, decay), &mut draw);
             }
@@ -132,8 +132,7 @@ impl Swarm {
             let seat = Seat(u32_below(draw, world.nodes));
             let ails = match feature {
                 Feature::DiskRots => {
-                    let place = ppm_between(draw, 0, Chance::ALWAYS.ppm());
-                    Ailment::Rots { place: Chance::from_ppm(place).expect("between two chances") }
+                    Ailment::Rots { place: chance_between(draw, Chance::NEVER, Chance::ALWAYS) }
                 }
                 _ => Ailment::Forgets,
             };

@@ -9,17 +9,16 @@ impl FromStr for Chance {
     type Err = UnitError;
 
     fn from_str(text: &str) -> Result<Self, UnitError> {
+        let not_a_chance = || {
+            let right = "a chance is a number with % or ppm: `2%`, `0.5%`, `20ppm`";
+            UnitError::new(format!("`{text}` is not a chance"), right)
+        };
         let (number, unit) = split(text);
         let scale = match unit {
             "%" => 10_000,
             "ppm" => 1,
             "" if !number.is_empty() => return Err(bare_chance(number)),
-            _ => {
-                return Err(UnitError::new(
-                    format!("`{text}` is not a chance"),
-                    "a chance is a number with % or ppm: `2%`, `0.5%`, `20ppm`",
-                ));
-            }
+            _ => return Err(not_a_chance()),
         };
         match scaled(number, scale) {
             Ok(ppm) => u32::try_from(ppm).ok().and_then(Self::from_ppm).ok_or_else(|| above(text)),
@@ -28,10 +27,7 @@ impl FromStr for Chance {
                 format!("`{text}` is finer than one in a million"),
                 "chances are counted in whole parts per million: `1ppm`",
             )),
-            Err(NumberError::NotANumber) => Err(UnitError::new(
-                format!("`{text}` is not a chance"),
-                "a chance is a number with % or ppm: `2%`, `0.5%`, `20ppm`",
-            )),
+            Err(NumberError::NotANumber) => Err(not_a_chance()),
         }
     }
 }
