@@ -210,7 +210,7 @@ impl System {
     }
 
     /// Go's `os/signal` waits for a signal in a loop of these, and then never polls its input.
-    fn sched_yield(&mut self) -> Result<Errno, Stop> {
+    fn sched_yield(&mut self) -> Returned {
         self.yields += 1;
         if self.yields < MOST_YIELDS {
             return Ok(OK);
@@ -232,8 +232,11 @@ impl System {
     }
 }
 
+/// The end of a call: its error number, or the reason why the program does not go on.
+pub(crate) type Returned = Result<Errno, Stop>;
+
 /// A function of the system: it gets its arguments as unsigned numbers.
-pub(crate) type Function = fn(&mut System, &mut Memory<'_>, &[u64]) -> Result<Errno, Stop>;
+pub(crate) type Function = fn(&mut System, &mut Memory<'_>, &[u64]) -> Returned;
 
 /// Whether a function returns, with an error number.
 pub(crate) fn returns(name: &str) -> bool {
@@ -302,13 +305,13 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
     ("sock_shutdown", "ii", no_socket),
 ];
 
-fn no_socket(_: &mut System, _: &mut Memory<'_>, _: &[u64]) -> Result<Errno, Stop> {
+fn no_socket(_: &mut System, _: &mut Memory<'_>, _: &[u64]) -> Returned {
     let why = "it uses a socket; a simulated program speaks lines of JSON on its standard input and output";
     Err(Stop::Fails(why.into()))
 }
 
 /// Copies texts to the second address, and the address of each to the first one.
-fn list(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Result<Errno, Stop> {
+fn list(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Returned {
     let mut text_at = at[1];
     for (place, text) in (0..).zip(texts) {
         memory.put_u32(at[0] + 4 * place, u32::try_from(text_at).unwrap_or(u32::MAX))?;
@@ -319,7 +322,7 @@ fn list(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Result<Errno,
 }
 
 /// The number of the texts, and their length in all.
-fn sizes(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Result<Errno, Stop> {
+fn sizes(texts: &[Vec<u8>], memory: &mut Memory<'_>, at: &[u64]) -> Returned {
     let sizes = [texts.len(), texts.iter().map(Vec::len).sum()];
     for (at, size) in at.iter().zip(sizes) {
         memory.put_u32(*at, u32::try_from(size).unwrap_or(u32::MAX))?;

@@ -14,7 +14,7 @@ use super::errno::{
     BADF, EXIST, Errno, INVAL, ISDIR, NOENT, NOTDIR, NOTEMPTY, NOTSUP, OK, ROFS, SPIPE,
 };
 use super::memory::Memory;
-use super::{Deed, Stop, System, Waits, streams};
+use super::{Deed, Returned, Stop, System, Waits, streams};
 use crate::packed::PackedFiles;
 
 /// The files, and the descriptors of a process.
@@ -146,11 +146,7 @@ impl System {
         Ok(Ok(path.join("/")))
     }
 
-    pub(super) fn path_open(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn path_open(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         const CREATE: u64 = 1;
         const FOLDER: u64 = 2;
         const EXCLUSIVE: u64 = 4;
@@ -185,13 +181,13 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_close(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Result<Errno, Stop> {
+    pub(super) fn fd_close(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
         let place = args[0].checked_sub(ROOT).and_then(|place| usize::try_from(place).ok());
         let open = place.and_then(|place| self.folder.open.get_mut(place));
         Ok(if open.and_then(Option::take).is_some() || args[0] < ROOT { OK } else { BADF })
     }
 
-    pub(super) fn fd_read(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Result<Errno, Stop> {
+    pub(super) fn fd_read(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [descriptor, list, count, length] = *args else { return Ok(INVAL) };
         if descriptor == 0 {
             return streams::read(&mut self.streams, memory, [list, count, length]);
@@ -205,11 +201,7 @@ impl System {
         Ok(result)
     }
 
-    pub(super) fn fd_pread(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_pread(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [descriptor, list, count, mut at, length] = *args else { return Ok(INVAL) };
         let Some(open) = self.folder.open(descriptor) else { return Ok(BADF) };
         if open.is_folder {
@@ -228,11 +220,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_write(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_write(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [descriptor, list, count, length] = *args else { return Ok(INVAL) };
         if matches!(descriptor, 1 | 2) {
             let mut written = 0;
@@ -253,11 +241,7 @@ impl System {
         Ok(result)
     }
 
-    pub(super) fn fd_pwrite(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_pwrite(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [descriptor, list, count, at, length] = *args else { return Ok(INVAL) };
         let Some(open) = self.folder.open(descriptor) else { return Ok(BADF) };
         if open.is_folder {
@@ -282,7 +266,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_seek(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Result<Errno, Stop> {
+    pub(super) fn fd_seek(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [descriptor, by, from, result] = *args else { return Ok(INVAL) };
         if descriptor < ROOT {
             return Ok(SPIPE);
@@ -300,13 +284,13 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_tell(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Result<Errno, Stop> {
+    pub(super) fn fd_tell(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let Some(open) = self.folder.open(args[0]) else { return Ok(BADF) };
         memory.put_u64(args[1], open.at)?;
         Ok(OK)
     }
 
-    pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Result<Errno, Stop> {
+    pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
         let Some(open) = self.folder.open(args[0]) else { return Ok(BADF) };
         if !open.is_folder && !self.folder.is_packed(&open.path) {
             let file = open.path.clone();
@@ -316,11 +300,7 @@ impl System {
         Err(Stop::Waits(Waits::Disk(None)))
     }
 
-    pub(super) fn fd_fdstat_get(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_fdstat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         const APPEND: u16 = 1;
         const NON_BLOCKING: u16 = 4;
         let (kind, flags) = match (args[0], self.folder.open(args[0])) {
@@ -339,11 +319,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_fdstat_set_flags(
-        &mut self,
-        _: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_fdstat_set_flags(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
         if args[0] < ROOT {
             return Ok(OK);
         }
@@ -352,11 +328,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_filestat_get(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_filestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let (kind, length) = match (args[0], self.folder.open(args[0])) {
             (0..ROOT, _) => (CHARACTER_DEVICE, 0),
             (_, Some(open)) if open.is_folder => (DIRECTORY, 0),
@@ -366,11 +338,7 @@ impl System {
         put_filestat(memory, args[1], kind, length)
     }
 
-    pub(super) fn path_filestat_get(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn path_filestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [folder, _, at, length, result] = *args else { return Ok(INVAL) };
         let path = match self.path(memory, [folder, at, length])? {
             Ok(path) => path,
@@ -380,11 +348,7 @@ impl System {
         put_filestat(memory, result, kind, self.folder.length(&path))
     }
 
-    pub(super) fn fd_filestat_set_size(
-        &mut self,
-        _: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_filestat_set_size(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
         let Some(open) = self.folder.open(args[0]) else { return Ok(BADF) };
         if self.folder.is_packed(&open.path) {
             return Ok(ROFS);
@@ -397,11 +361,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_prestat_get(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_prestat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         if args[0] != ROOT {
             return Ok(BADF);
         }
@@ -415,7 +375,7 @@ impl System {
         &mut self,
         memory: &mut Memory<'_>,
         args: &[u64],
-    ) -> Result<Errno, Stop> {
+    ) -> Returned {
         if args[0] != ROOT {
             return Ok(BADF);
         }
@@ -423,11 +383,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn fd_readdir(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn fd_readdir(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [descriptor, buffer, room, from, used] = *args else { return Ok(INVAL) };
         let Some(open) = self.folder.open(descriptor) else { return Ok(BADF) };
         if !open.is_folder {
@@ -454,7 +410,7 @@ impl System {
         &mut self,
         memory: &mut Memory<'_>,
         args: &[u64],
-    ) -> Result<Errno, Stop> {
+    ) -> Returned {
         Ok(match self.path(memory, [args[0], args[1], args[2]])? {
             Ok(path) if self.folder.kind(&path).is_some() => EXIST,
             Ok(path) => {
@@ -469,7 +425,7 @@ impl System {
         &mut self,
         memory: &mut Memory<'_>,
         args: &[u64],
-    ) -> Result<Errno, Stop> {
+    ) -> Returned {
         Ok(match self.path(memory, [args[0], args[1], args[2]])? {
             Ok(path) if self.folder.made.remove(&path) && !self.folder.is_folder(&path) => OK,
             Ok(path) if self.folder.is_folder(&path) => NOTEMPTY,
@@ -478,11 +434,7 @@ impl System {
         })
     }
 
-    pub(super) fn path_unlink_file(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn path_unlink_file(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let path = match self.path(memory, [args[0], args[1], args[2]])? {
             Ok(path) => path,
             Err(error) => return Ok(error),
@@ -496,11 +448,7 @@ impl System {
         Ok(OK)
     }
 
-    pub(super) fn path_rename(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn path_rename(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let from = self.path(memory, [args[0], args[1], args[2]])?;
         let to = self.path(memory, [args[3], args[4], args[5]])?;
         let (from, to) = match (from, to) {
@@ -526,7 +474,7 @@ impl System {
 /// The largest file of a simulated disk.
 const LARGEST_FILE: usize = 1 << 30;
 
-fn put_filestat(memory: &mut Memory<'_>, at: u64, kind: u8, length: u64) -> Result<Errno, Stop> {
+fn put_filestat(memory: &mut Memory<'_>, at: u64, kind: u8, length: u64) -> Returned {
     memory.put(at, &[0; 64])?;
     memory.put(at + 16, &[kind])?;
     memory.put_u64(at + 24, 1)?;

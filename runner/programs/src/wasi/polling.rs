@@ -4,7 +4,7 @@ use sim_core::Time;
 
 use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
-use super::{DATE, Stop, System, Waits};
+use super::{DATE, Returned, Stop, System, Waits};
 
 /// How often a program may look for input in vain, and without a timeout, before it counts as busy-waiting.
 const MOST_LOOKS: u32 = 64;
@@ -66,11 +66,7 @@ impl Poll {
 }
 
 impl System {
-    pub(super) fn poll_oneoff(
-        &mut self,
-        memory: &mut Memory<'_>,
-        args: &[u64],
-    ) -> Result<Errno, Stop> {
+    pub(super) fn poll_oneoff(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [list, events, number, count] = args else { return Ok(INVAL) };
         if *number == 0 {
             return Ok(INVAL);

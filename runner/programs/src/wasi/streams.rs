@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::errno::{AGAIN, Errno, OK};
 use super::memory::Memory;
-use super::{Deed, Stop, Waits};
+use super::{Deed, Returned, Stop, Waits};
 
 /// The standard streams of a process.
 pub(super) struct Streams {
@@ -79,7 +79,7 @@ pub(super) fn read(
     streams: &mut Streams,
     memory: &mut Memory<'_>,
     [list, count, length]: [u64; 3],
-) -> Result<Errno, Stop> {
+) -> Returned {
     match streams.read(memory, list, count, length)? {
         Some(done) => Ok(done),
         None if streams.is_blocking => Err(Stop::Waits(Waits::Input { list, count, length })),
