@@ -148,6 +148,28 @@ enum Event<P: Protocol> {
     Reseed { seed: u64 },
 }
 
+/// The kinds of events in the fingerprint. Recorded runs depend on these numbers.
+#[derive(Clone, Copy)]
+enum Code {
+    Message = 1,
+    Timer = 2,
+    Durable = 3,
+    Synced = 4,
+    Request = 5,
+    Answer = 6,
+    ClientTimer = 7,
+    Arrival = 8,
+    Scripted = 9,
+    FaultBegins = 10,
+    FaultEnds = 11,
+    Start = 12,
+    Crash = 13,
+    CrashOver = 14,
+    PutOff = 15,
+    TrapSet = 16,
+    Turn = 17,
+}
+
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// A run that is ready for its first event.
     ///
@@ -607,61 +629,61 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.put_off_or_deliver(from, to, hash, message);
             }
             Event::Timer { seat, slot } => {
-                self.absorb(2, seat.0, u64::from(slot));
+                self.absorb(Code::Timer, seat.0, u64::from(slot));
                 count(&mut self.counters.timers);
                 let due = (self.now, arrival);
                 self.input(seat, || Input::Timer { slot, due });
             }
             Event::Durable { seat, incarnation, upto } => {
-                self.absorb(3, seat.0, upto);
+                self.absorb(Code::Durable, seat.0, upto);
                 self.durable(seat, incarnation, upto);
             }
             Event::Synced { seat, incarnation, upto, tag } => {
-                self.absorb(4, seat.0, tag.0);
+                self.absorb(Code::Synced, seat.0, tag.0);
                 self.synced(seat, incarnation, upto, tag);
             }
             Event::Request { from, to, id, hash, request } => {
-                self.absorb(5, to.0, hash);
+                self.absorb(Code::Request, to.0, hash);
                 self.deliver_request(from, to, id, hash, request);
             }
             Event::Turn { from, to, id, request } => {
-                self.absorb(17, to.0, content(&id));
+                self.absorb(Code::Turn, to.0, content(&id));
                 self.take_request(from, to, id, request);
             }
             Event::Answer { from, id, hash, answer } => {
-                self.absorb(6, id.client.0, hash);
+                self.absorb(Code::Answer, id.client.0, hash);
                 self.deliver_answer(from, id, hash, answer);
             }
             Event::ClientTimer { client } => {
-                self.absorb(7, client.0, 0);
+                self.absorb(Code::ClientTimer, client.0, 0);
                 self.client_timer(client, (self.now, arrival));
             }
             Event::Arrival { client } => {
-                self.absorb(8, client.0, 0);
+                self.absorb(Code::Arrival, client.0, 0);
                 self.task_arrives(client);
             }
             Event::Scripted { line } => {
-                self.absorb(9, line, 0);
+                self.absorb(Code::Scripted, line, 0);
                 self.scripted(line);
             }
             Event::FaultBegins { fault } => {
-                self.absorb(10, fault, 0);
+                self.absorb(Code::FaultBegins, fault, 0);
                 self.begin_fault(fault);
             }
             Event::FaultEnds { fault } => {
-                self.absorb(11, fault, 0);
+                self.absorb(Code::FaultEnds, fault, 0);
                 self.end_fault(fault);
             }
             Event::TrapSet { trap } => {
-                self.absorb(16, trap, 0);
+                self.absorb(Code::TrapSet, trap, 0);
                 self.spring_for_current_role(trap as usize);
             }
             Event::Start { seat } => {
-                self.absorb(12, seat.0, 0);
+                self.absorb(Code::Start, seat.0, 0);
                 self.start(seat);
             }
             Event::CrashOver { seat, crash } => {
-                self.absorb(14, seat.0, u64::from(crash));
+                self.absorb(Code::CrashOver, seat.0, u64::from(crash));
                 self.end_unplanned_crash(seat, crash);
             }
             Event::Reseed { .. } => unreachable!("handled as an internal entry"),
@@ -692,9 +714,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Adds an event to the fingerprint (rule 11).
     #[inline]
-    fn absorb(&mut self, what: u8, who: u32, content: u64) {
+    fn absorb(&mut self, what: Code, who: u32, content: u64) {
         // An odd factor spreads `who` over all bits, so that it cannot cancel a small `content`.
-        let place = (u64::from(what) << 32 | u64::from(who)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
+        let place = ((what as u64) << 32 | u64::from(who)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         self.fingerprint.absorb_both(self.now.as_nanos(), place ^ content);
     }
 

@@ -1,6 +1,6 @@
 //! The start and the crash of a process.
 
-use super::Simulation;
+use super::{Code, Simulation};
 use crate::choice::Stream;
 use crate::client::Client;
 use crate::decide::{Decider, ask};
@@ -57,7 +57,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         node.process = None;
         node.forget();
         let unplanned = node.unplanned.take();
-        self.absorb(13, seat.0, 0);
+        self.absorb(Code::Crash, seat.0, 0);
         let parts = cut.as_ref().map(|step| (step.applied, step.effects.len()));
         self.emit(|| Happening::Crashed { seat, cut: parts });
         self.emit_losses(seat, &losses);

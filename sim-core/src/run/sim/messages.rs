@@ -1,7 +1,7 @@
 //! Messages between processes, from sending to delivery or loss.
 
 use super::step::SEND;
-use super::{Event, Simulation, count};
+use super::{Code, Event, Simulation, count};
 use crate::client::Client;
 use crate::context::Destination;
 use crate::decide::{Parcel, Sent, ask};
@@ -128,7 +128,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         message: P::Message,
     ) {
-        self.absorb(1, to.0, hash.wrapping_add(u64::from(from.0)));
+        self.absorb(Code::Message, to.0, hash.wrapping_add(u64::from(from.0)));
         self.deliver(from, to, hash, message);
     }
 

@@ -1,7 +1,7 @@
 //! Messages and requests that arrive before their turn: an adversarial scheduler delays them, or
 //! their node handles others first.
 
-use super::{Event, Simulation};
+use super::{Code, Event, Simulation};
 use crate::client::Client;
 use crate::id::{ClientId, Endpoint, RequestId, Seat};
 use crate::network::Port;
@@ -35,7 +35,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.counters.held += u64::from(put_off.is_some());
         let turn = put_off.or_else(|| self.network.handled(Port(to.0), hash, self.now));
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
-        self.absorb(15, to.0, hash.wrapping_add(u64::from(from.0)));
+        self.absorb(Code::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
         self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
         // An ordinary message from now on: it waits only once.
         self.queue.push(until, Event::Message { from, to, hash, message });
