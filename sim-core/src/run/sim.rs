@@ -352,11 +352,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::NO_PANIC));
     /// ```
     pub fn run(&mut self) {
-        self.caught(|run| {
-            while run.next_event() {}
-            run.finish();
-            false
-        });
+        while self.run_some(u64::MAX) {}
     }
 
     /// Does a part of [`run`](Self::run), of at most this many events; says whether more is left to
@@ -375,21 +371,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// assert_eq!(run.fingerprint(), whole.fingerprint());
     /// ```
     pub fn run_some(&mut self, events: u64) -> bool {
-        self.caught(|run| {
+        let part = || {
             for _ in 0..events {
-                if !run.next_event() {
-                    run.finish();
+                if !self.next_event() {
+                    self.finish();
                     return false;
                 }
             }
             true
-        })
-    }
-
-    /// Does a part of the run; a panic in it is a violation, and ends the run. Returns whether more is left to do.
-    fn caught(&mut self, part: impl FnOnce(&mut Self) -> bool) -> bool {
-        let outcome = catch_unwind(AssertUnwindSafe(|| part(self)));
-        outcome.unwrap_or_else(|panic| {
+        };
+        catch_unwind(AssertUnwindSafe(part)).unwrap_or_else(|panic| {
             self.poisoned = true;
             // Invariants, workloads and the engine itself can panic too.
             let place = match self.running {
@@ -621,6 +612,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         !matches!(surfaced, Surfaced::Fires)
     }
 
+    // Handlers that are called only here are `#[inline(never)]`: inlined, they would cost messages registers.
     #[inline(always)]
     fn dispatch(&mut self, arrival: Arrival, event: Event<P>) {
         match event {

@@ -159,6 +159,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
+    #[inline(never)]
     pub(super) fn task_arrives(&mut self, client: ClientId) {
         let Some(workload) = self.workload.clone() else { return };
         let seat = &mut self.clients[client.index()];
@@ -196,6 +197,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         further
     }
 
+    #[inline(never)]
     pub(super) fn scripted(&mut self, number: u32) {
         let line = &self.script[number as usize];
         let beside = Place::Beside(Seat(line.through.0));
@@ -229,6 +231,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.clients[client.index()].expiry.surface(due)
     }
 
+    #[inline(never)]
     pub(super) fn client_timer(&mut self, client: ClientId, due: Deadline) {
         if !self.clients[client.index()].expiry.fire(due) {
             return;
@@ -237,6 +240,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.next_task(client);
     }
 
+    #[inline(never)]
     pub(super) fn deliver_request(
         &mut self,
         from: ClientId,
@@ -256,6 +260,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
+    #[inline(never)]
     pub(super) fn deliver_answer(
         &mut self,
         from: Seat,

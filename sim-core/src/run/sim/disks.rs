@@ -68,6 +68,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// A flush is over: applies the effects after it.
+    #[inline(never)]
     pub(super) fn durable(&mut self, seat: Seat, incarnation: u32, upto: u64) {
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
@@ -90,6 +91,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
+    #[inline(never)]
     pub(super) fn synced(&mut self, seat: Seat, incarnation: u32, upto: u64, tag: Tag) {
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {

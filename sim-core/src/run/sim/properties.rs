@@ -118,6 +118,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Judges the properties that need the whole run.
+    #[inline(never)]
     pub(super) fn finish(&mut self) {
         if self.violation.is_some() {
             return;

@@ -24,6 +24,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// A message is due for the first time.
+    #[inline(never)]
     pub(super) fn put_off_or_deliver(
         &mut self,
         from: Seat,

@@ -83,6 +83,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
+    #[inline(never)]
     pub(super) fn end_unplanned_crash(&mut self, seat: Seat, crash: u32) {
         self.deadlines.fault_changed(self.now);
         self.release(seat, Holder::Unplanned(crash));
