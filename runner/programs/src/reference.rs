@@ -95,14 +95,10 @@ impl Reference {
 
     pub(crate) fn request(&mut self, cx: &mut Context<Node>, id: RequestId, request: &Value) {
         cx.reached("answered");
-        let random = || Context::choose;
         let mut reply = match request["type"].as_str().unwrap_or_default() {
             "echo" if self.flaw == Some(Flaw::LeavesOutAField) => json!({}),
             "echo" => json!({ "echo": self.echo(request) }),
-            "generate" => {
-                let drawn = random()(cx, u64::MAX);
-                json!({ "id": self.identifier(drawn) })
-            }
+            "generate" => json!({ "id": self.identifier(cx.choose(u64::MAX)) }),
             "broadcast" | "add" => {
                 self.take(cx, None, request.clone());
                 self.tell(cx);
@@ -235,18 +231,17 @@ impl Reference {
 
     /// Serves a request at the first node.
     fn serve(&mut self, cx: &mut Context<Node>, id: &str, request: &Value) -> Value {
-        let id = Value::from(id).to_string();
-        if let Some(reply) = self.served.get(&id) {
+        let key = Value::from(id).to_string();
+        if let Some(reply) = self.served.get(&key) {
             return reply.clone();
         }
         let reply = self.store.serve(request);
         let changes =
             !matches!(request["type"].as_str(), Some("read" | "poll" | "list_committed_offsets"));
         if changes {
-            let id: Value = serde_json::from_str(&id).expect("it was a text");
             self.write(cx, &json!({ "for": id, "request": request }));
         }
-        self.served.insert(id, reply.clone());
+        self.served.insert(key, reply.clone());
         reply
     }
 
