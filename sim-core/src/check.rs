@@ -4,17 +4,18 @@
 //! own. None iterates over all nodes after each step.
 
 pub mod consistency;
-pub mod isolation;
 pub mod linearizable;
 pub mod minimal;
 pub mod workload;
 
+mod released;
 mod rows;
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
+pub use self::released::isolation;
 use crate::context::Effect;
 use crate::hash::{Names, content};
 use crate::history::History;

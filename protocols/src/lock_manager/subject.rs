@@ -1,8 +1,8 @@
 //! The subject `lock_manager`: leased locks, with a store of lists.
 
-use sim_core::check::isolation::Level;
+use sim_core::check::consistency::{Keeps, Level};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::{self, isolated};
+use sim_protocol_parts::transactions::{self, consistent};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -61,7 +61,7 @@ const PROPERTIES: &[Property<LockedStore>] = &[
     Property::of_the_history(
         "serializable",
         "transactions take effect one after another, each between its request and its answer",
-        || isolated(Level::StrictSerializable),
+        || consistent(Level::Serializable, Keeps::Time),
     ),
     Property::goal::<Unlocked>(),
 ];

@@ -3,20 +3,21 @@
 //!
 //! A transaction appends its own name, `c1#7`. So each read of a list shows which transactions
 //! wrote it, in which order; and from that alone follow all dependencies between transactions
-//! ([`isolation`](sim_core::check::isolation)).
+//! ([`ListAppend`]).
 
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
 use sim_core::check::Judge;
-use sim_core::check::isolation::{Isolation, Level};
+use sim_core::check::consistency::{Keeps, Level, ListAppend};
 use sim_core::history::{Access, Reading, Value};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::rng::Draw;
 use sim_core::subject::{Operations, Scope};
 
 use crate::kv::{self, Key, parse_key};
+pub use crate::released::isolated;
 
 /// An atomic transaction.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -47,10 +48,10 @@ pub const OPERATIONS: Operations<Transaction, Transaction, Found> = Operations {
     ..Operations::NONE
 };
 
-/// Judges histories by an isolation level.
+/// Judges histories by an isolation level, in the order that `keeps` names.
 #[must_use]
-pub fn isolated(level: Level) -> Box<dyn Judge<Transaction, Found>> {
-    Box::new(Isolation::new(level, OPERATIONS.reading))
+pub fn consistent(level: Level, keeps: Keeps) -> Box<dyn Judge<Transaction, Found>> {
+    Box::new(ListAppend::new(level, keeps, OPERATIONS.reading))
 }
 
 impl Transaction {

@@ -1,5 +1,5 @@
 //! The invariants and the goal of the transactions. The clients' histories are judged by
-//! [`Isolation`](sim_core::check::isolation::Isolation).
+//! [`ListAppend`](sim_core::check::consistency::ListAppend).
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::Waiting;

@@ -1,8 +1,8 @@
 //! The subject `percolator`: transactions with snapshot isolation.
 
-use sim_core::check::isolation::Level;
+use sim_core::check::consistency::{Keeps, Level};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::{self, isolated};
+use sim_protocol_parts::transactions::{self, consistent};
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -67,12 +67,12 @@ const PROPERTIES: &[Property<SnapshotStore>] = &[
     Property::of_the_history(
         "snapshot_isolation",
         "each transaction reads from one snapshot, with all that was answered before it",
-        || isolated(Level::StrongSnapshot),
+        || consistent(Level::Snapshot, Keeps::Time),
     ),
     Property::of_the_history(
         "serializable",
         "transactions take effect one after another. Promised only if all lock what they read",
-        || isolated(Level::StrictSerializable),
+        || consistent(Level::Serializable, Keeps::Time),
     ),
     Property::goal::<Unlocked>(),
 ];

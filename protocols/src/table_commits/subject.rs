@@ -1,8 +1,8 @@
 //! The table as a subject of scenarios.
 
-use sim_core::check::isolation::Level;
+use sim_core::check::consistency::{Keeps, Level};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::transactions::{self, isolated};
+use sim_protocol_parts::transactions::{self, consistent};
 
 use super::checks::NamesAreNew;
 use super::flaw::Flaw;
@@ -57,6 +57,6 @@ const PROPERTIES: &[Property<TableCommits>] = &[
     Property::of_the_history(
         "serializable",
         "transactions take effect one after another, each between its request and its answer",
-        || isolated(Level::StrictSerializable),
+        || consistent(Level::Serializable, Keeps::Time),
     ),
 ];

@@ -94,8 +94,9 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
 }
 
 /// The words of a reason that is an anomaly by itself.
-const REASONS: [(&str, &str); 9] = [
+const REASONS: [(&str, &str); 10] = [
     (" what it appended", "own write missed"),
+    (" twice, and it had changed", "non-repeatable read"),
     (" in different orders", "incompatible order"),
     (" which no transaction appended", "garbage read"),
     (" and that was undone", "aborted read"),

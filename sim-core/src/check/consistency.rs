@@ -1,7 +1,7 @@
 //! Consistency of transactions: which promises does a history keep, and which anomalies does it have?
 //!
-//! Unlike [`isolation`](super::isolation), this checker takes histories that are long, of registers as well as of lists,
-//! and names the anomaly that it finds. Objects and values are numbers here. Steps, a file or two each:
+//! The checker takes long histories, of registers and of lists, and names the anomaly that it finds. Objects and values are
+//! numbers in [`Transactions`]; [`ListAppend`] numbers those of a run, and writes the counterexample. Steps, a file or two each:
 //!
 //! * Which transaction wrote what each one read? `reads`. A read of a value that was undone, overwritten by the same
 //!   transaction or never written is an anomaly by itself (Adya 1999, G1a and G1b). Where several wrote the value, `choices`
@@ -18,11 +18,13 @@
 
 mod anomalies;
 mod choices;
+mod counterexample;
 mod cycle;
 mod dependencies;
 mod effort;
 mod graph;
 mod inference;
+mod list_append;
 mod part;
 mod proof;
 mod reach;
@@ -43,6 +45,7 @@ pub use self::cycle::Anomaly;
 use self::effort::Effort;
 use self::graph::Edges;
 pub use self::graph::{Dependency, Kind};
+pub use self::list_append::{ListAppend, ReadingOf};
 use self::reads::{AMBIGUOUS, Reads, Versions};
 
 /// A promise of a database to its transactions, from the weakest on.
@@ -443,11 +446,16 @@ impl Transactions {
         if is_as_returned(&edges, short) {
             return Verdict::Holds;
         }
+        let few_choices = 128 * u64::from(edges.count);
         match self.infer(versions, &mut edges, short) {
             Some(true) => Verdict::Holds,
             Some(false) => Verdict::Violated(cycle::find(&edges, versions)),
-            None if is_as_returned(&edges, effort) => Verdict::Holds,
-            None => schedule::search(versions, &edges, effort),
+            // Where few points leave a choice, all orders are soon tried. Only that tells that there is none.
+            None => match schedule::search(versions, &edges, effort.at_most(few_choices)) {
+                Verdict::Exhausted if is_as_returned(&edges, effort) => Verdict::Holds,
+                Verdict::Exhausted => schedule::search(versions, &edges, effort),
+                verdict => verdict,
+            },
         }
     }
 

@@ -38,6 +38,7 @@ fn a_read_of_a_later_append_of_the_same_transaction_is_an_anomaly() {
     assert_eq!(allowed("r x [], append x 1, r x [1]"), LEVELS);
     let why = "c1#1 read in x its own append, as if that had been committed before";
     assert_eq!(reasons(Level::Snapshot, "r x [1], append x 1"), [why]);
+    assert_eq!(reasons(Level::Snapshot, "r x [1 2], append x 1 | append x 2"), [why]);
 }
 
 #[test]
@@ -86,8 +87,20 @@ fn half_of_a_transaction_is_an_anomaly() {
 }
 
 #[test]
+fn the_order_of_two_appends_is_given_with_the_read_that_shows_it() {
+    let crossed = "append x 1, append y 1 | append x 2, append y 2 | r x [1 2], r y [2 1]";
+    let why = [
+        "c1#1 appended to x before c2#1 did, as c3#1 read",
+        "c2#1 appended to y before c1#1 did, as c3#1 read",
+    ];
+    assert_eq!(reasons(Level::Serializable, crossed), why);
+}
+
+#[test]
 fn a_transaction_reads_the_same_twice_and_its_own_appends() {
     assert_eq!(allowed("append x 1 | r x [], r x [1]"), []);
+    let why = "c2#1 read x twice, and it had changed";
+    assert_eq!(reasons(Level::Snapshot, "append x 1 | r x [], r x [1]"), [why]);
     assert_eq!(allowed("append x 1, r x []"), []);
     let why = "c1#1 missed in x what it appended";
     assert_eq!(reasons(Level::Snapshot, "append x 1, r x []"), [why]);

@@ -114,7 +114,7 @@ fn garble(transactions: &mut [Transaction], below: &mut impl FnMut(usize) -> usi
 }
 
 #[test]
-fn both_checkers_agree_with_the_definition_of_each_level() {
+fn the_checker_agrees_with_the_definition_of_each_level() {
     let mut draw = Key::new(7).draw();
     let mut verdicts = [[0; 2]; 4];
     let shapes = [(2, 3, 5), (3, 2, 3), (3, 3, 4), (4, 2, 3)];
@@ -128,11 +128,6 @@ fn both_checkers_agree_with_the_definition_of_each_level() {
                 Judgement::Holds => assert!(expected, "{}", text()),
                 Judgement::Violated(why) => assert!(!expected, "{}\n{why}", text()),
                 Judgement::Unknown(why) => panic!("{}\n{why}", text()),
-            }
-            match judged_by_name(level, &transactions) {
-                Verdict::Holds => assert!(expected, "{}", text()),
-                Verdict::Violated(found) => assert!(!expected, "{}\n{found:?}", text()),
-                other => panic!("{}\n{other:?}", text()),
             }
             verdicts[usize::from(expected)] += 1;
         }

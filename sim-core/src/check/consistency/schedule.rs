@@ -6,8 +6,8 @@
 //! them.
 //!
 //! First comes the order in which the transactions returned, as far as that is possible: most databases commit in about that
-//! order, and where it leads nowhere, it is a matter of a few transactions. If that fails, all orders are tried. A
-//! transaction that only reads comes as soon as it can, because nothing is lost by that.
+//! order, and where it leads nowhere, it is a matter of a few transactions. If that fails, all orders are tried, but a
+//! point that leaves no choice comes as soon as it can. Only writers of one object whose order no read shows leave one.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -65,6 +65,8 @@ struct Schedule<'a> {
     /// The version that each object has, and how many have yet to read each version.
     current: Vec<Version>,
     unread: Vec<u32>,
+    /// Whether the edges leave open the order of each version and another one of its object.
+    is_contested: Vec<bool>,
     /// Which transaction between its start and its commit writes to each object.
     held: Vec<u32>,
     /// The points that have not come, although all that must come before them have.
@@ -186,7 +188,7 @@ impl<'a> Schedule<'a> {
         let (mut reads, mut writes) = (Vec::new(), Vec::new());
         let mut current = Vec::with_capacity(versions.objects.len());
         let mut next: Version = 0;
-        let mut unread = Vec::new();
+        let (mut unread, mut is_contested) = (Vec::new(), Vec::new());
         for (place, object) in (0..).zip(&versions.objects) {
             current.push(next);
             let mut places: Vec<(u32, Version)> = (next + 1..)
@@ -200,6 +202,8 @@ impl<'a> Schedule<'a> {
                     .map(|&(writer, version)| (writer, (place, version))),
             );
             unread.resize(next as usize + 1 + places.len(), 0);
+            is_contested.resize(next as usize + 1 + object.ordered, false);
+            is_contested.resize(unread.len(), places.len() > object.ordered + 1);
             places.sort_unstable();
             for &(reader, source) in &object.reads {
                 let version = match source {
@@ -227,8 +231,10 @@ impl<'a> Schedule<'a> {
             }
         }
         let has_come: Vec<bool> = (0..edges.count).map(|point| !is_among(point)).collect();
+        let is_open = |point: &Point| missing[*point as usize] == 0 && !has_come[*point as usize];
         Self {
             edges,
+            open: (0..edges.count).filter(is_open).collect(),
             graph,
             reads: Table::new(count, reads.into_iter()),
             writes: Table::new(count, writes.into_iter()),
@@ -239,7 +245,7 @@ impl<'a> Schedule<'a> {
             held: vec![NONE; current.len()],
             current,
             unread,
-            open: BTreeSet::new(),
+            is_contested,
             sooner: BTreeMap::new(),
             tried: BTreeSet::new(),
         }
@@ -360,12 +366,7 @@ impl<'a> Schedule<'a> {
             (writes, if shakes == 0 { returned } else { mixed }, point)
         };
         let mut ready = BinaryHeap::new();
-        for point in 0..self.edges.count {
-            if self.missing[point as usize] == 0 && !self.has_come[point as usize] {
-                self.open.insert(point);
-                ready.push(Reverse(rank(self, point, 0)));
-            }
-        }
+        ready.extend(self.open.iter().map(|&point| Reverse(rank(self, point, 0))));
         let mut waiting: BTreeMap<Waits, Vec<Point>> = BTreeMap::new();
         let mut come: Vec<(Point, Vec<Version>)> = Vec::new();
         let mut back = None;
@@ -472,27 +473,27 @@ impl<'a> Schedule<'a> {
         // The points that have come, each with the versions that it replaced; and the choices left at each length.
         let mut come: Vec<(Point, Vec<Version>)> = Vec::new();
         let mut choices: Vec<(usize, Vec<Point>)> = Vec::new();
-        loop {
-            let all = u64::from(self.edges.count);
-            effort.spend(1 + all)?;
-            let can_come: Vec<Point> = (0..self.edges.count)
-                .filter(|&point| {
-                    !self.has_come[point as usize] && self.missing[point as usize] == 0
-                })
-                .filter(|&point| self.waits(point).is_none())
-                .collect();
-            if self.is_complete() {
-                return Some(true);
+        while !self.is_complete() {
+            let mut can_come: Vec<Point> = Vec::new();
+            let mut no_choice = None;
+            for &point in &self.open {
+                effort.spend(4)?;
+                match self.waits(point) {
+                    Some(_) => {}
+                    None if self.leaves_a_choice(point) => can_come.push(point),
+                    None => {
+                        no_choice = Some(point);
+                        break;
+                    }
+                }
             }
-            let only_reads = |point: &&Point| {
-                let transaction = self.edges.transaction(**point);
-                transaction.is_none_or(|transaction| self.writes.of(transaction).is_empty())
-            };
-            if let Some(&point) = can_come.iter().find(only_reads) {
+            if let Some(point) = no_choice {
                 come.push((point, self.come(point)));
                 continue;
             }
-            if seen.insert((self.has_come.clone(), self.current.clone())) {
+            effort.spend(u64::from(self.edges.count))?;
+            // The points that have come tell the rest: a version that has yet to be read is not overwritten.
+            if seen.insert(self.has_come.clone()) {
                 choices.push((come.len(), can_come));
             }
             loop {
@@ -508,5 +509,27 @@ impl<'a> Schedule<'a> {
                 choices.pop();
             }
         }
+        Some(true)
+    }
+
+    /// Whether an order can be lost if a point that waits for nothing comes next. Otherwise each order that exists stays
+    /// one when the point moves to its front.
+    fn leaves_a_choice(&self, point: Point) -> bool {
+        let points = self.edges.points;
+        // Since the start, no other writer of the same objects could come, so a commit keeps none from coming sooner.
+        let starts = |transaction: &u32| point == points.start(*transaction);
+        let Some(transaction) = self.edges.transaction(point).filter(starts) else { return false };
+        let (reads, writes) = (self.reads.of(transaction), self.writes.of(transaction));
+        let commits_at_once = || {
+            let is_free = |&(object, _): &(u32, Version)| {
+                let version = self.current[object as usize];
+                self.unread[version as usize] <= u32::from(reads.contains(&(object, version)))
+            };
+            self.missing[points.commit(transaction) as usize] <= 1 && writes.iter().all(is_free)
+        };
+        // Other writers wait for the commit, and then for the readers of the new version.
+        let mut contested =
+            writes.iter().filter(|(_, version)| self.is_contested[*version as usize]);
+        contested.any(|(_, version)| self.unread[*version as usize] > 0 || !commits_at_once())
     }
 }

@@ -1,0 +1,190 @@
+//! An anomaly of a run as text: its transactions in a table, and the reasons in sentences.
+//!
+//! The runner reads the name of the anomaly from these sentences, also in failures that earlier
+//! releases kept.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use super::list_append::{Lists, Record, values};
+use super::{Anomaly, Dependency, Fate, Finding, Keeps, Kind};
+use crate::check::rows::{Columns, Row};
+use crate::history::{Access, Operation, Outcome, Value};
+
+pub(super) struct Counterexample<'a> {
+    pub(super) records: &'a [Record],
+    pub(super) lists: &'a Lists<'a>,
+    pub(super) found: Finding,
+    pub(super) keeps: Keeps,
+}
+
+impl<'a> Counterexample<'a> {
+    pub(super) fn text<O: fmt::Debug, R: fmt::Debug>(
+        &self,
+        operations: &[Operation<O, R>],
+    ) -> String {
+        let (among, because) = match self.future_read() {
+            Some((reader, list)) => (vec![reader], vec![self.read_ahead(reader, list)]),
+            None => (self.found.among.clone(), self.reasons()),
+        };
+        let row = |place: u32| {
+            let Operation { id, asked, invoked, ended, outcome } = &operations[place as usize];
+            let ended = ended.filter(|_| matches!(outcome, Outcome::Ok(_)));
+            Row::new(*id, *invoked, ended, format!("{asked:?}"), format!("told {outcome}"))
+        };
+        let rows: Vec<Row> = among.chunk_by(u32::eq).map(|same| row(same[0])).collect();
+        let columns = Columns::of(rows.iter());
+        let mut text = match rows.len() {
+            0 => "the transactions cannot be isolated from each other\n".to_owned(),
+            1 => "this cannot be isolated (ms)\n".to_owned(),
+            n => format!("these {n} cannot be isolated from each other (ms)\n"),
+        };
+        for row in &rows {
+            columns.line(&mut text, row).expect("writing to a string cannot fail");
+        }
+        format!("{text}because\n  {}\n", because.join("\n  "))
+    }
+
+    /// A transaction of the cycle that read its own later append, with the list. The cycle leads
+    /// through the appends behind that one, and the read alone is the plainer proof.
+    fn future_read(&self) -> Option<(u32, &'a Value)> {
+        self.found.cycle.iter().find_map(|&Dependency { from, .. }| {
+            Some((from, self.appends(from).find(|(list, _)| self.sees(from, from, list))?.0))
+        })
+    }
+
+    fn read_ahead(&self, reader: u32, list: &Value) -> String {
+        let id = self.record(reader).id;
+        format!("{id} read in {list} its own append, as if that had been committed before")
+    }
+
+    fn reasons(&self) -> Vec<String> {
+        let Finding { anomaly, cycle, among, object, value } = &self.found;
+        let (Some(&first), Some(&last)) = (among.first(), among.last()) else {
+            return vec!["no order lets each of them read what it read".to_owned()];
+        };
+        let [writer, reader] = [first, last].map(|place| self.record(place).id);
+        let list = self.lists.name(*object);
+        let read = |what: String| format!("{reader} read in {list} {what}");
+        vec![match anomaly {
+            _ if !cycle.is_empty() => return cycle.iter().map(|it| self.reason(it)).collect(),
+            Anomaly::Internal => format!("{reader} missed in {list} what it appended"),
+            Anomaly::NonRepeatableRead => format!("{reader} read {list} twice, and it had changed"),
+            Anomaly::IncompatibleOrder => {
+                format!("{writer} and {reader} read {list} in different orders")
+            }
+            Anomaly::GarbageRead => {
+                read(format!("{}, which no transaction appended", self.lists.value(list, *value)))
+            }
+            Anomaly::AbortedRead => read(format!("what {writer} appended, and that was undone")),
+            Anomaly::TornAppends if value.is_none() => {
+                read(format!("twice what {writer} appended once"))
+            }
+            Anomaly::IntermediateRead if self.misses(last, first, list) == Some(true) => {
+                read(format!("only a part of what {writer} appended"))
+            }
+            Anomaly::IntermediateRead | Anomaly::TornAppends => {
+                read(format!("what {writer} appended, but not in one piece and in its order"))
+            }
+            Anomaly::FutureRead => self.read_ahead(last, list),
+            _ => return self.conflict(),
+        }]
+    }
+
+    fn reason(&self, it: &Dependency) -> String {
+        self.sentence(it.kind, it.from, it.to, self.lists.name(it.object))
+    }
+
+    fn sentence(&self, kind: Kind, earlier: u32, later: u32, list: &Value) -> String {
+        let [from, to] = [earlier, later].map(|place| self.record(place).id);
+        let mut among = self.found.among.iter();
+        let witness = among.find(|&&reader| self.sees(reader, earlier, list));
+        match (kind, witness) {
+            (Kind::Overwrote, Some(&witness)) => {
+                let witness = self.record(witness).id;
+                format!("{from} appended to {list} before {to} did, as {witness} read")
+            }
+            // If no read shows the order of two appends, it follows from a read that missed the later one.
+            (Kind::Overwrote | Kind::Missed, _) => {
+                format!("{from} read {list} without what {to} appended")
+            }
+            (Kind::Read, _) => format!("{to} read what {from} appended to {list}"),
+            (Kind::Session | Kind::Time, _) => {
+                format!("{from} was answered before {to} was asked for")
+            }
+        }
+    }
+
+    /// The reasons of transactions that allow no order although their dependencies have no cycle:
+    /// those dependencies, and the lists to which several of them appended.
+    fn conflict(&self) -> Vec<String> {
+        let among = &self.found.among;
+        let mut reasons = Vec::new();
+        let mut writers = BTreeMap::<&Value, BTreeSet<u32>>::new();
+        for &one in among {
+            let others = among.iter().filter(|other| **other != one);
+            reasons.extend(others.filter_map(|&other| self.dependency(one, other)));
+            for (list, _) in self.appends(one) {
+                writers.entry(list).or_default().insert(one);
+            }
+        }
+        for (list, writers) in writers.iter().filter(|(_, writers)| writers.len() > 1) {
+            let ids: Vec<String> =
+                writers.iter().map(|it| self.record(*it).id.to_string()).collect();
+            let ids = ids.join(" and ");
+            reasons.push(format!("{ids} appended to {list}, so they did not overlap"));
+        }
+        reasons
+    }
+
+    /// The closest dependency of a transaction on an earlier one, as a sentence.
+    fn dependency(&self, earlier: u32, later: u32) -> Option<String> {
+        let (one, other) = (self.record(earlier), self.record(later));
+        let is_kept = self.keeps == Keeps::Time
+            || self.keeps == Keeps::Sessions && one.id.client == other.id.client;
+        let seen = self.appends(earlier).find(|(list, _)| self.sees(later, earlier, list));
+        let missed =
+            self.appends(later).find(|(list, _)| self.misses(earlier, later, list) == Some(true));
+        let (kind, list) = match (seen, missed) {
+            (Some((list, _)), _) => (Kind::Read, list),
+            _ if is_kept && one.open.end < other.open.start => (Kind::Time, &Value::Nil),
+            (_, Some((list, _))) => (Kind::Missed, list),
+            (None, None) => return None,
+        };
+        Some(self.sentence(kind, earlier, later, list))
+    }
+
+    fn record(&self, place: u32) -> &'a Record {
+        &self.records[place as usize]
+    }
+
+    /// The lists and values that a transaction appends.
+    fn appends(&self, place: u32) -> impl Iterator<Item = (&'a Value, &'a Value)> + use<'a> {
+        self.record(place).accesses.iter().flatten().filter_map(|access| match access {
+            Access::Append { object, value } => Some((object, value)),
+            _ => None,
+        })
+    }
+
+    /// Whether the committed state that a transaction read of a list lacks an append of the writer;
+    /// `None` if it did not read the list.
+    fn misses(&self, reader: u32, writer: u32, list: &Value) -> Option<bool> {
+        let reader = Some(self.record(reader)).filter(|it| it.fate == Fate::Committed)?;
+        let mut own = 0;
+        let committed = reader.accesses.iter().flatten().find_map(|access| match access {
+            Access::Read { object, found: Some(found) } if object == list => {
+                values(found).map(|values| &values[..values.len().saturating_sub(own)])
+            }
+            Access::Append { object, .. } if object == list => {
+                own += 1;
+                None
+            }
+            _ => None,
+        })?;
+        Some(self.appends(writer).any(|(other, value)| other == list && !committed.contains(value)))
+    }
+
+    fn sees(&self, reader: u32, writer: u32, list: &Value) -> bool {
+        self.misses(reader, writer, list) == Some(false)
+    }
+}

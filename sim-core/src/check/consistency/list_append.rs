@@ -1,0 +1,237 @@
+//! The history of a run as [`Transactions`]: lists and their values get numbers.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::ops::Range;
+
+use super::counterexample::Counterexample;
+use super::{Access, Fate, Keeps, Level, Transactions, Verdict};
+use crate::check::{Judge, Judgement};
+use crate::history::{self, History, Operation, Outcome, Reading, Value};
+use crate::id::RequestId;
+
+/// Returns an operation in a neutral form, as
+/// [`Operations::reading`](crate::subject::Operations::reading) does.
+pub type ReadingOf<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Reading>;
+
+/// Judges the runs of a protocol whose transactions read lists and append to them.
+///
+/// A read of a list shows the order of the appends to it, and so which transactions the reader saw
+/// and which it missed (Kingsbury & Alvaro, "Elle", VLDB 2020). The judge does not know the
+/// protocol. It uses the [`Reading`] with which histories are exported, in which an
+/// [`Append`](history::Access::Append) puts a value into a list that no other access puts there.
+/// Each client is a session. A transaction that is *declined* was aborted, like a refused one.
+///
+/// ```
+/// use sim_core::check::consistency::{Keeps, Level, ListAppend};
+/// use sim_core::check::{Judge, Judgement};
+/// use sim_core::history::{Access, History, Outcome, Reading, Value};
+/// use sim_core::id::RequestId;
+/// # use sim_core::{Time, id::ClientId};
+///
+/// /// A transaction that reads one list and appends to another.
+/// type Asked = (&'static str, &'static str);
+///
+/// fn reading(id: RequestId, (read, append): &Asked, told: Option<&Vec<u64>>) -> Option<Reading> {
+///     let object = |name: &str| Value::Name(name.to_owned());
+///     let found = told.map(|found| Value::List(found.iter().copied().map(Value::Number).collect()));
+///     let accesses = vec![
+///         Access::Read { object: object(read), found },
+///         Access::Append { object: object(append), value: Value::Name(id.to_string()) },
+///     ];
+///     let (function, given, accesses) = ("transaction", Value::Nil, Some(accesses));
+///     Some(Reading { function, object: None, given, found: None, declined: false, accesses })
+/// }
+///
+/// // Write skew: two doctors on duty see that the other one is on duty too, and both leave.
+/// let mut history = History::default();
+/// for (client, asked) in [(0, ("a", "b")), (1, ("b", "a"))] {
+///     let id = RequestId { client: ClientId(client), number: 1 };
+///     history.invoke(id, asked, Time::ZERO);
+/// }
+/// for client in [0, 1].map(ClientId) {
+///     history.complete(client, Outcome::Ok(vec![]), Time::ZERO);
+/// }
+/// let judged = |level| ListAppend::new(level, Keeps::Time, reading).judge(&history);
+/// assert_eq!(judged(Level::Snapshot), Judgement::Holds);
+/// assert!(matches!(judged(Level::Serializable), Judgement::Violated(_)));
+/// ```
+#[derive(Clone, Copy, Debug)]
+pub struct ListAppend<O, R> {
+    level: Level,
+    keeps: Keeps,
+    reading: ReadingOf<O, R>,
+}
+
+impl<O, R> ListAppend<O, R> {
+    /// A judge for this promise. `reading` returns the reads and appends of an operation.
+    #[must_use]
+    pub const fn new(level: Level, keeps: Keeps, reading: ReadingOf<O, R>) -> Self {
+        Self { level, keeps, reading }
+    }
+}
+
+/// The steps of a search that has to guess the order of appends that no read observed.
+const BUDGET: u64 = 50_000_000;
+
+impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
+    fn judge(&mut self, history: &History<O, R>) -> Judgement {
+        let operations = history.operations();
+        let record = |operation| Record::of(operation, self.reading);
+        let records: Vec<Record> = operations.iter().map(record).collect();
+        let mut lists = Lists::default();
+        match lists.judge(&records, self.level, self.keeps) {
+            Verdict::Holds => Judgement::Holds,
+            Verdict::Violated(found) => {
+                let counterexample =
+                    Counterexample { records: &records, lists: &lists, found, keeps: self.keeps };
+                Judgement::Violated(counterexample.text(operations))
+            }
+            Verdict::Exhausted => Judgement::Unknown(
+                "too many appends that no read observed: an order may or may not exist".into(),
+            ),
+            Verdict::Unknown(why) => Judgement::Unknown(why),
+        }
+    }
+}
+
+/// An operation without the types of its protocol.
+pub(super) struct Record {
+    pub(super) id: RequestId,
+    pub(super) fate: Fate,
+    /// The indexes of its invocation and its return among all invocations and returns.
+    pub(super) open: Range<u64>,
+    /// `None` if it does more than reads and appends.
+    pub(super) accesses: Option<Vec<history::Access>>,
+}
+
+impl Record {
+    fn of<O, R>(operation: &Operation<O, R>, reading: ReadingOf<O, R>) -> Self {
+        let (fate, told) = match &operation.outcome {
+            Outcome::Ok(told) => (Fate::Committed, Some(told)),
+            Outcome::Refused => (Fate::Undone, None),
+            Outcome::Unknown => (Fate::Unknown, None),
+        };
+        let (fate, accesses) = match reading(operation.id, &operation.asked, told) {
+            Some(reading) if reading.declined && told.is_some() => (Fate::Undone, reading.accesses),
+            Some(reading) => (fate, reading.accesses),
+            None => (fate, Some(Vec::new())),
+        };
+        let ended = operation.ended.filter(|_| fate != Fate::Unknown);
+        let open = operation.invoked.order..ended.map_or(u64::MAX, |moment| moment.order);
+        Self { id: operation.id, fate, open, accesses }
+    }
+}
+
+/// The lists of a history, by their names.
+#[derive(Default)]
+pub(super) struct Lists<'a>(BTreeMap<&'a Value, List<'a>>);
+
+#[derive(Default)]
+struct List<'a> {
+    number: u32,
+    /// The number of each value, and whether a transaction has appended it.
+    values: BTreeMap<&'a Value, (u32, bool)>,
+    /// The latest read, and its numbers. As a rule the next read differs only at the end.
+    latest: &'a [Value],
+    numbers: Vec<u32>,
+}
+
+impl<'a> Lists<'a> {
+    fn judge(&mut self, records: &'a [Record], level: Level, keeps: Keeps) -> Verdict {
+        let mut history = Transactions::default();
+        for record in records {
+            if let Err(why) = self.add(record, &mut history) {
+                // A read that is wrong by itself stays so, whatever follows.
+                let wrong = history.reads.oddities(level).next().cloned();
+                let unknown = || Verdict::Unknown(format!("{} {why}", record.id));
+                return wrong.map_or_else(unknown, Verdict::Violated);
+            }
+        }
+        history.judge_keeping(level, keeps, BUDGET)
+    }
+
+    /// Adds a transaction to the history, or says why it cannot be judged.
+    fn add(&mut self, record: &'a Record, history: &mut Transactions) -> Result<(), &'static str> {
+        // For each access its list, and the value that it appends or else those that it reads.
+        let mut numbered: Vec<(u32, Option<u32>, Vec<u32>)> = Vec::new();
+        for access in record.accesses.as_ref().ok_or("does more than reads and appends")? {
+            match access {
+                history::Access::Append { object, value } => {
+                    let list = self.list(object);
+                    numbered.push((list.number, Some(list.append(value)?), Vec::new()));
+                }
+                history::Access::Read { object, found: Some(found) }
+                    if record.fate == Fate::Committed =>
+                {
+                    let values = values(found).ok_or("does not read a list")?;
+                    let list = self.list(object);
+                    numbered.push((list.number, None, list.read(values)));
+                }
+                history::Access::Read { .. } => {}
+                history::Access::Write { .. } => {
+                    return Err("writes to a register, and no read shows the order of such writes");
+                }
+            }
+        }
+        let accesses = numbered.iter().map(|&(object, appended, ref values)| match appended {
+            Some(value) => Access::Append { object, value },
+            None => Access::ReadList { object, values },
+        });
+        let accesses: Vec<Access<'_>> = accesses.collect();
+        history.add(record.id.client.0, record.fate, record.open.clone(), &accesses);
+        Ok(())
+    }
+
+    fn list(&mut self, name: &'a Value) -> &mut List<'a> {
+        let number = self.0.len() as u32;
+        self.0.entry(name).or_insert_with(|| List { number, ..List::default() })
+    }
+
+    /// The name of the list with a number.
+    pub(super) fn name(&self, object: Option<u32>) -> &'a Value {
+        let found = self.0.iter().find(|(_, list)| Some(list.number) == object);
+        found.map_or(&Value::Nil, |(name, _)| name)
+    }
+
+    /// The value with a number in a list.
+    pub(super) fn value(&self, list: &Value, value: Option<u32>) -> &'a Value {
+        let found = self.0[list].values.iter().find(|(_, (number, _))| Some(*number) == value);
+        found.map_or(&Value::Nil, |(value, _)| value)
+    }
+}
+
+impl<'a> List<'a> {
+    fn entry(&mut self, value: &'a Value) -> &mut (u32, bool) {
+        let number = self.values.len() as u32;
+        self.values.entry(value).or_insert((number, false))
+    }
+
+    fn append(&mut self, value: &'a Value) -> Result<u32, &'static str> {
+        let (number, is_appended) = self.entry(value);
+        if std::mem::replace(is_appended, true) {
+            return Err("appends a value that was appended before");
+        }
+        Ok(*number)
+    }
+
+    fn read(&mut self, values: &'a [Value]) -> Vec<u32> {
+        let same = values.iter().zip(self.latest).take_while(|(one, other)| one == other).count();
+        self.numbers.truncate(same);
+        for value in &values[same..] {
+            let (number, _) = *self.entry(value);
+            self.numbers.push(number);
+        }
+        self.latest = values;
+        self.numbers.clone()
+    }
+}
+
+/// The values that a read found, if it found a list.
+pub(super) fn values(found: &Value) -> Option<&[Value]> {
+    match found {
+        Value::List(values) => Some(values),
+        Value::Nil => Some(&[]),
+        Value::Number(_) | Value::Name(_) => None,
+    }
+}

@@ -1,0 +1,50 @@
+//! Long histories: the verdict is known, and the counterexample is as small as in a short one.
+
+use super::*;
+
+/// Transactions in groups of ten concurrent ones. Each appends to the list of its group.
+fn appends(length: u64) -> Vec<Transaction> {
+    let transaction = |position: u64| {
+        let (list, from) = (list(position), 20 * (position / 10) + position % 10);
+        let operations = vec![Operation::Append(list, position)];
+        Transaction { operations, end: End::Committed, from, to: from + 10 }
+    };
+    (0..length).map(transaction).collect()
+}
+
+fn list(position: u64) -> char {
+    char::from_u32(0x100 + (position / 10) as u32).expect("a letter")
+}
+
+fn assert_two_are_shown(level: Level, transactions: &[Transaction]) {
+    let judgement = judged(level, transactions);
+    let is_it = matches!(&judgement, Judgement::Violated(why) if why.starts_with("these 2 "));
+    assert!(is_it, "{level:?}, {} transactions: {judgement:?}", transactions.len());
+}
+
+#[test]
+fn a_lost_update_is_found_wherever_it_is() {
+    for level in [Level::StrongSnapshot, Level::StrictSerializable] {
+        for stale in [105, 5_005, 9_905] {
+            // All read their list first, and the stale one misses the last append.
+            let mut transactions = appends(10_000);
+            for (position, transaction) in (0..).zip(&mut transactions) {
+                let seen = position / 10 * 10..position - u64::from(position == stale);
+                transaction.operations.insert(0, Operation::Read(list(position), seen.collect()));
+            }
+            assert_two_are_shown(level, &transactions);
+        }
+    }
+}
+
+#[test]
+fn appends_that_no_read_shows_do_not_exhaust_the_search() {
+    let mut transactions = appends(10_000);
+    LEVELS.iter().for_each(|level| assert_eq!(judged(*level, &transactions), Judgement::Holds));
+    // Two transactions of one group append to a list each, and miss the append of the other.
+    for (position, missed, list) in [(5_003, 'x', 'y'), (5_007, 'y', 'x')] {
+        let skewed = [Operation::Read(missed, Vec::new()), Operation::Append(list, 1)];
+        transactions[position].operations.extend(skewed);
+    }
+    LEVELS.iter().for_each(|level| assert_two_are_shown(*level, &transactions));
+}
