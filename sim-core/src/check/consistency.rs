@@ -347,10 +347,7 @@ impl Transactions {
         let likeliest = self.judge_versions(&versions, level, keeps, effort);
         let proved = |verdict| match verdict {
             Verdict::Violated(found) => {
-                let judge = |part: &Self, versions: &Versions, effort: Effort<'_>| {
-                    part.judge_versions(versions, level, keeps, effort)
-                };
-                Verdict::Violated(proof::reduced(self, &versions, found, effort, &judge))
+                Verdict::Violated(proof::reduced(self, &versions, found, effort, (level, keeps)))
             }
             verdict => verdict,
         };

@@ -39,12 +39,10 @@ impl Transactions {
             Verdict::Violated(found) => Some(found),
             _ => None,
         }));
-        let judge = |part: &Self, versions: &Versions, effort: Effort<'_>| {
-            part.judge_versions(versions, level, keeps, effort)
-        };
         let cycles = self.cycles(&versions, level, keeps, effort);
-        let reduced =
-            cycles.into_iter().map(|it| proof::reduced(self, &versions, it, effort, &judge));
+        let reduced = cycles
+            .into_iter()
+            .map(|it| proof::reduced(self, &versions, it, effort, (level, keeps)));
         for cycle in reduced {
             if !found.contains(&cycle) {
                 found.push(cycle);

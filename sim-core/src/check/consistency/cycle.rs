@@ -114,6 +114,11 @@ impl Finding {
         Self { anomaly, cycle: Vec::new(), among: among.to_vec(), object: Some(object), value }
     }
 
+    /// Transactions that fit in no order, although their dependencies have no cycle.
+    pub(super) const fn of_no_order(among: Vec<u32>) -> Self {
+        Self { anomaly: Anomaly::NoOrder, cycle: Vec::new(), among, object: None, value: None }
+    }
+
     /// A cycle, with the transactions in it and those that tell the order of its writes.
     fn of_cycle(mut cycle: Vec<Dependency>) -> Self {
         let first = (0..cycle.len()).min_by_key(|&place| cycle[place].from).unwrap_or(0);

@@ -56,7 +56,7 @@ pub(super) fn infer(
         }
         _ => {}
     }
-    if edges.graph(|_| true).order(&edges).len() < edges.count as usize {
+    if edges.has_cycle() {
         return Err(edges);
     }
     Ok((edges, true))

@@ -7,11 +7,8 @@
 use super::effort::Effort;
 use super::part::Part;
 use super::reads::Versions;
-use super::{Anomaly, Fate, Finding, Transactions, Verdict};
+use super::{Anomaly, Fate, Finding, Keeps, Level, Transactions, Verdict};
 use crate::check::minimal;
-
-/// Judges a history, given the writer of everything that was read.
-pub(super) type Judge<'a> = &'a dyn Fn(&Transactions, &Versions, Effort<'_>) -> Verdict;
 
 /// The same anomaly, proved by such a part. As it was found, if the search for one takes too long.
 pub(super) fn reduced(
@@ -19,7 +16,7 @@ pub(super) fn reduced(
     versions: &Versions,
     found: Finding,
     effort: Effort<'_>,
-    judge: Judge<'_>,
+    (level, keeps): (Level, Keeps),
 ) -> Finding {
     let mut left = effort.at_most(EXPLANATION);
     let mut proof = |candidates: &[u32], anomaly: Option<Anomaly>| {
@@ -28,7 +25,8 @@ pub(super) fn reduced(
         let mut judged = |places: &[u32]| {
             let part = Part::of(&near.history, &near.versions, places);
             left.spend(STEPS * (1 + places.len() as u64))?;
-            Some(match judge(&part.history, &part.versions, left.at_most(HARD)) {
+            let effort = left.at_most(HARD);
+            Some(match part.history.judge_versions(&part.versions, level, keeps, effort) {
                 Verdict::Violated(it) => Some(part.whole(it)),
                 _ => None,
             })

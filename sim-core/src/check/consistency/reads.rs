@@ -20,8 +20,8 @@ pub(super) struct Reads {
     places: BTreeMap<u32, usize>,
     /// The values of objects before all transactions, as far as they were said.
     begins: BTreeMap<u32, Option<u32>>,
-    /// Anomalies that need no other transaction than these to be seen, with the weakest promise that rules each out.
-    oddities: Vec<(Level, Finding)>,
+    /// Anomalies that need no other transaction than these to be seen.
+    oddities: Vec<Finding>,
     /// Accesses of the latest transaction, by object.
     order: Vec<(u32, usize)>,
     own: Vec<u32>,
@@ -94,13 +94,7 @@ impl Reads {
                 Access::Read { value, .. } => match self.own.last() {
                     Some(own) if Some(*own) == value => continue,
                     Some(_) => {
-                        self.odd(
-                            Level::ReadYourWrites,
-                            Anomaly::Internal,
-                            &[transaction],
-                            object,
-                            value,
-                        );
+                        self.odd(Anomaly::Internal, &[transaction], object, value);
                         continue;
                     }
                     None => value,
@@ -112,23 +106,14 @@ impl Reads {
                     }
                     None => {
                         let value = values.last().copied();
-                        self.odd(
-                            Level::ReadYourWrites,
-                            Anomaly::Internal,
-                            &[transaction],
-                            object,
-                            value,
-                        );
+                        self.odd(Anomaly::Internal, &[transaction], object, value);
                         continue;
                     }
                 },
             };
             match found.replace(value) {
                 Some(before) if before == value => continue,
-                Some(_) => {
-                    let level = Level::ReadAtomic;
-                    self.odd(level, Anomaly::NonRepeatableRead, &[transaction], object, value);
-                }
+                Some(_) => self.odd(Anomaly::NonRepeatableRead, &[transaction], object, value),
                 None => {}
             }
             self.reads.push(Read { transaction, object, value });
@@ -147,22 +132,15 @@ impl Reads {
             let among = [longest.reader, reader];
             let value = values.iter().zip(&longest.values).find(|(one, other)| one != other);
             let value = value.map(|(one, _)| *one);
-            self.odd(Level::ReadYourWrites, Anomaly::IncompatibleOrder, &among, object, value);
+            self.odd(Anomaly::IncompatibleOrder, &among, object, value);
         } else if values.len() > common {
             longest.values.extend(&values[common..]);
             longest.reader = reader;
         }
     }
 
-    fn odd(
-        &mut self,
-        level: Level,
-        anomaly: Anomaly,
-        among: &[u32],
-        object: u32,
-        value: Option<u32>,
-    ) {
-        self.oddities.push((level, Finding::of(anomaly, among, object, value)));
+    fn odd(&mut self, anomaly: Anomaly, among: &[u32], object: u32, value: Option<u32>) {
+        self.oddities.push(Finding::of(anomaly, among, object, value));
     }
 
     /// Says what an object held before all transactions.
@@ -172,8 +150,8 @@ impl Reads {
 
     /// The anomalies that are ones by themselves, and that the promise rules out.
     pub(super) fn oddities(&self, level: Level) -> impl Iterator<Item = &Finding> {
-        let found = self.oddities.iter().filter(move |(weakest, _)| *weakest <= level);
-        found.map(|(_, finding)| finding)
+        let repeats = level >= Level::ReadAtomic;
+        self.oddities.iter().filter(move |it| repeats || it.anomaly != Anomaly::NonRepeatableRead)
     }
 
     /// All reads and writes, put in order so that the writers of a value are found.

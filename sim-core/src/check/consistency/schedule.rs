@@ -12,7 +12,6 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
-use super::cycle::Anomaly;
 use super::effort::Effort;
 use super::graph::{Edges, Graph, NONE, Point};
 use super::reads::Versions;
@@ -34,13 +33,7 @@ pub(super) fn search(versions: &Versions, edges: &Edges, mut effort: Effort<'_>)
     match Schedule::new(versions, edges).exists(&mut effort) {
         Some(true) => Verdict::Holds,
         None => Verdict::Exhausted,
-        Some(false) => Verdict::Violated(Finding {
-            anomaly: Anomaly::NoOrder,
-            cycle: Vec::new(),
-            among: Vec::new(),
-            object: None,
-            value: None,
-        }),
+        Some(false) => Verdict::Violated(Finding::of_no_order(Vec::new())),
     }
 }
 

@@ -158,7 +158,7 @@ fn circle(versions: &Versions, orders: &[Edge], transactions: u32) -> Option<Fin
     let edges = orders.iter().map(local).collect();
     let points = Points { are_two: false };
     let edges = Edges { points, transactions, count, edges };
-    if edges.graph(|_| true).order(&edges).len() == writers.len() {
+    if !edges.has_cycle() {
         return None;
     }
     let (mut found, _) = cycle::gravest(&edges, versions);

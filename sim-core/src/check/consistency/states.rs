@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::effort::Effort;
 use super::reads::Sources;
-use super::{Anomaly, Fate, Finding, Keeps, Transaction, Verdict};
+use super::{Fate, Finding, Keeps, Transaction, Verdict};
 use crate::check::minimal;
 
 /// Looks for an order of transactions on registers.
@@ -33,8 +33,7 @@ pub(super) fn search(
                 part.iter().for_each(|&place| among[place as usize] = true);
                 Search::new(transactions, sources, keeps, &among).exists(&mut left) == Some(false)
             });
-            let (anomaly, cycle) = (Anomaly::NoOrder, Vec::new());
-            Verdict::Violated(Finding { anomaly, cycle, among, object: None, value: None })
+            Verdict::Violated(Finding::of_no_order(among))
         }
     }
 }
