@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use sim_core::Time;
+use sim_core::check::consistency::Fate;
 use sim_core::history::{History, Outcome as Ending};
 use sim_core::id::{ClientId, RequestId};
 
@@ -159,5 +160,23 @@ impl Call {
 
     pub(crate) fn is_ok(&self) -> bool {
         self.outcome == Outcome::Ok
+    }
+
+    pub(crate) const fn fate(&self) -> Fate {
+        match self.outcome {
+            Outcome::Ok => Fate::Committed,
+            Outcome::Failed => Fate::Undone,
+            Outcome::Unknown => Fate::Unknown,
+        }
+    }
+
+    /// From its invocation to its return, or for ever.
+    pub(crate) fn open(&self) -> Range<u64> {
+        self.invoked..self.ended.unwrap_or(u64::MAX)
+    }
+
+    /// The line of its return, or else that of its invocation.
+    pub(crate) fn last_line(&self) -> u64 {
+        self.lines[1].max(self.lines[0])
     }
 }

@@ -31,14 +31,7 @@ impl Explanation {
             history.could_only_be(call, (model, name), &states)
         );
         let stuck = places.iter().position(|it| *it == stuck);
-        Self {
-            anomaly: "these operations fit in no order".to_owned(),
-            object: (name != Symbol::NIL).then(|| history.symbols.show(name)),
-            operations: history.shown(places),
-            because: vec![because],
-            stuck,
-            cycle: Vec::new(),
-        }
+        history.explanation("these operations fit in no order", name, places, stuck, because)
     }
 
     /// That a call found a value that no operation had left there, or only one that failed.
@@ -75,14 +68,8 @@ impl Explanation {
             "`{words}` returned {at}, and {why}. If it was there before the history begins, name it with \
              --initial"
         );
-        Self {
-            anomaly: anomaly.to_owned(),
-            object: (object != Symbol::NIL).then(|| history.symbols.show(object)),
-            stuck: places.iter().position(|it| *it == place),
-            operations: history.shown(places),
-            because: vec![because],
-            cycle: Vec::new(),
-        }
+        let stuck = places.iter().position(|it| *it == place);
+        history.explanation(anomaly, object, places, stuck, because)
     }
 
     /// That a read of a set misses an element that had been added.
@@ -98,22 +85,34 @@ impl Explanation {
             history.symbols.show(element),
             history.at(added.lines[0])
         );
-        Self {
-            anomaly: "stale read".to_owned(),
-            object: (object != Symbol::NIL).then(|| history.symbols.show(object)),
-            stuck: Some(1),
-            operations: history.shown(places),
-            because: vec![because],
-            cycle: Vec::new(),
-        }
+        history.explanation("stale read", object, places, Some(1), because)
     }
 }
 
 impl Recorded {
+    /// An anomaly of the calls at some places, with one reason and no cycle.
+    pub(crate) fn explanation(
+        &self,
+        anomaly: &str,
+        object: Symbol,
+        places: Vec<usize>,
+        stuck: Option<usize>,
+        because: String,
+    ) -> Explanation {
+        Explanation {
+            anomaly: anomaly.to_owned(),
+            object: (object != Symbol::NIL).then(|| self.symbols.show(object)),
+            operations: self.shown(places),
+            because: vec![because],
+            stuck,
+            cycle: Vec::new(),
+        }
+    }
+
     /// Where a call returned.
     fn returned_at(&self, call: &Call) -> String {
         let before = if self.has_lines { "in" } else { "at" };
-        format!("{before} {}", self.at(call.lines[1].max(call.lines[0])))
+        format!("{before} {}", self.at(call.last_line()))
     }
 
     /// The states that an object could have, and where a long one is not as the call found it.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::check::consistency::{Access as Judged, Fate, Transactions, Verdict as Found};
+use sim_core::check::consistency::{Access as Judged, Transactions, Verdict as Found};
 
 use super::calls::Misfit;
 use super::initial::Initial;
@@ -50,13 +50,7 @@ pub(crate) fn read(
                 AccessKind::Append => Judged::Append { object, value: value.bits() },
             }
         });
-        let fate = match call.outcome {
-            Outcome::Ok => Fate::Committed,
-            Outcome::Failed => Fate::Undone,
-            Outcome::Unknown => Fate::Unknown,
-        };
-        let open = call.invoked..call.ended.unwrap_or(u64::MAX);
-        history.add(call.process, fate, open, &judged.collect::<Vec<_>>());
+        history.add(call.process, call.fate(), call.open(), &judged.collect::<Vec<_>>());
     }
     Ok(history)
 }

@@ -4,9 +4,7 @@
 mod tests;
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 
-use sim_core::check::consistency::Fate;
 use sim_core::check::workload::{
     Bank, Counter, Echoes, Elements, Finding, Forks, Ids, Log, Message, Queue, Report,
 };
@@ -138,17 +136,13 @@ impl Workload {
 
     /// The workload of a history, if its functions and values are those of one.
     pub(crate) fn of(history: &Recorded) -> Option<Self> {
-        let (mut functions, mut read, mut is_marked) = (Vec::new(), None, false);
+        let (mut functions, mut first_read, mut is_marked) = (Vec::new(), None, false);
         for call in &history.calls {
             let single = history.single(call).ok()?;
             if !functions.contains(&single.function) {
                 functions.push(single.function);
             }
-            if let ("read", Found::Value(found), true) =
-                (single.function, single.found, call.is_ok())
-            {
-                read = read.or(Some(found));
-            }
+            first_read = first_read.or_else(|| read(call, single));
             is_marked |= call.mark == Mark::Final;
         }
         let symbols = &history.symbols;
@@ -167,7 +161,7 @@ impl Workload {
             return Some(workload);
         }
         if has("add") && only(&["add", "read"]) {
-            let is_counter = match read {
+            let is_counter = match first_read {
                 Some(found) => symbols.integer(found).is_some(),
                 // A set gets each element once.
                 None => adds_again(history),
@@ -178,7 +172,7 @@ impl Workload {
                 false => Self::GrowOnlySet,
             });
         }
-        let read = read.filter(|_| only(&["read", "write"]))?;
+        let read = first_read.filter(|_| only(&["read", "write"]))?;
         let writes_lists = || {
             let given = history.calls.iter().filter_map(|call| history.single(call).ok());
             given.filter(|it| it.function == "write").any(|it| symbols.has_parts(it.given))
@@ -262,23 +256,14 @@ impl Reader<'_> {
             Workload::GrowOnlySet | Workload::Comments => {
                 let mut elements = Elements::default();
                 self.each(calls, |history, call, single| {
-                    let value = match (single.function, single.found) {
-                        ("read", Found::Value(found)) if call.is_ok() => found,
-                        ("read", _) => return Ok(false),
-                        _ => {
-                            elements.add(fate(call), open(call), single.given.bits());
-                            return Ok(true);
-                        }
-                    };
-                    let found = history.symbols.items(value).ok_or_else(|| {
-                        let value = history.symbols.brief(value);
-                        (
-                            format!("`read` of a set returned {value}"),
-                            "it returns a set or a list".to_owned(),
-                        )
-                    })?;
-                    let found: Vec<u32> = found.iter().map(|element| element.bits()).collect();
-                    elements.read(open(call), &found, call.mark == Mark::Final);
+                    if single.function != "read" {
+                        elements.add(call.fate(), call.open(), single.given.bits());
+                        return Ok(true);
+                    }
+                    let Some(found) = read(call, single) else { return Ok(false) };
+                    let (function, help) = ("`read` of a set", "it returns a set or a list");
+                    let found = elements_of(&history.symbols, found, function, help)?;
+                    elements.read(call.open(), &found, call.mark == Mark::Final);
                     Ok(true)
                 })?;
                 let is_set = workload == Workload::GrowOnlySet;
@@ -301,10 +286,10 @@ impl Reader<'_> {
                     };
                     match (single.function, single.found) {
                         ("read", Found::Value(found)) if call.is_ok() => {
-                            counter.read(open(call), number(found)?, call.mark == Mark::Final);
+                            counter.read(call.open(), number(found)?, call.mark == Mark::Final);
                         }
                         ("read", _) => return Ok(false),
-                        _ => counter.add(fate(call), open(call), number(single.given)?),
+                        _ => counter.add(call.fate(), call.open(), number(single.given)?),
                     }
                     Ok(true)
                 })?;
@@ -314,11 +299,7 @@ impl Reader<'_> {
             Workload::Bank | Workload::OverdraftBank => {
                 let mut bank = Bank::default();
                 self.each(calls, |history, call, single| {
-                    let ("read", Found::Value(found), true) =
-                        (single.function, single.found, call.is_ok())
-                    else {
-                        return Ok(false);
-                    };
+                    let Some(found) = read(call, single) else { return Ok(false) };
                     bank.read(&balances(&history.symbols, found)?);
                     Ok(true)
                 })?;
@@ -327,11 +308,7 @@ impl Reader<'_> {
             Workload::LongFork => {
                 let mut forks = Forks::default();
                 self.each(calls, |history, call, single| {
-                    let ("read", Found::Value(found), true) =
-                        (single.function, single.found, call.is_ok())
-                    else {
-                        return Ok(false);
-                    };
+                    let Some(found) = read(call, single) else { return Ok(false) };
                     let registers = accesses(&history.symbols, found).ok_or_else(|| {
                         let what = format!("`read` returned {}", history.symbols.brief(found));
                         (what, "it returns accesses like [[:r 1 5] [:r 2 nil]]".to_owned())
@@ -377,21 +354,17 @@ impl Reader<'_> {
         let mut queue = Queue::default();
         self.each(calls, |history, call, single| {
             match (single.function, single.found) {
-                ("enqueue", _) => queue.enqueue(fate(call), open(call), single.given.bits()),
+                ("enqueue", _) => queue.enqueue(call.fate(), call.open(), single.given.bits()),
                 ("dequeue", Found::Value(found)) if call.is_ok() => queue.dequeue(found.bits()),
                 ("drain", found) if call.is_ok() => {
+                    let help = "it returns a list of elements";
                     let found = match found {
-                        Found::Value(found) => history.symbols.items(found).ok_or_else(|| {
-                            let found = history.symbols.brief(found);
-                            (
-                                format!("`drain` returned {found}"),
-                                "it returns a list of elements".to_owned(),
-                            )
-                        })?,
-                        _ => &[],
+                        Found::Value(found) => {
+                            elements_of(&history.symbols, found, "`drain`", help)?
+                        }
+                        _ => Vec::new(),
                     };
-                    let found: Vec<u32> = found.iter().map(|element| element.bits()).collect();
-                    queue.drain(open(call), &found);
+                    queue.drain(call.open(), &found);
                 }
                 ("drain", _) if call.outcome == Outcome::Unknown => {
                     queue.drain_in_doubt();
@@ -416,7 +389,7 @@ impl Reader<'_> {
                 "assign" | "subscribe" => {
                     let keys = symbols.items(value).unwrap_or_default();
                     let keys: Vec<u32> = keys.iter().map(|key| key.bits()).collect();
-                    log.assign(call.process, fate(call), &keys, single.function == "subscribe");
+                    log.assign(call.process, call.fate(), &keys, single.function == "subscribe");
                 }
                 "send" | "poll" | "txn" => {
                     let [sent, polled] = messages(symbols, value).ok_or_else(|| {
@@ -424,7 +397,7 @@ impl Reader<'_> {
                         let help = "its value is a list of [:send :x [0 7]] and [:poll {:x [[0 7] [1 8]]}]";
                         (what, help.to_owned())
                     })?;
-                    log.add(call.process, fate(call), open(call), &sent, &polled);
+                    log.add(call.process, call.fate(), call.open(), &sent, &polled);
                     if call.mark == Mark::Rebalanced {
                         let keys: Vec<u32> = polled.iter().map(|message| message.key).collect();
                         log.rebalance(&keys);
@@ -458,35 +431,34 @@ impl Reader<'_> {
     /// The operations and the reason of a finding.
     fn explain(&self, object: Symbol, finding: &Finding) -> Explanation {
         let symbols = &self.history.symbols;
-        let line = |place: u32| {
-            let call = &self.history.calls[self.places[place as usize]];
-            self.history.at(call.lines[1].max(call.lines[0]))
-        };
+        let call = |place: u32| &self.history.calls[self.places[place as usize]];
+        let line = |place: u32| self.history.at(call(place).last_line());
         let because = finding.words(&|value| symbols.show(Symbol::from_bits(value)), &line);
         let mut places: Vec<usize> =
             finding.among.iter().map(|place| self.places[*place as usize]).collect();
         places.sort_unstable();
-        Explanation {
-            anomaly: finding.anomaly.name().to_owned(),
-            object: (object != Symbol::NIL).then(|| symbols.show(object)),
-            stuck: places.len().checked_sub(1),
-            operations: self.history.shown(places),
-            because: vec![because],
-            cycle: Vec::new(),
-        }
+        let stuck = places.len().checked_sub(1);
+        self.history.explanation(finding.anomaly.name(), object, places, stuck, because)
     }
 }
 
-const fn fate(call: &Call) -> Fate {
-    match call.outcome {
-        Outcome::Ok => Fate::Committed,
-        Outcome::Failed => Fate::Undone,
-        Outcome::Unknown => Fate::Unknown,
+/// The result of a call, if it is a read that was answered.
+fn read(call: &Call, single: Single<'_>) -> Option<Symbol> {
+    match (single.function, single.found) {
+        ("read", Found::Value(found)) if call.is_ok() => Some(found),
+        _ => None,
     }
 }
 
-fn open(call: &Call) -> Range<u64> {
-    call.invoked..call.ended.unwrap_or(u64::MAX)
+/// The elements of a set or list that a function returned.
+fn elements_of(
+    symbols: &Symbols,
+    found: Symbol,
+    function: &str,
+    help: &str,
+) -> Result<Vec<u32>, Misfit> {
+    let wrong = || (format!("{function} returned {}", symbols.brief(found)), help.to_owned());
+    Ok(symbols.items(found).ok_or_else(wrong)?.iter().map(|element| element.bits()).collect())
 }
 
 /// The registers of a read like `[[:r 1 5] [:r 2 nil]]`, with what it found there.
