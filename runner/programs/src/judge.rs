@@ -19,139 +19,103 @@ use crate::answer::Answer;
 use crate::ask::{Access, Ask, When};
 use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm, StableLeader};
 
-/// The promise of a workload.
-struct Promise {
-    /// The operations that it is about.
-    is_about: fn(&Ask) -> bool,
-    /// The objects, and how strong the promise is about them if that can be chosen.
-    model: fn() -> Option<Model>,
-    consistency: Option<Consistency>,
-}
-
-macro_rules! promise {
-    ($name:literal, $about:literal, $is_about:pat, $model:expr $(, $consistency:expr)?) => {
-        Property {
-            name: $name,
-            about: $about,
-            check: Check::History(|| {
-                let consistency = [$($consistency)?].first().copied();
-                Box::new(Promise { is_about: |ask| matches!(ask, $is_about), model: || $model, consistency })
-            }),
-        }
-    };
-}
-
 /// Those of all workloads, of which a scenario names the one of its workload; and those of published states.
 pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property::of_the_history(
         "well_formed",
         "each reply has the form that its request asks for",
-        || Box::new(By(well_formed)),
+        || by(well_formed),
     ),
-    promise!(
-        "echoes",
-        "`echo`: each reply repeats its request",
-        Ask::Echo(_),
-        Model::workload("echo")
-    ),
-    promise!(
+    Property::of_the_history("echoes", "`echo`: each reply repeats its request", || {
+        workload("echo", |ask| matches!(ask, Ask::Echo(_)))
+    }),
+    Property::of_the_history(
         "unique_ids",
         "`unique-ids`: no identifier is generated twice",
-        Ask::Generate,
-        Model::workload("unique-ids")
+        || workload("unique-ids", |ask| matches!(ask, Ask::Generate)),
     ),
-    promise!(
+    Property::of_the_history(
         "all_delivered",
         "`broadcast`: each message is on every node in the end",
-        Ask::Broadcast(_) | Ask::Messages(_),
-        Model::workload("broadcast")
+        || workload("broadcast", |ask| matches!(ask, Ask::Broadcast(_) | Ask::Messages(_))),
     ),
-    promise!(
+    Property::of_the_history(
         "all_elements",
         "`g-set`: each element is on every node in the end",
-        Ask::Insert(_) | Ask::Elements(_),
-        Model::workload("g-set")
+        || workload("g-set", |ask| matches!(ask, Ask::Insert(_) | Ask::Elements(_))),
     ),
-    promise!(
+    Property::of_the_history(
         "right_sum",
         "`g-counter`, `pn-counter`: the counter is the sum of all additions in the end",
-        Ask::Add(_) | Ask::Count(_),
-        Model::workload("pn-counter")
+        || workload("pn-counter", |ask| matches!(ask, Ask::Add(_) | Ask::Count(_))),
     ),
-    promise!(
+    Property::of_the_history(
         "logs_keep_order",
         "`kafka`: logs lose, repeat and reorder nothing",
-        Ask::Send(..) | Ask::Poll(_) | Ask::Drain(_) | Ask::Assign(_),
-        Model::workload("kafka")
+        || {
+            workload("kafka", |ask| {
+                matches!(ask, Ask::Send(..) | Ask::Poll(_) | Ask::Drain(_) | Ask::Assign(_))
+            })
+        },
     ),
-    promise!(
+    Property::of_the_history(
         "linearizable",
         "`lin-kv`: each operation takes effect at one instant while it runs",
-        Ask::Read(_) | Ask::Write(..) | Ask::Cas(..),
-        Some(Model::CasRegister)
+        || {
+            let is_about = |ask: &Ask| matches!(ask, Ask::Read(_) | Ask::Write(..) | Ask::Cas(..));
+            promise(Some(Model::CasRegister), None, is_about)
+        },
     ),
-    promise!(
+    Property::of_the_history(
         "strict_serializable",
         "transactions run as if one after another, in real time",
-        Ask::Txn(_),
-        None,
-        Consistency::StrictSerializable
+        || transactions(Consistency::StrictSerializable),
     ),
-    promise!(
-        "serializable",
-        "transactions run as if one after another",
-        Ask::Txn(_),
-        None,
-        Consistency::Serializable
-    ),
-    promise!(
+    Property::of_the_history("serializable", "transactions run as if one after another", || {
+        transactions(Consistency::Serializable)
+    }),
+    Property::of_the_history(
         "snapshot_isolation",
         "transactions read a snapshot, and no two that overlap write to one key",
-        Ask::Txn(_),
-        None,
-        Consistency::SnapshotIsolation
+        || transactions(Consistency::SnapshotIsolation),
     ),
-    promise!(
-        "read_committed",
-        "transactions read what others committed",
-        Ask::Txn(_),
-        None,
-        Consistency::ReadCommitted
-    ),
+    Property::of_the_history("read_committed", "transactions read what others committed", || {
+        transactions(Consistency::ReadCommitted)
+    }),
     Property::of_the_history(
         "one_holder",
         "`acquire`: no two clients hold the lock at one time",
-        || Box::new(By(leases::one_holder)),
+        || by(leases::one_holder),
     ),
     Property::of_the_history(
         "tokens_rise",
         "`acquire`: each grant has a higher token than all grants before it",
-        || Box::new(By(leases::tokens_rise)),
+        || by(leases::tokens_rise),
     ),
     Property::of_the_history(
         "refused_only_if_held",
         "`acquire`: the lock is refused only while another client holds it",
-        || Box::new(By(leases::refused_only_if_held)),
+        || by(leases::refused_only_if_held),
     ),
     Property::of_the_history(
         "no_lost_write",
         "`put`: a value stays until a client that has read it puts another one",
-        || Box::new(By(siblings::no_lost_write)),
+        || by(siblings::no_lost_write),
     ),
     Property::of_the_history(
         "no_stale_sibling",
         "`get`: no value is returned beside one that supersedes it",
-        || Box::new(By(siblings::no_stale_sibling)),
+        || by(siblings::no_stale_sibling),
     ),
     Property::of_the_history(
         "same_siblings",
         "`get`: all nodes have the same values in the end",
-        || Box::new(By(siblings::same_siblings)),
+        || by(siblings::same_siblings),
     ),
     Property::of_the_history(
         "one_value_chosen",
         "`propose`: all replies about a slot name the same one of its proposals",
-        || Box::new(By(slots::one_value_chosen)),
+        || by(slots::one_value_chosen),
     ),
     Property {
         name: NeverFalls::NAME,
@@ -182,12 +146,30 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
 type Done = Operation<Ask, Answer>;
 
 /// A judge that is a function of the operations, in the order of their beginnings.
-struct By(fn(&[Done]) -> Result<(), String>);
+struct By<F>(F);
 
-impl Judge<Ask, Answer> for By {
+impl<F: Fn(&[Done]) -> Judgement> Judge<Ask, Answer> for By<F> {
     fn judge(&mut self, history: &History<Ask, Answer>) -> Judgement {
-        self.0(history.operations()).map_or_else(Judgement::Violated, |()| Judgement::Holds)
+        self.0(history.operations())
     }
+}
+
+type Boxed = Box<dyn Judge<Ask, Answer>>;
+
+/// Judges by a rule that returns the violation.
+fn by(rule: fn(&[Done]) -> Result<(), String>) -> Boxed {
+    let judge =
+        move |history: &[Done]| rule(history).err().map_or(Judgement::Holds, Judgement::Violated);
+    Box::new(By(judge))
+}
+
+/// Judges the operations of one of Maelstrom's workloads.
+fn workload(name: &str, is_about: fn(&Ask) -> bool) -> Boxed {
+    promise(Model::workload(name), None, is_about)
+}
+
+fn transactions(consistency: Consistency) -> Boxed {
+    promise(None, Some(consistency), |ask| matches!(ask, Ask::Txn(_)))
 }
 
 /// The value of a reply that is well formed.
@@ -216,11 +198,16 @@ fn well_formed(history: &[Done]) -> Result<(), String> {
     })
 }
 
-impl Judge<Ask, Answer> for Promise {
-    fn judge(&mut self, history: &History<Ask, Answer>) -> Judgement {
-        let mut operations = history.operations().iter().filter(|it| (self.is_about)(&it.asked));
+/// Judges some operations as `sim check` does, which chooses the model and the consistency that are not given.
+fn promise(
+    model: Option<Model>,
+    consistency: Option<Consistency>,
+    is_about: fn(&Ask) -> bool,
+) -> Boxed {
+    Box::new(By(move |history: &[Done]| {
+        let mut operations = history.iter().filter(|it| is_about(&it.asked));
         let Some(first) = operations.next() else {
-            return match history.operations() {
+            return match history {
                 [] => Judgement::Holds,
                 _ => Judgement::Unknown("no client sent a request of this workload".into()),
             };
@@ -228,11 +215,11 @@ impl Judge<Ask, Answer> for Promise {
         let events = Events::of([first].into_iter().chain(operations));
         let judged = sim_histories::read(events.text.as_bytes(), Some(Format::Jepsen)).and_then(
             |mut read| {
-                let mut question = match (self.model)() {
+                let mut question = match model {
                     Some(model) => Question::of(&read, model),
                     None => Question::about(&read)?,
                 };
-                question.consistency = self.consistency.unwrap_or(question.consistency);
+                question.consistency = consistency.unwrap_or(question.consistency);
                 read.judge(&question)
             },
         );
@@ -245,7 +232,7 @@ impl Judge<Ask, Answer> for Promise {
             Ok(Verdict::Unknown(why)) => Judgement::Unknown(why),
             Err(wrong) => Judgement::Violated(format!("the replies fit no history: {wrong:?}")),
         }
-    }
+    }))
 }
 
 /// A history as Jepsen writes it, an event a line, and the operation of each line.
