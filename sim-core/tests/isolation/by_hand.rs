@@ -94,6 +94,9 @@ fn the_order_of_two_appends_is_given_with_the_read_that_shows_it() {
         "c2#1 appended to y before c1#1 did, as c3#1 read",
     ];
     assert_eq!(reasons(Level::Serializable, crossed), why);
+    let unread = "r x [], append x 1, append z 1 | append x 2, append y 2 | r y [2], r z []";
+    let why = "c1#1 appended to x before c2#1 did, as its own read shows";
+    assert_eq!(reasons(Level::Snapshot, unread)[0], why);
 }
 
 #[test]

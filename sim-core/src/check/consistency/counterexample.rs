@@ -104,7 +104,11 @@ impl<'a> Counterexample<'a> {
                 let witness = self.record(witness).id;
                 format!("{from} appended to {list} before {to} did, as {witness} read")
             }
-            // If no read shows the order of two appends, it follows from a read that missed the later one.
+            // If no read shows the order of two appends, the first appender read the list without the second
+            // append. Of two transactions, that says it all.
+            (Kind::Overwrote, None) if self.found.cycle.len() > 2 => {
+                format!("{from} appended to {list} before {to} did, as its own read shows")
+            }
             (Kind::Overwrote | Kind::Missed, _) => {
                 format!("{from} read {list} without what {to} appended")
             }

@@ -493,6 +493,31 @@ fn verdicts_are_those_of_the_definitions() {
     assert!(counts.iter().flatten().all(|count| *count > 100), "{counts:?}");
 }
 
+/// Quicker steps find most orders that exist, and would hide it if the search through all orders lost one.
+#[test]
+fn the_search_through_all_orders_decides_by_itself() {
+    let mut rng = Key::new(11).draw();
+    let mut counts = [0; 2];
+    for round in 0..rounds() {
+        let samples = draw(&mut rng, round % 2 == 0);
+        let history = transactions(&samples);
+        let sources = history.reads.sources();
+        let choices = Choices::new(&sources, &history.transactions);
+        let Ok(versions) = sources.versions(&choices) else { continue };
+        if !choices.is_empty() || history.reads.oddities(Level::Snapshot).next().is_some() {
+            continue;
+        }
+        for (level, included) in levels().into_iter().filter(|it| it.0 >= Level::Snapshot) {
+            let edges = dependencies::known(&history.transactions, &versions, level, included);
+            let found = schedule::search(&versions, &edges, Effort::new(1_000_000, &|| true));
+            let expected = is_as_promised(&samples, level, included, &vec![Vec::new(); 4]);
+            assert_eq!(found == Verdict::Holds, expected, "{level:?} {included:?}\n{samples:#?}");
+            counts[usize::from(expected)] += 1;
+        }
+    }
+    assert!(counts.iter().all(|count| *count > 1_000), "{counts:?}");
+}
+
 /// The transactions alone. Their reads of lists have the values that they appended. A register that they read may have been
 /// written by others, at any time.
 fn alone(samples: &[Sample], among: &[u32]) -> Vec<Sample> {
