@@ -100,6 +100,15 @@ fn the_order_of_two_appends_is_given_with_the_read_that_shows_it() {
 }
 
 #[test]
+fn a_short_cycle_is_shown_instead_of_a_graver_one() {
+    let ring = "append x 1, append z 1 | append x 2, append y 2 | append y 3, append z 3";
+    let lost = "r u [], append u 5 | r u [], append u 6";
+    let both = format!("{ring} | r x [1 2], r y [2 3], r z [3 1] | {lost}");
+    let why = ["c5#1 read u without what c6#1 appended", "c6#1 read u without what c5#1 appended"];
+    assert_eq!(reasons(Level::Serializable, &both), why);
+}
+
+#[test]
 fn a_transaction_reads_the_same_twice_and_its_own_appends() {
     assert_eq!(allowed("append x 1 | r x [], r x [1]"), []);
     let why = "c2#1 read x twice, and it had changed";

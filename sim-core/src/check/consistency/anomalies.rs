@@ -51,6 +51,21 @@ impl Transactions {
         found
     }
 
+    /// The shortest cycle of the known dependencies, whatever their kinds, if the promise rules out all of them.
+    pub(super) fn shortest_cycle(
+        &self,
+        level: Level,
+        keeps: Keeps,
+        budget: u64,
+    ) -> Option<Finding> {
+        let sources = self.reads.sources();
+        let versions = sources.versions(&Choices::new(&sources, &self.transactions)).ok();
+        let versions = versions.filter(|_| level >= Level::Snapshot)?;
+        let edges = dependencies::known(&self.transactions, &versions, level, keeps);
+        let found = cycle::of_any_kind(&edges, &versions)?;
+        Some(proof::reduced(self, &versions, found, Effort::new(budget, &|| true), (level, keeps)))
+    }
+
     /// The cycles of the dependencies that are known or follow, or else what the search for an order finds.
     fn cycles(
         &self,

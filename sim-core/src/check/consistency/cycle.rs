@@ -164,6 +164,13 @@ pub(super) fn find(edges: &Edges, versions: &Versions) -> Finding {
     Finding { among: witnesses::of(edges, versions, &cycle), ..found }
 }
 
+/// The same for the shortest cycle, however grave it is; `None` if there is none.
+pub(super) fn of_any_kind(edges: &Edges, versions: &Versions) -> Option<Finding> {
+    let cycle = shortest(edges, &edges.graph(|_| true))?;
+    let found = Finding::of_cycle(dependencies(edges, versions, &cycle));
+    Some(Finding { among: witnesses::of(edges, versions, &cycle), ..found })
+}
+
 /// The gravest of the shortest cycles with its edges.
 pub(super) fn gravest(edges: &Edges, versions: &Versions) -> (Finding, Vec<u32>) {
     let mut cycles =

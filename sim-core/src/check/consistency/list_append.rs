@@ -148,7 +148,16 @@ impl<'a> Lists<'a> {
                 return wrong.map_or_else(unknown, Verdict::Violated);
             }
         }
-        history.judge_keeping(level, keeps, BUDGET)
+        match history.judge_keeping(level, keeps, BUDGET) {
+            // That is a cycle of the gravest kind. A shorter one of any kind is easier to read.
+            Verdict::Violated(found) if !found.cycle.is_empty() && found.among.len() > 2 => {
+                let short = history.shortest_cycle(level, keeps, BUDGET);
+                Verdict::Violated(
+                    short.filter(|it| it.among.len() < found.among.len()).unwrap_or(found),
+                )
+            }
+            verdict => verdict,
+        }
     }
 
     /// Adds a transaction to the history, or says why it cannot be judged.
