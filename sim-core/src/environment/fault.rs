@@ -205,26 +205,109 @@ impl FaultKind {
     /// ```
     #[must_use]
     pub const fn has_an_end(&self) -> bool {
+        self.family().has_an_end()
+    }
+
+    /// The targets of the fault.
+    #[must_use]
+    pub fn targets(&self) -> Targets<'_> {
         match self {
-            Self::Partition { .. }
-            | Self::Cut { .. }
-            | Self::Clog { .. }
-            | Self::Link { .. }
-            | Self::Crash { .. }
-            | Self::Upgrade { .. }
-            | Self::Pause { .. }
-            | Self::ClockStops { .. }
-            | Self::Buggify { .. }
-            | Self::Corrupt { .. } => true,
-            Self::Disk { ails, .. } => ails.passes(),
-            Self::Restart { .. }
-            | Self::Resume { .. }
-            | Self::Start { .. }
-            | Self::Leave { .. }
-            | Self::Jump { .. }
-            | Self::Heal => false,
+            Self::Partition { groups } => Targets::Sides(groups),
+            Self::Cut { from, to } | Self::Clog { from, to } | Self::Link { from, to, .. } => {
+                Targets::Link { from, to }
+            }
+            Self::Crash { seats, .. }
+            | Self::Restart { seats }
+            | Self::Pause { seats }
+            | Self::Resume { seats }
+            | Self::Start { seats }
+            | Self::Leave { seats }
+            | Self::Jump { seats, .. }
+            | Self::ClockStops { seats }
+            | Self::Disk { seats, .. }
+            | Self::Corrupt { seats, .. } => Targets::Nodes(seats),
+            Self::Upgrade { seat, .. } => Targets::Nodes(std::slice::from_ref(seat)),
+            Self::Buggify { site } => Targets::Site(site),
+            Self::Heal => Targets::All,
         }
     }
+
+    /// The nodes that the fault strikes; none if it strikes the network or a site.
+    #[must_use]
+    pub fn seats(&self) -> &[Seat] {
+        if let Targets::Nodes(seats) = self.targets() { seats } else { &[] }
+    }
+
+    /// Replaces each seat among the targets by any number of others. An upgrade keeps its seat.
+    pub fn replace_seats(&mut self, by: &mut dyn FnMut(Seat) -> Vec<Seat>) {
+        let mut ends = |list: &mut Vec<Endpoint>| {
+            let old = std::mem::take(list);
+            for end in old {
+                match end {
+                    Endpoint::Seat(seat) => list.extend(by(seat).into_iter().map(Endpoint::Seat)),
+                    Endpoint::Client(_) => list.push(end),
+                }
+            }
+        };
+        match self {
+            Self::Partition { groups } => groups.iter_mut().for_each(ends),
+            Self::Cut { from, to } | Self::Clog { from, to } | Self::Link { from, to, .. } => {
+                ends(from);
+                ends(to);
+            }
+            Self::Crash { seats, .. }
+            | Self::Restart { seats }
+            | Self::Pause { seats }
+            | Self::Resume { seats }
+            | Self::Start { seats }
+            | Self::Leave { seats }
+            | Self::Jump { seats, .. }
+            | Self::ClockStops { seats }
+            | Self::Disk { seats, .. }
+            | Self::Corrupt { seats, .. } => {
+                *seats = std::mem::take(seats).into_iter().flat_map(by).collect();
+            }
+            // A config belongs to one node, so its seat is not replaced.
+            Self::Upgrade { .. } | Self::Buggify { .. } | Self::Heal => {}
+        }
+    }
+}
+
+/// The targets of a fault, whatever it does to them.
+///
+/// ```
+/// use sim_core::Seat;
+/// use sim_core::fault::{FaultKind, Targets};
+///
+/// let upgrade = FaultKind::Upgrade { seat: Seat(2), to: 0 };
+/// assert_eq!(upgrade.targets(), Targets::Nodes(&[Seat(2)]));
+/// ```
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Targets<'a> {
+    /// The links between these sides.
+    Sides(&'a [Vec<Endpoint>]),
+    /// The links in one direction.
+    Link {
+        /// The senders.
+        from: &'a [Endpoint],
+        /// The receivers.
+        to: &'a [Endpoint],
+    },
+    /// Nodes: their processes, clocks or disks.
+    Nodes(&'a [Seat]),
+    /// A site in the protocol.
+    Site(&'static str),
+    /// The whole network.
+    All,
+}
+
+/// The effect of a beginning fault on the availability of its nodes. Its end has the opposite one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Outage {
+    /// Their processes stop taking steps.
+    Begins,
+    /// Their processes take steps again.
+    Ends,
 }
 
 /// The kinds of fault, as counters distinguish them.
@@ -321,31 +404,69 @@ impl Family {
     /// The name in scenarios and traces.
     #[must_use]
     pub const fn name(self) -> &'static str {
+        self.row().0
+    }
+
+    /// Whether such a fault can have an end. The others happen at an instant.
+    #[must_use]
+    pub const fn has_an_end(self) -> bool {
+        matches!(self.row().1, Length::Lasts)
+    }
+
+    /// Whether a scenario can let such a fault wait for a [trigger](crate::trap::Trigger).
+    #[must_use]
+    pub const fn may_wait(self) -> bool {
+        matches!(self.row().2, Onset::Any)
+    }
+
+    /// The effect of such a fault on the availability of nodes that are members before and after it. A
+    /// failing disk is no outage: it stops only a process that writes.
+    #[must_use]
+    pub const fn outage(self) -> Option<Outage> {
+        self.row().3
+    }
+
+    const fn row(self) -> (&'static str, Length, Onset, Option<Outage>) {
+        use Length::{Instant, Lasts};
+        use Onset::{Any, Timed};
+        use Outage::{Begins, Ends};
         match self {
-            Self::Partition => "partition",
-            Self::Cut => "cut",
-            Self::Clog => "clog",
-            Self::Link => "link",
-            Self::Crash => "crash",
-            Self::Restart => "restart",
-            Self::Upgrade => "upgrade",
-            Self::Pause => "pause",
-            Self::Resume => "resume",
-            Self::Start => "start",
-            Self::Leave => "leave",
-            Self::Jump => "jump",
-            Self::ClockStops => "clock_stops",
-            Self::DiskFails => "disk_fails",
-            Self::DiskFull => "disk_full",
-            Self::DiskSlow => "disk_slow",
-            Self::DiskRots => "disk_rots",
-            Self::DiskForgets => "disk_forgets",
-            Self::Buggify => "buggify",
-            Self::Corrupt => "corrupt",
-            Self::Heal => "heal",
-            Self::Drop => "drop",
-            Self::Delay => "delay",
-            Self::Copy => "copy",
+            Self::Partition => ("partition", Lasts, Any, None),
+            Self::Cut => ("cut", Lasts, Any, None),
+            Self::Clog => ("clog", Lasts, Any, None),
+            Self::Link => ("link", Lasts, Any, None),
+            Self::Crash => ("crash", Lasts, Any, Some(Begins)),
+            Self::Restart => ("restart", Instant, Timed, Some(Ends)),
+            Self::Upgrade => ("upgrade", Lasts, Timed, Some(Begins)),
+            Self::Pause => ("pause", Lasts, Any, Some(Begins)),
+            Self::Resume => ("resume", Instant, Timed, Some(Ends)),
+            Self::Start => ("start", Instant, Timed, None),
+            Self::Leave => ("leave", Instant, Timed, None),
+            Self::Jump => ("jump", Instant, Any, None),
+            Self::ClockStops => ("clock_stops", Lasts, Any, None),
+            Self::DiskFails => ("disk_fails", Lasts, Any, None),
+            Self::DiskFull => ("disk_full", Lasts, Any, None),
+            Self::DiskSlow => ("disk_slow", Lasts, Any, None),
+            Self::DiskRots => ("disk_rots", Instant, Any, None),
+            Self::DiskForgets => ("disk_forgets", Instant, Any, None),
+            Self::Buggify => ("buggify", Lasts, Timed, None),
+            Self::Corrupt => ("corrupt", Lasts, Timed, None),
+            Self::Heal => ("heal", Instant, Timed, None),
+            Self::Drop => ("drop", Instant, Any, None),
+            Self::Delay => ("delay", Instant, Any, None),
+            Self::Copy => ("copy", Instant, Any, None),
         }
     }
+}
+
+/// Whether a fault goes on for a while.
+enum Length {
+    Lasts,
+    Instant,
+}
+
+/// Whether a fault begins only at a fixed time, or at a trigger too.
+enum Onset {
+    Timed,
+    Any,
 }

@@ -11,7 +11,6 @@
 
 use crate::chance::{Chance, Delay};
 use crate::fault::{Family, FaultKind};
-use crate::id::Endpoint;
 use crate::id::Seat;
 use crate::protocol::Kind;
 use crate::rng::Draw;
@@ -229,14 +228,14 @@ const fn is_stand_in(seat: Seat) -> bool {
 }
 
 /// The seats that the stand-ins of a trap's fault mean.
-pub(crate) struct Targets {
+pub(crate) struct StandIns {
     pub(crate) it: Seat,
     pub(crate) receiver: Option<Seat>,
     /// The number of seats.
     pub(crate) seats: u32,
 }
 
-impl Targets {
+impl StandIns {
     /// The fault with real seats; `None` if there are too few nodes to draw from.
     pub(crate) fn resolve(&self, kind: &FaultKind, draw: &mut Draw) -> Option<FaultKind> {
         // The triggering node is never drawn.
@@ -274,45 +273,10 @@ impl Targets {
     }
 }
 
-impl FaultKind {
-    /// Replaces each seat that it names by others.
-    fn replace_seats(&mut self, by: &mut dyn FnMut(Seat) -> Vec<Seat>) {
-        let mut ends = |list: &mut Vec<Endpoint>| {
-            let old = std::mem::take(list);
-            for end in old {
-                match end {
-                    Endpoint::Seat(seat) => list.extend(by(seat).into_iter().map(Endpoint::Seat)),
-                    Endpoint::Client(_) => list.push(end),
-                }
-            }
-        };
-        match self {
-            Self::Partition { groups } => groups.iter_mut().for_each(ends),
-            Self::Cut { from, to } | Self::Clog { from, to } | Self::Link { from, to, .. } => {
-                ends(from);
-                ends(to);
-            }
-            Self::Crash { seats, .. }
-            | Self::Restart { seats }
-            | Self::Pause { seats }
-            | Self::Resume { seats }
-            | Self::Start { seats }
-            | Self::Leave { seats }
-            | Self::Jump { seats, .. }
-            | Self::ClockStops { seats }
-            | Self::Disk { seats, .. }
-            | Self::Corrupt { seats, .. } => {
-                *seats = std::mem::take(seats).into_iter().flat_map(by).collect();
-            }
-            // A config belongs to one node, so its seat is not replaced.
-            Self::Upgrade { .. } | Self::Buggify { .. } | Self::Heal => {}
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::id::Endpoint;
     use crate::rng::Key;
 
     fn ends(seats: &[Seat]) -> Vec<Endpoint> {
@@ -321,7 +285,7 @@ mod tests {
 
     #[test]
     fn stand_ins_resolve_to_distinct_nodes_and_rest_to_all_others() {
-        let targets = Targets { it: Seat(1), receiver: Some(Seat(2)), seats: 5 };
+        let targets = StandIns { it: Seat(1), receiver: Some(Seat(2)), seats: 5 };
         let groups = vec![ends(&[IT, another(0)]), ends(&[REST])];
         for key in 0..100 {
             let kind = FaultKind::Partition { groups: groups.clone() };
@@ -339,7 +303,7 @@ mod tests {
 
     #[test]
     fn a_fault_with_too_few_nodes_to_draw_from_does_not_resolve() {
-        let targets = Targets { it: Seat(0), receiver: None, seats: 2 };
+        let targets = StandIns { it: Seat(0), receiver: None, seats: 2 };
         let kind = FaultKind::Pause { seats: vec![another(0), another(1)] };
         assert_eq!(targets.resolve(&kind, &mut Key::new(0).draw()), None);
     }

@@ -77,7 +77,7 @@ impl Ailment {
     /// ```
     #[must_use]
     pub const fn passes(&self) -> bool {
-        matches!(self, Self::Fails | Self::Full | Self::Slow { .. })
+        self.family().has_an_end()
     }
 
     /// Whether a process may crash because of it: its disk rejects writes that must be durable.

@@ -12,7 +12,7 @@ use crate::rng::Draw;
 use crate::schedule::StepName;
 use crate::time::{Duration, Time};
 use crate::trace::Happening;
-use crate::trap::{Blow, Tampering, Targets, Trap, Trigger};
+use crate::trap::{Blow, StandIns, Tampering, Trap, Trigger};
 use crate::world::World;
 
 /// The key of the draws of traps; the families of a swarm have small numbers.
@@ -82,7 +82,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         let Some(mut draw) = self.springs(number) else { return };
         let it = holders[draw.index(holders.len())];
-        self.spring(number, Targets { it, receiver: None, seats: self.world.seats() }, draw);
+        self.spring(number, StandIns { it, receiver: None, seats: self.world.seats() }, draw);
     }
 
     /// The role of a process, if it is new.
@@ -184,7 +184,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 continue;
             }
             if let Some(draw) = self.springs(number) {
-                self.spring(number, Targets { it, receiver, seats: self.world.seats() }, draw);
+                self.spring(number, StandIns { it, receiver, seats: self.world.seats() }, draw);
             }
         }
     }
@@ -213,7 +213,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Adds the fault of a trap to the fault schedule.
-    fn spring(&mut self, number: usize, targets: Targets, mut draw: Draw) {
+    fn spring(&mut self, number: usize, targets: StandIns, mut draw: Draw) {
         let trap = &self.world.traps[number];
         let Blow::Fault(kind) = &trap.blow else { return };
         let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
