@@ -2,19 +2,20 @@
 
 use std::fmt;
 
+use sim_core::Duration;
 use sim_core::adversary::{How, Lie};
 use sim_core::chance::Chance;
 use sim_core::client::Answer;
 use sim_core::context::Destination;
 use sim_core::events::{Effect, Event, Input, Records};
-use sim_core::fault::{Ailment, Fault, FaultKind};
+use sim_core::fault::{Ailment, Fault, FaultKind, Targets};
 use sim_core::protocol::{DiskDone, Found};
 use sim_core::trace::Undelivered;
-use sim_core::world::{Endpoint, LinkSettings};
-use sim_core::{Duration, Seat};
+use sim_core::world::LinkSettings;
 
 use super::line::{Line, Sort, Tone};
 use super::named_world::NamedWorld;
+use crate::scenario::Kind;
 use crate::text::durations::{delay, length};
 use crate::text::words::share;
 
@@ -128,63 +129,52 @@ pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
 
 /// The beginning of a fault.
 pub(crate) fn fault_begins(named: &NamedWorld, kind: &FaultKind) -> String {
-    let link = |from: &[Endpoint], to: &[Endpoint]| {
-        if named.has_all_nodes(from) && named.has_all_nodes(to) {
-            "every link".into()
-        } else {
-            format!("{} -> {}", named.group(from), named.group(to))
-        }
-    };
-    let name = kind.family().name();
-    match kind {
-        FaultKind::Partition { groups } => format!("{name} {}", division(named, groups)),
-        FaultKind::Cut { from, to } => format!("{name} {}", link(from, to)),
-        FaultKind::Clog { from, to } => format!("{name} {}: messages are held", link(from, to)),
-        FaultKind::Link { from, to, link: settings } => {
-            format!("{}: {}", link(from, to), travel(settings))
-        }
-        FaultKind::Crash { seats, mid_step: true } => {
-            format!("{name} {} within its next step", named.seats(seats))
-        }
-        FaultKind::Crash { seats, mid_step: false }
-        | FaultKind::Restart { seats }
-        | FaultKind::Pause { seats }
-        | FaultKind::Resume { seats }
-        | FaultKind::Start { seats } => format!("{name} {}", named.seats(seats)),
-        FaultKind::Upgrade { seat, .. } => format!("{name} {}", named.seats(&[*seat])),
-        FaultKind::Leave { seats } => format!("{} leaves permanently", named.seats(seats)),
-        FaultKind::Jump { seats, by_nanos } => {
-            let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
-            let way = if *by_nanos < 0 { "back" } else { "ahead" };
-            format!("the wall clock of {} jumps {far} {way}", named.seats(seats))
-        }
-        FaultKind::ClockStops { seats } => {
-            format!("the clock of {} stops", named.seats(seats))
-        }
-        FaultKind::Buggify { site } => format!("{name} {site}: at random"),
-        FaultKind::Disk { seats, ails } => disk_fault(&named.seats(seats), ails),
-        FaultKind::Corrupt { seats, lie } => byzantine_fault(named, seats, lie),
-        FaultKind::Heal => "heal everything".into(),
+    filled(named, kind, Kind::of(kind).beginning)
+}
+
+/// The end of a fault.
+pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
+    match Kind::of(&fault.kind).end {
+        Some(end) => filled(named, &fault.kind, end),
+        None => format!("{} is over", fault_begins(named, &fault.kind)),
     }
 }
 
-/// The beginning of a disk's fault.
-fn disk_fault(whose: &str, ails: &Ailment) -> String {
-    match ails {
-        Ailment::Fails => format!("the disk of {whose} fails"),
-        Ailment::Full => format!("the disk of {whose} is full"),
-        Ailment::Slow { fsync } => {
-            format!("the disk of {whose} is slow: an fsync takes {}", delay(*fsync))
+/// Words from the table of kinds, with the targets and settings of this fault.
+fn filled(named: &NamedWorld, kind: &FaultKind, words: &str) -> String {
+    let targets = match kind.targets() {
+        Targets::Sides(sides) => {
+            sides.iter().map(|side| named.group(side)).collect::<Vec<_>>().join(" | ")
         }
-        Ailment::Rots { place } => {
-            let which = match *place {
-                Chance::NEVER => "the oldest",
-                Chance::ALWAYS => "the newest",
-                _ => "a",
-            };
-            format!("{which} record on the disk of {whose} is corrupted")
+        Targets::Link { from, to } if named.has_all_nodes(from) && named.has_all_nodes(to) => {
+            "every link".into()
         }
-        Ailment::Forgets => format!("the disk of {whose} loses all its data"),
+        Targets::Link { from, to } => format!("{} -> {}", named.group(from), named.group(to)),
+        Targets::Nodes(seats) => named.seats(seats),
+        Targets::Site(site) => site.into(),
+        Targets::All => "everything".into(),
+    };
+    let words = words.replace("{key}", kind.family().name());
+    words.replace("{settings}", &settings(named, kind)).replace("{targets}", &targets)
+}
+
+/// The settings of a fault, if it has any.
+fn settings(named: &NamedWorld, kind: &FaultKind) -> String {
+    match kind {
+        FaultKind::Link { link, .. } => travel(link),
+        FaultKind::Crash { mid_step: true, .. } => " within its next step".into(),
+        FaultKind::Jump { by_nanos, .. } => {
+            let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
+            format!("{far} {}", if *by_nanos < 0 { "back" } else { "ahead" })
+        }
+        FaultKind::Disk { ails: Ailment::Slow { fsync }, .. } => delay(*fsync),
+        FaultKind::Disk { ails: Ailment::Rots { place }, .. } => match *place {
+            Chance::NEVER => "the oldest".into(),
+            Chance::ALWAYS => "the newest".into(),
+            _ => "a".into(),
+        },
+        FaultKind::Corrupt { lie, .. } => behaviour(named, lie),
+        _ => String::new(),
     }
 }
 
@@ -194,82 +184,21 @@ pub(crate) fn sprung(named: &NamedWorld, fault: &Fault) -> String {
 }
 
 /// The behaviour of a Byzantine node, and the nodes towards which it deviates.
-fn byzantine_fault(named: &NamedWorld, seats: &[Seat], lie: &Lie) -> String {
-    let who = named.seats(seats);
-    let towards = lie.towards.as_ref().map(|nodes| format!(" {}", named.set(nodes)));
-    let to = |preposition: &str| match &towards {
-        Some(nodes) => format!(" {preposition}{nodes}"),
+fn behaviour(named: &NamedWorld, lie: &Lie) -> String {
+    let to = |preposition: &str| match &lie.towards {
+        Some(nodes) => format!(" {preposition} {}", named.set(nodes)),
         None => String::new(),
     };
     match lie.how {
-        How::Mute => format!("corrupt {who}: sends nothing{}", to("to")),
-        How::Late(late) => {
-            format!("corrupt {who}: its messages{} arrive {} late", to("to"), length(late))
-        }
-        How::Replay => format!("corrupt {who}: replays its old messages{}", to("to")),
-        How::Equivocate if towards.is_some() => {
-            format!("corrupt {who}: equivocates towards{}", towards.unwrap_or_default())
-        }
-        How::Equivocate => format!("corrupt {who}: equivocates"),
-        How::Parrot => {
-            format!("corrupt {who}: sends the messages of others as its own{}", to("to"))
-        }
-        How::Twins => format!("corrupt {who}: a second process runs under its name"),
-        How::Amnesia => format!("corrupt {who}: loses all its state, the disk included"),
-        How::Forge(name) => format!("corrupt {who}: {name}{}", to("towards")),
+        How::Mute => format!("sends nothing{}", to("to")),
+        How::Late(late) => format!("its messages{} arrive {} late", to("to"), length(late)),
+        How::Replay => format!("replays its old messages{}", to("to")),
+        How::Equivocate => format!("equivocates{}", to("towards")),
+        How::Parrot => format!("sends the messages of others as its own{}", to("to")),
+        How::Twins => "a second process runs under its name".into(),
+        How::Amnesia => "loses all its state, the disk included".into(),
+        How::Forge(name) => format!("{name}{}", to("towards")),
     }
-}
-
-/// The end of a fault.
-pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
-    let link = |from: &[Endpoint], to: &[Endpoint]| {
-        if named.has_all_nodes(from) && named.has_all_nodes(to) {
-            "every link".into()
-        } else {
-            format!("{} -> {}", named.group(from), named.group(to))
-        }
-    };
-    match &fault.kind {
-        FaultKind::Partition { groups } => format!("heal {}", division(named, groups)),
-        FaultKind::Cut { from, to } => format!("heal {}", link(from, to)),
-        FaultKind::Clog { from, to } => {
-            format!("{}: no longer clogged, held messages arrive", link(from, to))
-        }
-        FaultKind::Link { from, to, .. } => format!("{}: as before", link(from, to)),
-        FaultKind::Crash { seats, .. } => format!("restart {}", named.seats(seats)),
-        FaultKind::Upgrade { seat, .. } => {
-            format!("restart {}, upgraded", named.seats(&[*seat]))
-        }
-        FaultKind::Pause { seats } => format!("resume {}", named.seats(seats)),
-        FaultKind::ClockStops { seats } => {
-            format!("the clock of {} runs again", named.seats(seats))
-        }
-        FaultKind::Buggify { site } => format!("buggify {site} ends"),
-        FaultKind::Disk { seats, ails: Ailment::Fails } => {
-            format!("the disk of {} works again", named.seats(seats))
-        }
-        FaultKind::Disk { seats, ails: Ailment::Full } => {
-            format!("the disk of {} has room again", named.seats(seats))
-        }
-        FaultKind::Disk { seats, ails: Ailment::Slow { .. } } => {
-            format!("the disk of {} is as fast as before", named.seats(seats))
-        }
-        FaultKind::Corrupt { seats, .. } => {
-            format!("{} follows its protocol again", named.seats(seats))
-        }
-        FaultKind::Restart { .. }
-        | FaultKind::Resume { .. }
-        | FaultKind::Start { .. }
-        | FaultKind::Leave { .. }
-        | FaultKind::Jump { .. }
-        | FaultKind::Disk { ails: Ailment::Rots { .. } | Ailment::Forgets, .. }
-        | FaultKind::Heal => format!("{} is over", fault_begins(named, &fault.kind)),
-    }
-}
-
-/// `A,B | C`.
-fn division(named: &NamedWorld, groups: &[Vec<Endpoint>]) -> String {
-    groups.iter().map(|group| named.group(group)).collect::<Vec<_>>().join(" | ")
 }
 
 /// The settings of a link, without the probabilities that are zero.

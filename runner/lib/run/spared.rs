@@ -1,8 +1,8 @@
 //! Nodes that no drawn fault strikes, such as the services that programs use.
 
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::id::Seat;
-use sim_core::world::{Endpoint, World};
+use sim_core::world::World;
 
 /// Takes these nodes out of the faults that a seed drew. A fault that is left with no node does not happen.
 pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[Seat]) {
@@ -15,35 +15,19 @@ pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[Seat]) {
 
 /// Takes the nodes out of a fault; returns whether it still does something.
 fn strikes_others(kind: &mut FaultKind, spared: &[Seat]) -> bool {
-    let others = |seats: &mut Vec<Seat>| {
-        seats.retain(|seat| !spared.contains(seat));
-        !seats.is_empty()
-    };
-    let other_ends = |ends: &mut Vec<Endpoint>| {
-        ends.retain(|end| !matches!(end, Endpoint::Seat(seat) if spared.contains(seat)));
-        !ends.is_empty()
-    };
-    match kind {
-        FaultKind::Partition { groups } => {
-            groups.retain_mut(other_ends);
-            groups.len() > 1
-        }
-        FaultKind::Cut { from, to } | FaultKind::Clog { from, to } => {
-            other_ends(from) && other_ends(to)
-        }
-        FaultKind::Crash { seats, .. }
-        | FaultKind::Restart { seats }
-        | FaultKind::Pause { seats }
-        | FaultKind::Resume { seats }
-        | FaultKind::Start { seats }
-        | FaultKind::Leave { seats }
-        | FaultKind::Jump { seats, .. }
-        | FaultKind::ClockStops { seats }
-        | FaultKind::Disk { seats, .. }
-        | FaultKind::Corrupt { seats, .. } => others(seats),
-        FaultKind::Upgrade { seat, .. } => !spared.contains(seat),
-        // The network that a seed draws is that of all.
-        FaultKind::Link { .. } | FaultKind::Buggify { .. } | FaultKind::Heal => true,
+    // The network that a seed draws is that of all.
+    if matches!(kind, FaultKind::Link { .. }) {
+        return true;
+    }
+    kind.replace_seats(&mut |seat| if spared.contains(&seat) { Vec::new() } else { vec![seat] });
+    if let FaultKind::Partition { groups } = kind {
+        groups.retain(|group| !group.is_empty());
+    }
+    match kind.targets() {
+        Targets::Sides(sides) => sides.len() > 1,
+        Targets::Link { from, to } => !from.is_empty() && !to.is_empty(),
+        Targets::Nodes(seats) => seats.iter().any(|seat| !spared.contains(seat)),
+        Targets::Site(_) | Targets::All => true,
     }
 }
 
@@ -51,6 +35,7 @@ fn strikes_others(kind: &mut FaultKind, spared: &[Seat]) -> bool {
 mod tests {
     use super::*;
     use sim_core::time::Time;
+    use sim_core::world::Endpoint;
 
     #[test]
     fn drawn_faults_strike_the_other_nodes_alone() {

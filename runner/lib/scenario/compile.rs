@@ -10,7 +10,9 @@ mod disks;
 mod doubtful;
 mod expect;
 mod explore;
+mod fault_entry;
 mod faults;
+mod kinds;
 mod measure;
 mod network;
 mod quorum;
@@ -33,6 +35,8 @@ use sim_yaml::Node;
 use self::checker::{Checker, given, section};
 pub(super) use self::config::merged;
 use self::expect::Calm;
+pub(super) use self::kinds::KINDS;
+pub(crate) use self::kinds::{Kind, Operand};
 pub(crate) use self::roles::Roles;
 use self::topology::Topology;
 use super::de;
@@ -66,7 +70,8 @@ pub(super) fn scenario(
     let end = run.end.unwrap_or(Time::MAX);
     let network = network::network(&mut check, &topology, words, &document);
     let calm = run.chaos.unwrap_or(end);
-    let plan = faults::faults(&mut check, &topology, &network, words, &document, (calm, end));
+    let plan =
+        faults::faults(&mut check, &topology, &network, words, (tree, &document), (calm, end));
     let knobs = Knobs::of(tree);
     let mut reader = config::Reader { terms: &mut *terms, flaws: &words.flaws };
     let configs = reader.configs(&mut check, tree, &plan.upgrades);
@@ -80,7 +85,7 @@ pub(super) fn scenario(
     let tolerated = sizes.filter_map(|nodes| Some((nodes, terms.liars(&configs?.cluster(nodes)))));
     let tolerated: Vec<(u32, usize)> = tolerated.collect();
     let corrupt = byzantine::drawn(&mut check, &document, &words.forgeries, &tolerated);
-    let mut swarm = swarm::swarm(&mut check, &document, corrupt, run.chaos);
+    let mut swarm = swarm::swarm(&mut check, (tree, &document), corrupt, run.chaos);
     if let Some(swarm) = &mut swarm {
         let faults = section(&document.swarm).and_then(|swarm| section(&swarm.faults));
         swarm.sites = sites::drawn(&mut check, &words.sites, faults);

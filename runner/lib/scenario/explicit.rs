@@ -4,7 +4,7 @@
 use sim_core::adversary::How;
 use sim_core::chance::{Chance, Delay};
 use sim_core::engine::Facts;
-use sim_core::fault::{Ailment, Fault, FaultKind};
+use sim_core::fault::{Ailment, Family, Fault, FaultKind, Outage, Targets};
 use sim_core::id::{NodeId, Seat};
 use sim_core::rng::Keys;
 use sim_core::time::{Duration, Time};
@@ -12,7 +12,7 @@ use sim_core::trap::{Blow, Tampering, Trap, Trigger};
 use sim_core::world::{Endpoint, LinkSettings, Pace, World};
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
-use super::compile::merged;
+use super::compile::{Kind, merged};
 use super::knobs::Knobs;
 use super::schedule_entry::Entry;
 use super::yaml;
@@ -99,10 +99,11 @@ const ORDER: [&str; 18] = [
 
 /// Lets the outages among these faults strike a node that another fault may have struck already.
 pub(super) fn let_outages_meet(faults: &mut [Node]) {
-    const OUTAGES: [&str; 5] = ["crash", "restart", "upgrade", "pause", "resume"];
     for fault in faults {
         let Value::Map(entries) = &mut fault.value else { continue };
-        let is_one = |(key, _): &(Node, Node)| key.text().is_some_and(|key| OUTAGES.contains(&key));
+        let is_one = |(key, _): &(Node, Node)| {
+            key.text().and_then(Kind::called).is_some_and(|kind| kind.family.outage().is_some())
+        };
         // A fault with `when` strikes regardless.
         let said = |(key, _): &(Node, Node)| matches!(key.text(), Some("regardless" | "when"));
         if entries.iter().any(is_one) && !entries.iter().any(said) {
@@ -322,74 +323,53 @@ impl Made<'_> {
 
     /// The kind of a fault with the nodes that it strikes, and its further keys.
     fn kind(&self, kind: &FaultKind) -> (Said, Vec<Said>) {
-        let name = kind.family().name();
-        let mut extras = Vec::new();
-        let what = match kind {
-            FaultKind::Partition { groups } => {
-                let sides: Vec<String> = groups.iter().map(|group| self.ends(group)).collect();
+        let targets = match kind.targets() {
+            Targets::Sides(sides) => {
+                let sides: Vec<String> = sides.iter().map(|side| self.ends(side)).collect();
                 scalar(sides.join(" | "))
             }
-            FaultKind::Cut { from, to } | FaultKind::Clog { from, to } => self.arrow(from, to),
-            FaultKind::Link { from, to, link } => {
-                extras = travel(link);
-                self.arrow(from, to)
+            Targets::Link { from, to } => self.arrow(from, to),
+            Targets::Nodes(seats) => self.seats(seats),
+            Targets::Site(site) => scalar(site),
+            Targets::All => scalar("all"),
+        };
+        let further = match kind {
+            FaultKind::Link { link, .. } => travel(link),
+            FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
+            FaultKind::Jump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
+            FaultKind::Disk { ails: Ailment::Slow { fsync }, .. } => vec![("fsync", delay(*fsync))],
+            FaultKind::Disk { ails: Ailment::Rots { place }, .. } => {
+                vec![("place", scalar(place.to_string()))]
             }
-            FaultKind::Crash { seats, mid_step } => {
-                extras.extend(mid_step.then(|| ("mid_step", scalar("true"))));
-                self.seats(seats)
-            }
-            FaultKind::Restart { seats }
-            | FaultKind::Pause { seats }
-            | FaultKind::Resume { seats }
-            | FaultKind::Start { seats }
-            | FaultKind::Leave { seats }
-            | FaultKind::ClockStops { seats } => self.seats(seats),
-            FaultKind::Buggify { site } => scalar(*site),
-            FaultKind::Disk { seats, ails } => {
-                match ails {
-                    Ailment::Slow { fsync } => extras.push(("fsync", delay(*fsync))),
-                    Ailment::Rots { place } => extras.push(("place", scalar(place.to_string()))),
-                    Ailment::Fails | Ailment::Full | Ailment::Forgets => {}
-                }
-                self.seats(seats)
-            }
-            FaultKind::Jump { seats, by_nanos } => {
-                extras.push(("by", scalar(shift(*by_nanos))));
-                self.seats(seats)
-            }
-            FaultKind::Corrupt { seats, lie } => {
-                extras.push(("how", scalar(lie.how.name())));
+            FaultKind::Corrupt { lie, .. } => {
+                let mut further = vec![("how", scalar(lie.how.name()))];
                 if let How::Late(late) = lie.how {
-                    extras.push(("late", scalar(late.to_string())));
+                    further.push(("late", scalar(late.to_string())));
                 }
                 if let Some(nodes) = &lie.towards {
                     let seats: Vec<Seat> = nodes.iter().map(|node| Seat(node.0)).collect();
-                    extras.push(("towards", self.seats(&seats)));
+                    further.push(("towards", self.seats(&seats)));
                 }
-                self.seats(seats)
+                further
             }
-            FaultKind::Heal | FaultKind::Upgrade { .. } => unreachable!("no swarm draws a {name}"),
+            FaultKind::Upgrade { .. } => unreachable!("no swarm draws an upgrade"),
+            _ => Vec::new(),
         };
-        ((name, what), extras)
+        ((kind.family().name(), targets), further)
     }
 
     /// Whether one of the nodes may be down, paused, gone or not started when this fault strikes it.
     fn may_meet_another(&self, fault: &Fault) -> bool {
-        let begins = fault.at;
+        let end = |fault: &Fault| fault.until.unwrap_or(Time::MAX);
         outages(fault).iter().any(|seat| {
-            let others = self.world.faults.iter().filter(|other| *other != fault);
-            let overlaps = |other: &Fault| {
-                let strikes = outages(other).contains(seat)
-                    || matches!(&other.kind, FaultKind::Upgrade { seat: it, .. } if it == seat);
-                strikes
-                    && other.at <= fault.until.unwrap_or(Time::MAX)
-                    && begins <= other.until.unwrap_or(Time::MAX)
-            };
-            let leaves = |other: &Fault| {
-                matches!(&other.kind, FaultKind::Leave { seats } if seats.contains(seat))
+            let meets = |other: &Fault| {
+                let overlaps = other.at <= end(fault) && fault.at <= end(other);
+                let leaves = other.kind.family() == Family::Leave;
+                (overlaps && outages(other).contains(seat))
+                    || (leaves && other.kind.seats().contains(seat))
             };
             let late = self.world.late.contains(&self.world.identity(*seat));
-            late || others.clone().any(|other| overlaps(other) || leaves(other))
+            late || self.world.faults.iter().filter(|other| *other != fault).any(meets)
         })
     }
 
@@ -419,12 +399,9 @@ fn drawn<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
     world.faults.iter().filter(is_drawn).collect()
 }
 
-/// The nodes that a crash or pause takes out.
+/// The nodes whose processes a fault stops.
 fn outages(fault: &Fault) -> &[Seat] {
-    match &fault.kind {
-        FaultKind::Crash { seats, .. } | FaultKind::Pause { seats } => seats,
-        _ => &[],
-    }
+    if fault.kind.family().outage() == Some(Outage::Begins) { fault.kind.seats() } else { &[] }
 }
 
 /// `+200ms`, `-200ms`.

@@ -11,6 +11,7 @@ mod counterexample;
 mod de;
 mod error;
 mod explicit;
+mod fault_spec;
 mod habits;
 pub(crate) mod json_schema;
 mod knobs;
@@ -52,7 +53,7 @@ use sim_core::world::{Traffic, World};
 use sim_yaml::{Node, Value};
 
 pub(crate) use self::added::{Added, LISTS};
-pub(crate) use self::compile::Roles;
+pub(crate) use self::compile::{Kind, Operand, Roles};
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
 pub(crate) use self::counterexample::retell;

@@ -13,6 +13,7 @@ use sim_core::time::Duration;
 use sim_core::units::{Bandwidth, Between, Drift, Ppm, Rate, Shift};
 
 use super::de::{At, Entries, OneOrMore};
+use super::fault_spec::FaultSpec;
 use super::seeds::Seeds;
 
 /// An optional value.
@@ -156,34 +157,10 @@ pub(super) struct ScriptLine {
     pub(super) expect: Maybe<String>,
 }
 
-/// A fault: exactly one kind, and the keys that belong to it.
+/// The keys of a fault besides its kind. The table of kinds says which kind has which.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct FaultSpec {
-    pub(super) partition: Maybe<Sides>,
-    pub(super) cut: Maybe<Arrow>,
-    pub(super) clog: Maybe<Arrow>,
-    pub(super) link: Maybe<Arrow>,
-    pub(super) crash: Maybe<NodeList>,
-    pub(super) restart: Maybe<NodeList>,
-    pub(super) upgrade: Maybe<NodeList>,
-    pub(super) pause: Maybe<NodeList>,
-    pub(super) resume: Maybe<NodeList>,
-    pub(super) start: Maybe<NodeList>,
-    pub(super) leave: Maybe<NodeList>,
-    pub(super) jump: Maybe<NodeList>,
-    pub(super) clock_stops: Maybe<NodeList>,
-    pub(super) disk_fails: Maybe<NodeList>,
-    pub(super) disk_full: Maybe<NodeList>,
-    pub(super) disk_slow: Maybe<NodeList>,
-    pub(super) disk_rots: Maybe<NodeList>,
-    pub(super) disk_forgets: Maybe<NodeList>,
-    pub(super) buggify: Maybe<OneOrMore<At<String>>>,
-    pub(super) corrupt: Maybe<NodeList>,
-    pub(super) heal: Maybe<All>,
-    pub(super) drop: Maybe<bool>,
-    pub(super) delay: Maybe<Delay>,
-    pub(super) copy: Maybe<Delay>,
+pub(super) struct FaultKeys {
     pub(super) when: Maybe<TriggerSpec>,
     pub(super) lasting: Maybe<Delay>,
     pub(super) at: Maybe<Duration>,

@@ -40,6 +40,13 @@ pub(super) fn shape_of<T: for<'de> Deserialize<'de>>() -> Shape {
     traced(None, |offer| drop(T::deserialize(offer)))
 }
 
+/// The keys of a struct.
+pub(super) fn keys_of<T: for<'de> Deserialize<'de>>() -> impl Iterator<Item = &'static str> {
+    let mut shape = Shape::default();
+    drop(T::deserialize(Offer { shape: &mut shape, kinds: &[], text: "?", only: Some(0) }));
+    shape.keys.into_iter().map(|(key, _)| key)
+}
+
 /// The shape of a type that only `read` knows. Unlike those of a scenario's schema, such a type stops at its first
 /// error, so each key is tried by itself.
 pub(super) fn shape_read_by(mut read: impl FnMut(Offer<'_>)) -> Shape {

@@ -1,6 +1,7 @@
 //! Byzantine nodes: their behaviours by name, and how many of them a protocol tolerates.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use sim_core::adversary::How;
 use sim_core::fault::{Fault, FaultKind};
@@ -11,24 +12,21 @@ use sim_core::time::Duration;
 use super::checker::{Checker, given, section};
 use crate::scenario::Expect;
 use crate::scenario::remedy::{Remedy, meant, remove, remove_at, set, set_at, write};
-use crate::scenario::schema::{Document, Maybe, NodeList};
+use crate::scenario::schema::{Document, FaultKeys};
 use crate::scenario::vocabulary::Vocabulary;
 use crate::text::suggest;
-
-/// The keys of a Byzantine node: `corrupt`, `how` and `late`.
-pub(super) type Written<'a> = (&'a Maybe<NodeList>, &'a Maybe<String>, &'a Maybe<Duration>);
 
 /// The behaviour that a fault names.
 pub(super) fn how(
     check: &mut Checker<'_>,
     forgeries: &[&'static str],
-    (corrupt, how, late): Written<'_>,
+    at: &Range<usize>,
+    FaultKeys { how, late, .. }: &FaultKeys,
 ) -> Option<How> {
     let Some(written) = how else {
-        let at = corrupt.as_ref()?;
         let first = How::PLAIN[0].name();
         let help = set("how", first).because(format!("the choices are {}", known(forgeries)));
-        check.error(&at.span, "`corrupt` lacks `how`", help);
+        check.error(at, "`corrupt` lacks `how`", help);
         return None;
     };
     let how = named(check, forgeries, written.value.as_deref()?, &written.span, given(late))?;
@@ -44,7 +42,7 @@ pub(super) fn named(
     check: &mut Checker<'_>,
     forgeries: &[&'static str],
     name: &str,
-    span: &std::ops::Range<usize>,
+    span: &Range<usize>,
     late: Option<Duration>,
 ) -> Option<How> {
     let plain = How::PLAIN.into_iter().find(|how| how.name() == name);

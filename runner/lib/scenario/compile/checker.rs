@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use sim_core::time::{Duration, Time};
+use sim_yaml::{Node, Value};
 
 use crate::scenario::de::{At, OneOrMore};
 use crate::scenario::error::Problem;
@@ -192,6 +193,12 @@ pub(super) fn section<T>(field: &Maybe<T>) -> Option<&T> {
 /// The position of a value, if it is given.
 pub(super) fn span<T>(field: &Maybe<T>) -> Option<Range<usize>> {
     field.as_ref().map(|at: &At<T>| at.span.clone())
+}
+
+/// The position of a key's value, if it is given: `~` stands for none.
+pub(super) fn span_of(map: &Node, key: &str) -> Option<Range<usize>> {
+    let node = map.get(key).filter(|node| node.value != Value::Null || node.span.is_empty())?;
+    Some(node.span.clone())
 }
 
 /// 100 years: sums of a few such lengths fit into 64 bits of nanoseconds.

@@ -7,13 +7,14 @@
 use std::ops::Range;
 
 use sim_core::check::builtin;
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::fault::{Family, Fault, Outage, Targets};
 use sim_core::id::{NodeId, Seat};
 use sim_core::time::Time;
 use sim_core::world::{Endpoint, World};
 
 use super::checker::{Checker, section};
 use super::roles::Roles;
+use super::timeline::{Change, changes};
 use crate::scenario::Expect;
 use crate::scenario::de::At;
 use crate::scenario::schema::{Document, ScriptLine};
@@ -86,7 +87,7 @@ fn may_change_members(words: &Vocabulary, document: &Document, world: &World) ->
         lines.iter().filter_map(|line| line.value.as_ref()?.task.as_ref()?.value.as_deref());
     let mix = section(&document.clients).and_then(|clients| section(&clients.mix));
     let mix = mix.into_iter().flat_map(|mix| &mix.0).filter_map(|(name, _)| name.value.as_deref());
-    let leaves = |fault: &Fault| matches!(fault.kind, FaultKind::Leave { .. });
+    let leaves = |fault: &Fault| fault.kind.family() == Family::Leave;
     !world.late.is_empty() || world.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
 }
 
@@ -131,70 +132,38 @@ impl Plan<'_> {
     /// The groups of nodes that are up and connected, after all faults of this instant.
     fn groups(&self, time: Time) -> Vec<Vec<NodeId>> {
         let mut state = State { up: vec![true; self.world.nodes as usize], apart: Vec::new() };
-        for change in changes(&self.world.faults, time) {
-            state.apply(&change);
+        for change in changes(&self.world.faults).iter().take_while(|change| change.time <= time) {
+            state.apply(change);
         }
         state.groups()
     }
 }
 
-/// The beginning or end of a fault.
-struct Change<'a> {
-    time: Time,
-    begins: bool,
-    number: usize,
-    fault: &'a Fault,
-}
-
-fn changes(faults: &[Fault], until: Time) -> Vec<Change<'_>> {
-    let mut changes = Vec::new();
-    for (number, fault) in faults.iter().enumerate() {
-        changes.push(Change { time: fault.at, begins: true, number, fault });
-        changes.extend(fault.until.map(|time| Change { time, begins: false, number, fault }));
-    }
-    changes.retain(|change| change.time <= until);
-    changes.sort_by_key(|change| (change.time, change.begins));
-    changes
-}
-
-/// The nodes that are up, and the faults that separate nodes, each with its number.
+/// The nodes that are up, and the links that faults close, each with the number of its fault.
 struct State<'a> {
     up: Vec<bool>,
-    apart: Vec<(usize, &'a FaultKind)>,
+    apart: Vec<(usize, Targets<'a>)>,
 }
 
 impl<'a> State<'a> {
     fn apply(&mut self, change: &Change<'a>) {
-        let begins = change.begins;
-        let lasts = change.fault.until.is_some();
-        match &change.fault.kind {
-            kind @ (FaultKind::Partition { .. }
-            | FaultKind::Cut { .. }
-            | FaultKind::Clog { .. }) => {
-                self.apart.retain(|(number, _)| *number != change.number);
-                self.apart.extend(begins.then_some((change.number, kind)));
+        let Change { begins, number, fault: Fault { until, kind, .. }, .. } = *change;
+        match (kind.family(), kind.targets()) {
+            (Family::Heal, _) => self.apart.clear(),
+            // A bad link still connects.
+            (Family::Link, _) => {}
+            (_, links @ (Targets::Sides(_) | Targets::Link { .. })) => {
+                self.apart.retain(|(known, _)| *known != number);
+                self.apart.extend(begins.then_some((number, links)));
             }
-            FaultKind::Heal => self.apart.clear(),
-            FaultKind::Crash { seats, .. } | FaultKind::Pause { seats } => self.set(seats, !begins),
-            FaultKind::Restart { seats } | FaultKind::Resume { seats } => self.set(seats, true),
-            FaultKind::Upgrade { seat, .. } => self.set(&[*seat], !(begins && lasts)),
-            // Nodes that start later or leave skip this check. A bad link still connects, a failing disk stops only a
-            // node that writes, and a Byzantine node may answer.
-            FaultKind::Start { .. }
-            | FaultKind::Leave { .. }
-            | FaultKind::Link { .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::ClockStops { .. }
-            | FaultKind::Buggify { .. }
-            | FaultKind::Disk { .. }
-            | FaultKind::Corrupt { .. } => {}
-        }
-    }
-
-    fn set(&mut self, seats: &[Seat], up: bool) {
-        for seat in seats {
-            if let Some(state) = self.up.get_mut(seat.index()) {
-                *state = up;
+            (family, _) => {
+                let Some(outage) = family.outage() else { return };
+                let is_over_at_once = family == Family::Upgrade && until.is_none();
+                for seat in kind.seats() {
+                    if let Some(up) = self.up.get_mut(seat.index()) {
+                        *up = outage == Outage::Ends || !begins || is_over_at_once;
+                    }
+                }
             }
         }
     }
@@ -239,13 +208,12 @@ impl<'a> State<'a> {
 
     fn passes(&self, from: Seat, to: Seat) -> bool {
         let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
-        !self.apart.iter().any(|(_, kind)| match kind {
-            FaultKind::Partition { groups } => {
-                let side = |end| groups.iter().position(|group| group.contains(end));
+        !self.apart.iter().any(|(_, links)| match links {
+            Targets::Sides(sides) => {
+                let side = |end| sides.iter().position(|side| side.contains(end));
                 side(&from).zip(side(&to)).is_some_and(|(one, other)| one != other)
             }
-            FaultKind::Cut { from: senders, to: receivers }
-            | FaultKind::Clog { from: senders, to: receivers } => {
+            Targets::Link { from: senders, to: receivers } => {
                 senders.contains(&from) && receivers.contains(&to)
             }
             _ => false,

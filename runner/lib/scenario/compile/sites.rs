@@ -1,21 +1,9 @@
 //! The sites of `buggify`, where a protocol can do something that is allowed but unlikely.
 
-use sim_core::fault::FaultKind;
-
 use super::checker::Checker;
 use crate::scenario::de::{At, OneOrMore};
-use crate::scenario::remedy::{Remedy, cut_entry, meant, remove, write};
+use crate::scenario::remedy::{Remedy, meant, remove, write};
 use crate::scenario::schema::{Maybe, SwarmFaults};
-
-/// One fault for each site that a scenario arms.
-pub(super) fn armed(
-    check: &mut Checker<'_>,
-    sites: &[&'static str],
-    field: &Maybe<OneOrMore<At<String>>>,
-) -> Vec<FaultKind> {
-    let named = named(check, sites, field, cut_entry());
-    named.into_iter().map(|site| FaultKind::Buggify { site }).collect()
-}
 
 /// The sites that a swarm may arm: those that are named, or `all`.
 pub(super) fn drawn(
@@ -31,7 +19,8 @@ pub(super) fn drawn(
     if all { sites.to_vec() } else { named(check, sites, &faults.buggify, remove("buggify")) }
 }
 
-fn named(
+/// The sites that are named. `without` is the remedy where the protocol has none.
+pub(super) fn named(
     check: &mut Checker<'_>,
     sites: &[&'static str],
     field: &Maybe<OneOrMore<At<String>>>,

@@ -6,8 +6,9 @@ use sim_core::swarm::{
 };
 use sim_core::time::{Duration, Time};
 use sim_core::units::Between;
+use sim_yaml::Node;
 
-use super::checker::{Checker, given, section};
+use super::checker::{Checker, given, section, span_of};
 use super::disks;
 use crate::scenario::de::{At, OneOrMore};
 use crate::scenario::remedy::{meant, remove_at, set, set_at, write};
@@ -15,10 +16,11 @@ use crate::scenario::schema::{
     Document, Maybe, SwarmClients, SwarmCrash, SwarmFaults, SwarmPartition, SwarmPause,
     SwarmPriorities, SwarmSpec,
 };
+use crate::scenario::shape::keys_of;
 
 pub(super) fn swarm(
     check: &mut Checker<'_>,
-    document: &Document,
+    (tree, document): (&Node, &Document),
     corrupt: Option<Liars>,
     chaos: Option<Time>,
 ) -> Option<Swarm> {
@@ -60,7 +62,7 @@ pub(super) fn swarm(
         excess: given(&spec.beyond_budget).unwrap_or(Chance::NEVER),
         chaos,
     };
-    if draws_nothing(spec, faults) {
+    if draws_nothing(spec, tree) {
         let help = set("network", "{ loss: 0%..20% }");
         let help = help.or("name ranges of node_count, disk, clock, clients or faults");
         check.error(&at.span, "this swarm has nothing to draw", help);
@@ -83,18 +85,10 @@ fn keep_each(check: &mut Checker<'_>, at: &At<SwarmSpec>, spec: &SwarmSpec) -> C
     given(&spec.keep_each).unwrap_or(Chance::ALWAYS)
 }
 
-fn draws_nothing(spec: &SwarmSpec, faults: Option<&SwarmFaults>) -> bool {
-    let faults_too = faults.is_none_or(|faults| {
-        faults.partition.is_none()
-            && faults.crash.is_none()
-            && faults.pause.is_none()
-            && faults.clog.is_none()
-            && faults.clock_stops.is_none()
-            && faults.buggify.is_none()
-            && disks::are_healthy(faults)
-            && faults.corrupt.is_none()
-            && faults.traps.is_none()
-    });
+fn draws_nothing(spec: &SwarmSpec, tree: &Node) -> bool {
+    let faults = tree.get("swarm").and_then(|swarm| swarm.get("faults"));
+    let is_given = |key| faults.is_some_and(|faults| span_of(faults, key).is_some());
+    let faults_too = !keys_of::<SwarmFaults>().any(is_given);
     let strengths = spec.node_count.is_none()
         && spec.network.is_none()
         && spec.disk.is_none()

@@ -1,14 +1,12 @@
 //! Triggered faults, which wait for the protocol to do something: their triggers, times and effects.
 
-use std::ops::Range;
-
 use sim_core::chance::{Chance, Delay};
-use sim_core::fault::{Family, FaultKind};
+use sim_core::fault::FaultKind;
 use sim_core::protocol::Kind;
 use sim_core::schedule::StepName;
 use sim_core::swarm::Traps;
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{Blow, MOST_TIMES, Tampering, Trap, Trigger};
+use sim_core::trap::{Blow, MOST_TIMES, Trap, Trigger};
 
 use super::checker::{
     COUNTS_FROM_THE_BEGINNING, Checker, LONGEST, LONGEST_TEXT, given, section, span,
@@ -16,42 +14,52 @@ use super::checker::{
 use super::faults::at_a_time;
 use super::{schedule, swarm};
 use crate::scenario::de::At;
-use crate::scenario::remedy::{Remedy, cut_entry, limit, meant, remove, set, write};
-use crate::scenario::schema::{FaultSpec, Maybe, SwarmFaults, SwarmTraps, TriggerSpec};
+use crate::scenario::fault_spec::{FaultSpec, Named};
+use crate::scenario::remedy::{Remedy, limit, meant, remove, set, write};
+use crate::scenario::schema::{FaultKeys, Maybe, SwarmFaults, SwarmTraps, TriggerSpec};
 use crate::scenario::vocabulary::Vocabulary;
 
 /// The trap of a fault with `when`; the caller adds its effect.
 pub(super) fn trap(
     check: &mut Checker<'_>,
     words: &Vocabulary,
-    (family, kind_at): (Family, &Range<usize>),
-    (fault, spec): (&At<FaultSpec>, &FaultSpec),
+    named: &Named,
+    (fault, keys): (&At<FaultSpec>, &FaultKeys),
     end: Time,
 ) -> Option<Trap> {
-    let at = spec.when.as_ref()?;
+    if let Some(span) = span(&keys.regardless) {
+        let help = remove("regardless").because("a fault with `when` may always overlap others");
+        check.warn(&span, "`regardless` has no effect beside `when`", help);
+    }
+    let (kind, at) = (named.kind, keys.when.as_ref()?);
     let when = at.value.as_ref()?;
-    for (key, span) in [("at", span(&spec.at)), ("until", span(&spec.until))] {
+    for (key, span) in [("at", span(&keys.at)), ("until", span(&keys.until))] {
         if let Some(span) = span {
             let what = format!("a fault with `when` has no `{key}`");
             let help = "its trigger begins it, and `lasting: 50ms..400ms` ends it";
             check.error(&span, what, remove(key).because(help));
         }
     }
-    check_kind(check, family, kind_at);
-    if let Some(span) = span(&spec.lasting).filter(|_| !lasts(family)) {
-        let what = format!("a {} has no `lasting`", family.name());
+    if !kind.family.may_wait() {
+        let what = format!("`{}` does not support `when`", kind.key);
+        check.error(&named.span, what, at_a_time("2s"));
+    }
+    if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
+        let what = format!("{} has no `lasting`", kind.one());
         check.error(&span, what, remove("lasting").because("it happens at an instant"));
     }
     let trigger = trigger(check, words, at, when);
-    check_tampering(check, words, (family, kind_at), when, spec);
+    if kind.tampers() {
+        check_tampering(check, words, named, when);
+    }
     let nth = nth(check, when);
     let chance = chance(check, when);
     let times = times(check, when);
     let (from, until) = window(check, fault, when, end)?;
     let rest = check.length(&when.every).unwrap_or(Duration::ZERO);
-    let (after, lasting) = (within_reach(check, &when.after), within_reach(check, &spec.lasting));
+    let (after, lasting) = (within_reach(check, &when.after), within_reach(check, &keys.lasting));
     let after = after.unwrap_or(Delay::NONE);
-    warn_if_cut_short(check, when, (from, until), after, (&spec.lasting, lasting));
+    warn_if_cut_short(check, when, (from, until), after, (&keys.lasting, lasting));
     // The caller replaces the effect.
     let blow = Blow::CutStep;
     Some(Trap { when: trigger?, nth, from, until, chance, times, rest, after, lasting, blow })
@@ -124,68 +132,6 @@ fn moments_of(check: &mut Checker<'_>, words: &Vocabulary, name: &At<String>) ->
 /// The name that stands for every kind of message.
 const MESSAGES: &str = "messages";
 
-/// The effect on the message, for a drop, delay or copy.
-pub(super) fn tampering(check: &mut Checker<'_>, spec: &FaultSpec) -> Option<Tampering> {
-    if let Some(drop) = &spec.drop {
-        if drop.value == Some(false) {
-            check.error(&drop.span, "this does nothing", write("true").or(cut_entry()));
-        }
-        return drop.value.filter(|drop| *drop).map(|_| Tampering::Drop);
-    }
-    let delay = within_reach(check, &spec.delay).map(Tampering::Delay);
-    delay.or_else(|| within_reach(check, &spec.copy).map(Tampering::Copy))
-}
-
-/// A crash during the step that triggers it, if `mid_step` is set.
-pub(super) fn cuts_the_step(
-    check: &mut Checker<'_>,
-    spec: &FaultSpec,
-    kind: &FaultKind,
-) -> Option<Blow> {
-    let FaultKind::Crash { seats, mid_step: true } = kind else { return None };
-    if let Some(at) = spec.crash.as_ref().filter(|_| seats[..] != [sim_core::trap::IT]) {
-        let what = "only the node that triggers the crash can crash during that step";
-        check.error(&at.span, what, set("crash", "it").or(remove("mid_step")));
-    }
-    if let Some(after) = spec.when.as_ref().and_then(|when| span(&when.value.as_ref()?.after)) {
-        let what = "a crash during the step that triggers it has no `after`";
-        check.error(&after, what, remove("after").or(remove("mid_step")));
-    }
-    Some(Blow::CutStep)
-}
-
-/// Whether a fault of this family goes on for a while.
-const fn lasts(family: Family) -> bool {
-    matches!(
-        family,
-        Family::Partition
-            | Family::Cut
-            | Family::Clog
-            | Family::Link
-            | Family::Crash
-            | Family::Pause
-            | Family::ClockStops
-            | Family::DiskFails
-            | Family::DiskFull
-            | Family::DiskSlow
-    )
-}
-
-/// Whether a fault of this family can be triggered, by an action or a role of a node.
-pub(super) const fn may_wait(family: Family) -> bool {
-    !matches!(
-        family,
-        Family::Restart
-            | Family::Resume
-            | Family::Upgrade
-            | Family::Start
-            | Family::Leave
-            | Family::Corrupt
-            | Family::Buggify
-            | Family::Heal
-    )
-}
-
 /// The trap of a fault that names a role. It strikes the node that has the role at that time, or else the next to take
 /// it while the fault would last; within a second if the fault has no end.
 pub(super) fn of_who_has(
@@ -201,40 +147,19 @@ pub(super) fn of_who_has(
     Trap { nth: Some(0), from: at, times: 1, lasting, ..trap }
 }
 
-fn check_kind(check: &mut Checker<'_>, family: Family, at: &Range<usize>) {
-    if !may_wait(family) {
-        let what = format!("`{}` does not support `when`", family.name());
-        check.error(at, what, at_a_time("2s"));
-    }
-}
-
 /// The third message of a kind.
 pub(super) fn a_message(words: &Vocabulary) -> Remedy {
     let message = words.messages.first().copied().unwrap_or("…");
     set("when", format!("{{ message: {message}, nth: 3 }}"))
 }
 
-fn check_tampering(
-    check: &mut Checker<'_>,
-    words: &Vocabulary,
-    (family, kind_at): (Family, &Range<usize>),
-    when: &TriggerSpec,
-    spec: &FaultSpec,
-) {
-    if !matches!(family, Family::Drop | Family::Delay | Family::Copy) {
-        return;
-    }
+fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, when: &TriggerSpec) {
     if when.message.is_none() {
-        let what = format!("`{}` needs a message", family.name());
-        check.error(kind_at, what, a_message(words));
+        check.error(&named.span, format!("`{}` needs a message", named.kind.key), a_message(words));
     }
     if let Some(span) = span(&when.after) {
-        let what = format!("a {} has no `after`", family.name());
+        let what = format!("{} has no `after`", named.kind.one());
         check.error(&span, what, remove("after").because("it changes the message itself"));
-    }
-    if let Some(span) = span(&spec.mid_step) {
-        let help = remove("mid_step").because("only a crash has it");
-        check.error(&span, format!("a {} has no `mid_step`", family.name()), help);
     }
 }
 
@@ -368,7 +293,7 @@ fn warn_if_cut_short(
     }
 }
 
-fn within_reach(check: &mut Checker<'_>, field: &Maybe<Delay>) -> Option<Delay> {
+pub(super) fn within_reach(check: &mut Checker<'_>, field: &Maybe<Delay>) -> Option<Delay> {
     let delay = given(field)?;
     if let Some(at) = field.as_ref().filter(|_| delay.longest() > LONGEST) {
         check.error(&at.span, "this takes too long", limit(LONGEST_TEXT));

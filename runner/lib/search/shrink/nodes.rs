@@ -6,6 +6,7 @@ use sim_core::Duration;
 use sim_core::id::Endpoint;
 use sim_yaml::{Node, Value, map, scalar};
 
+use crate::scenario::{Kind, Operand};
 use crate::text::names::Names;
 
 use super::draft::Draft;
@@ -121,17 +122,13 @@ fn without(entry: &Node, name: &str, is_fault: bool) -> Option<Node> {
     let Value::Map(entries) = &mut left.value else { return Some(left) };
     for (key, value) in entries {
         let Some(text) = value.text() else { continue };
-        let changed = match key.text().unwrap_or_default() {
-            "partition" => sides(text, name),
-            "cut" | "clog" | "link" if text != "all" => arrow(text, name),
-            "crash" | "restart" | "upgrade" | "pause" | "resume" | "start" | "leave" | "jump"
-            | "clock_stops" | "disk_fails" | "disk_full" | "disk_slow" | "disk_rots"
-            | "disk_forgets" | "corrupt" | "towards"
-                if is_fault =>
-            {
-                names(text, name)
-            }
-            "message" | "choice" | "sync" | "left" | "crash" if mentions(text, name) => None,
+        let key = key.text().unwrap_or_default();
+        let operand = Kind::called(key).filter(|_| is_fault).map(|kind| kind.operand);
+        let changed = match (operand, key) {
+            (Some(Operand::Sides), _) => sides(text, name),
+            (Some(Operand::Link), _) if text != "all" => arrow(text, name),
+            (Some(Operand::Nodes), _) | (_, "towards") => names(text, name),
+            (_, "message" | "choice" | "sync" | "left" | "crash") if mentions(text, name) => None,
             _ => continue,
         };
         *value = scalar(changed?);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde::Serialize;
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::world::Endpoint;
 
 use crate::record::chronicle::{Chronicle, EventId, What};
@@ -58,14 +58,10 @@ fn ends(fault: &Fault, what: &What) -> bool {
             (FaultKind::Pause { seats }, FaultKind::Resume { seats: awake }) => {
                 seats.iter().all(|seat| awake.contains(seat))
             }
-            (
-                FaultKind::Pause { .. }
-                | FaultKind::ClockStops { .. }
-                | FaultKind::Buggify { .. }
-                | FaultKind::Disk { .. },
-                _,
-            ) => false,
-            (_, other) => *other == FaultKind::Heal,
+            (kind, FaultKind::Heal) => {
+                matches!(kind.targets(), Targets::Sides(_) | Targets::Link { .. })
+            }
+            _ => false,
         },
         _ => false,
     }
@@ -82,22 +78,14 @@ fn first(
 }
 
 fn groups(chronicle: &Chronicle, fault: &Fault) -> Vec<Vec<usize>> {
-    let seats = |seats: &[sim_core::Seat]| -> Vec<Endpoint> {
-        seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
-    };
-    let groups: Vec<Vec<Endpoint>> = match &fault.kind {
-        FaultKind::Partition { groups } => groups.clone(),
-        FaultKind::Cut { from, to }
-        | FaultKind::Clog { from, to }
-        | FaultKind::Link { from, to, .. } => {
+    let groups: Vec<Vec<Endpoint>> = match fault.kind.targets() {
+        Targets::Sides(sides) => sides.to_vec(),
+        Targets::Link { from, to } => {
             let both: BTreeSet<Endpoint> = from.iter().chain(to).copied().collect();
             vec![both.into_iter().collect()]
         }
-        FaultKind::Pause { seats: some }
-        | FaultKind::ClockStops { seats: some }
-        | FaultKind::Disk { seats: some, .. }
-        | FaultKind::Corrupt { seats: some, .. } => vec![seats(some)],
-        _ => Vec::new(),
+        Targets::Nodes(seats) => vec![seats.iter().copied().map(Endpoint::Seat).collect()],
+        Targets::Site(_) | Targets::All => Vec::new(),
     };
     let places =
         |group: Vec<Endpoint>| group.into_iter().filter_map(|end| chronicle.index(end)).collect();

@@ -1,0 +1,112 @@
+//! An entry of `faults`, as written. The table of kinds gives the keys of the kinds, and the type of each value.
+
+use std::fmt;
+use std::ops::Range;
+use std::sync::LazyLock;
+
+use serde::de::value::MapAccessDeserializer;
+use serde::de::{Deserialize, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
+use sim_core::chance::Delay;
+
+use super::compile::{KINDS, Kind, Operand};
+use super::de::{At, OneOrMore};
+use super::schema::{All, Arrow, FaultKeys, Maybe, NodeList, Sides};
+use super::shape::keys_of;
+
+/// A fault: exactly one kind, and the keys that belong to it.
+pub(super) struct FaultSpec {
+    /// In the order of the file.
+    pub(super) kinds: Vec<Named>,
+    pub(super) keys: FaultKeys,
+}
+
+/// A kind that an entry names, with its value and the position of that.
+pub(super) struct Named {
+    pub(super) kind: &'static Kind,
+    pub(super) span: Range<usize>,
+    pub(super) value: Given,
+}
+
+/// The value of an [`Operand`].
+pub(super) enum Given {
+    Sides(Maybe<Sides>),
+    Link(Maybe<Arrow>),
+    Nodes(Maybe<NodeList>),
+    Sites(Maybe<OneOrMore<At<String>>>),
+    All,
+    Truth(Maybe<bool>),
+    Length(Maybe<Delay>),
+}
+
+impl<'de> Deserialize<'de> for FaultSpec {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        static KEYS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+            KINDS.iter().map(|kind| kind.key).chain(keys_of::<FaultKeys>()).collect()
+        });
+        deserializer.deserialize_struct("FaultSpec", &KEYS, FaultVisitor)
+    }
+}
+
+struct FaultVisitor;
+
+impl<'de> Visitor<'de> for FaultVisitor {
+    type Value = FaultSpec;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a map of keys and values")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<FaultSpec, A::Error> {
+        let mut map = WithoutKinds { map, kinds: Vec::new() };
+        let keys = FaultKeys::deserialize(MapAccessDeserializer::new(&mut map))?;
+        Ok(FaultSpec { kinds: map.kinds, keys })
+    }
+}
+
+/// A map that keeps the kinds, and passes the other keys on.
+struct WithoutKinds<A> {
+    map: A,
+    kinds: Vec<Named>,
+}
+
+impl<'de, A: MapAccess<'de>> WithoutKinds<A> {
+    fn keep<T: Deserialize<'de>>(
+        &mut self,
+        kind: &'static Kind,
+        given: fn(Maybe<T>) -> Given,
+    ) -> Result<(), A::Error> {
+        if let Some(at) = self.map.next_value::<Maybe<T>>()? {
+            self.kinds.push(Named { kind, span: at.span.clone(), value: given(Some(at)) });
+        }
+        Ok(())
+    }
+}
+
+impl<'de, A: MapAccess<'de>> MapAccess<'de> for WithoutKinds<A> {
+    type Error = A::Error;
+
+    fn next_key_seed<K: DeserializeSeed<'de>>(
+        &mut self,
+        seed: K,
+    ) -> Result<Option<K::Value>, A::Error> {
+        while let Some(key) = self.map.next_key::<String>()? {
+            let Some(kind) = Kind::called(&key) else {
+                return seed.deserialize(key.into_deserializer()).map(Some);
+            };
+            match kind.operand {
+                Operand::Sides => self.keep(kind, Given::Sides),
+                Operand::Link => self.keep(kind, Given::Link),
+                Operand::Nodes => self.keep(kind, Given::Nodes),
+                Operand::Sites => self.keep(kind, Given::Sites),
+                Operand::All => self.keep::<All>(kind, |_| Given::All),
+                Operand::Truth => self.keep(kind, Given::Truth),
+                Operand::Length => self.keep(kind, Given::Length),
+            }?;
+        }
+        Ok(None)
+    }
+
+    fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, A::Error> {
+        self.map.next_value_seed(seed)
+    }
+}
