@@ -6,7 +6,6 @@ mod byzantine;
 mod checker;
 mod clients;
 mod config;
-mod disks;
 mod doubtful;
 mod expect;
 mod explore;

@@ -31,28 +31,25 @@ pub(crate) fn explicit(
 ) -> String {
     let tree = yaml::parse(text).expect("it was read before");
     let drawn_config = Knobs::of(&tree).drawn(seed);
-    let Value::Map(entries) = tree.value else { panic!("a scenario is a map") };
-    let mut made = Made { entries, names, world };
+    let mut made = Made { tree, names, world };
     let about = made.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
     made.set("about", about);
     made.nodes(&Keys::new(seed));
     if made.get("swarm").is_some() {
-        made.remove("swarm");
+        made.set("swarm", None);
         if !drawn_config.entries().is_empty() {
             made.set("config", Some(merged(made.get("config"), &drawn_config)));
         }
         made.set("disk", Some(disk(world)));
         made.end_waiting();
-        made.faults(&drawn(base, world));
-        made.traps(&world.traps[base.traps.len()..], facts.messages);
+        made.faults(&drawn(base, world), &world.traps[base.traps.len()..], facts.messages);
         made.workload(base, facts.operations);
         made.core();
         made.deadlines();
     }
-    made.remove("clock");
-    made.remove("explore");
-    made.remove("matrix");
-    made.remove("measure");
+    for key in ["clock", "explore", "matrix", "measure"] {
+        made.set(key, None);
+    }
     made.schedule(decisions);
     let lasting = world.end.since(Time::ZERO).to_string();
     let seeds = match seed.checked_add(1) {
@@ -64,23 +61,17 @@ pub(crate) fn explicit(
     let run = run.into_iter().flatten().chain([("seeds", scalar(seeds))]);
     made.set("run", Some(map(run)));
     made.expect();
-    made.entries.sort_by_key(|(key, _)| place(key));
-    document(&made.entries)
+    let mut entries = made.tree.entries().to_vec();
+    entries.sort_by_key(|(key, _)| place(key));
+    document(&entries)
 }
 
 /// The faults of a run, as entries of a scenario.
 pub(crate) fn spelt_faults(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node> {
-    let made = Made { entries: Vec::new(), names, world };
-    let regardless = |fault: &Fault| {
-        let strikes = !outages(fault).is_empty();
-        strikes.then(|| (scalar("regardless"), scalar("true")))
-    };
+    let made = Made { tree: map([]), names, world };
     let spell = |fault: &Fault| {
         let mut node = made.fault(fault);
-        if let Value::Map(entries) = &mut node.value {
-            entries.retain(|(key, _)| key.text() != Some("regardless"));
-            entries.extend(regardless(fault));
-        }
+        node.set("regardless", (!outages(fault).is_empty()).then(|| scalar("true")));
         node
     };
     faults.iter().map(spell).collect()
@@ -100,21 +91,18 @@ const ORDER: [&str; 18] = [
 /// Lets the outages among these faults strike a node that another fault may have struck already.
 pub(super) fn let_outages_meet(faults: &mut [Node]) {
     for fault in faults {
-        let Value::Map(entries) = &mut fault.value else { continue };
-        let is_one = |(key, _): &(Node, Node)| {
-            key.text().and_then(Kind::called).is_some_and(|kind| kind.family.outage().is_some())
-        };
+        let mut kinds = fault.entries().iter().filter_map(|(key, _)| Kind::called(key.text()?));
         // A fault with `when` strikes regardless.
-        let said = |(key, _): &(Node, Node)| matches!(key.text(), Some("regardless" | "when"));
-        if entries.iter().any(is_one) && !entries.iter().any(said) {
-            entries.push((scalar("regardless"), scalar("true")));
+        let is_said = fault.get("regardless").or_else(|| fault.get("when")).is_some();
+        if kinds.any(|kind| kind.family.outage().is_some()) && !is_said {
+            fault.set("regardless", Some(scalar("true")));
         }
     }
 }
 
 /// A scenario under construction.
 struct Made<'a> {
-    entries: Vec<(Node, Node)>,
+    tree: Node,
     names: &'a Names,
     world: &'a World,
 }
@@ -124,24 +112,21 @@ type Said = (&'static str, Node);
 
 impl Made<'_> {
     fn get(&self, key: &str) -> Option<&Node> {
-        self.entries.iter().find(|(known, _)| known.text() == Some(key)).map(|(_, value)| value)
-    }
-
-    fn remove(&mut self, key: &str) {
-        self.entries.retain(|(known, _)| known.text() != Some(key));
+        self.tree.get(key)
     }
 
     fn set(&mut self, key: &str, value: Option<Node>) {
-        self.remove(key);
-        self.entries.extend(value.map(|value| (scalar(key), value)));
+        self.tree.set(key, value);
+    }
+
+    /// The entries of a list.
+    fn written(&self, key: &str) -> Vec<Node> {
+        self.get(key).map_or(&[][..], Node::items).to_vec()
     }
 
     /// Names all nodes, each with its clock if the seed drew an error for it.
     fn nodes(&mut self, keys: &Keys) {
-        let written = match self.get("nodes").map(|nodes| &nodes.value) {
-            Some(Value::List(nodes)) => nodes.clone(),
-            _ => Vec::new(),
-        };
+        let written = self.written("nodes");
         let nodes = (0..self.world.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
             // A node that names its role may have another number than its place in the list.
@@ -176,10 +161,7 @@ impl Made<'_> {
     }
 
     fn schedule(&mut self, decisions: &[Entry]) {
-        let mut schedule = match self.get("schedule").map(|schedule| &schedule.value) {
-            Some(Value::List(written)) => written.clone(),
-            _ => Vec::new(),
-        };
+        let mut schedule = self.written("schedule");
         let entry =
             |entry: &Entry| map(entry.iter().map(|(key, value)| (*key, scalar(value.as_str()))));
         schedule.extend(decisions.iter().map(entry));
@@ -188,51 +170,35 @@ impl Made<'_> {
 
     /// Removes the expectations that only a sweep can meet.
     fn expect(&mut self) {
-        let Some(expect) = self.entries.iter_mut().find(|(key, _)| key.text() == Some("expect"))
-        else {
-            return;
-        };
-        if let Value::Map(entries) = &mut expect.1.value
+        if let Some(Node { value: Value::Map(entries), .. }) = self.tree.get_mut("expect")
             && entries.iter().any(|(key, _)| !is_counted(key.text()))
         {
             entries.retain(|(key, _)| !is_counted(key.text()));
         }
     }
 
-    fn written_faults(&self) -> Vec<Node> {
-        match self.get("faults").map(|faults| &faults.value) {
-            Some(Value::List(written)) => written.clone(),
-            _ => Vec::new(),
-        }
-    }
-
-    /// The planned faults as they are written, followed by the drawn ones.
-    fn faults(&mut self, drawn: &[&Fault]) {
-        let mut faults = self.written_faults();
+    /// The planned faults as they are written, followed by the drawn faults and the drawn traps.
+    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], messages: &[&str]) {
+        let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
             let_outages_meet(&mut faults);
         }
         faults.extend(drawn.iter().map(|fault| self.fault(fault)));
+        faults.extend(traps.iter().map(|trap| self.trap(trap, messages)));
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 
     /// Ends triggered faults with the chaos: without a swarm they would go on until the end of the run.
     fn end_waiting(&mut self) {
         let chaos = self.get("run").and_then(|run| run.get("chaos")).cloned();
-        let faults = self.entries.iter_mut().find(|(key, _)| key.text() == Some("faults"));
-        let Some((_, Node { value: Value::List(faults), .. })) = faults else { return };
+        let Some(Node { value: Value::List(faults), .. }) = self.tree.get_mut("faults") else {
+            return;
+        };
         for when in faults.iter_mut().filter_map(|fault| fault.get_mut("when")) {
             if when.get("until").is_none() {
                 when.set("until", chaos.clone());
             }
         }
-    }
-
-    /// The traps that this seed drew.
-    fn traps(&mut self, traps: &[Trap], messages: &[&str]) {
-        let mut faults = self.written_faults();
-        faults.extend(traps.iter().map(|trap| self.trap(trap, messages)));
-        self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 
     fn trap(&self, trap: &Trap, messages: &[&str]) -> Node {
@@ -299,8 +265,7 @@ impl Made<'_> {
     /// Extends the goals' times: without a swarm they count from the last fault, and not from the end of the chaos.
     fn deadlines(&mut self) {
         let more = self.world.calm_from().since(self.world.last_fault());
-        let expect = self.entries.iter_mut().find(|(key, _)| key.text() == Some("expect"));
-        let goals = expect.and_then(|(_, expect)| expect.get_mut("eventually"));
+        let goals = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
         let Some(Node { value: Value::Map(goals), .. }) = goals else { return };
         for (_, within) in goals {
             let length: Option<Duration> = within.text().and_then(|text| text.parse().ok());

@@ -292,7 +292,7 @@ pub(super) struct SwarmTraps {
     pub(super) lasting: Maybe<Between<Duration>>,
 }
 
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmFaults {
     pub(super) partition: Maybe<SwarmPartition>,

@@ -2,19 +2,18 @@
 
 use sim_core::chance::Chance;
 use sim_core::swarm::{
-    Aim, AtMost, Clogs, Liars, Outages, Partitions, Priorities, Shape, Span, Swarm,
+    Aim, AtMost, Clogs, Decay, Disks, Liars, Outages, Partitions, Priorities, Shape, Span, Swarm,
 };
 use sim_core::time::{Duration, Time};
 use sim_core::units::Between;
 use sim_yaml::Node;
 
 use super::checker::{Checker, given, section, span_of};
-use super::disks;
 use crate::scenario::de::{At, OneOrMore};
 use crate::scenario::remedy::{meant, remove_at, set, set_at, write};
 use crate::scenario::schema::{
-    Document, Maybe, SwarmClients, SwarmCrash, SwarmFaults, SwarmPartition, SwarmPause,
-    SwarmPriorities, SwarmSpec,
+    Document, Maybe, SwarmClients, SwarmDecay, SwarmDisk, SwarmFaults, SwarmPause, SwarmPriorities,
+    SwarmSpec,
 };
 use crate::scenario::shape::keys_of;
 
@@ -28,7 +27,8 @@ pub(super) fn swarm(
     let spec = at.value.as_ref()?;
     let keep_each = keep_each(check, at, spec);
     let network = section(&spec.network);
-    let faults = section(&spec.faults);
+    let none = SwarmFaults::default();
+    let faults = section(&spec.faults).unwrap_or(&none);
     let clock = section(&spec.clock);
     let chaos = chaos.unwrap_or(Time::ZERO);
     let sizes = section(&spec.node_count).map_or(&[][..], |counts| &counts.0);
@@ -44,13 +44,12 @@ pub(super) fn swarm(
         drift_ppm: clock
             .and_then(|clock| given(&clock.drift))
             .map(|drift| (drift.from.0, drift.to.0)),
-        partition: faults.and_then(|faults| partitions(check, faults, chaos)),
-        crash: faults.and_then(|faults| crashes(check, faults, chaos)),
-        pause: faults.and_then(|faults| outages(check, "pause", &faults.pause, chaos)),
-        clog: faults.and_then(|faults| clogs(check, faults, chaos)),
-        clock_stops: faults
-            .and_then(|faults| outages(check, "clock_stops", &faults.clock_stops, chaos)),
-        disks: disks::drawn(check, section(&spec.disk), faults, chaos),
+        partition: partitions(check, faults, chaos),
+        crash: crashes(check, faults, chaos),
+        pause: pauses(check, "pause", &faults.pause, chaos),
+        clog: clogs(check, faults, chaos),
+        clock_stops: pauses(check, "clock_stops", &faults.clock_stops, chaos),
+        disks: disks(check, section(&spec.disk), faults, chaos),
         corrupt,
         traps: None,
         priorities: section(&spec.priorities).and_then(|it| priorities(check, spec, it)),
@@ -104,29 +103,33 @@ fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Opt
     let at = faults.partition.as_ref()?;
     let spec = at.value.as_ref()?;
     let rhythm = rhythm(check, "partition", at, (&spec.every, &spec.lasting), chaos);
-    let shapes = shapes(check, at, spec);
+    if spec.shape.is_none() {
+        check.error(&at.span, "`partition` lacks `shape`", set("shape", listed(&Shape::ALL)));
+    }
+    let unknown = |text: &str| format!("there is no shape `{text}`");
+    let shapes = choices(check, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
     let (every, lasting) = rhythm?;
     Some(Partitions { every, lasting, shapes })
 }
 
-fn shapes(check: &mut Checker<'_>, at: &At<SwarmPartition>, spec: &SwarmPartition) -> Vec<Shape> {
-    let known = Shape::ALL.map(|(name, _)| name);
-    let all = format!("[{}]", known.join(", "));
-    let Some(list) = &spec.shape else {
-        check.error(&at.span, "`partition` lacks `shape`", set("shape", all));
-        return Vec::new();
-    };
-    let names: &OneOrMore<At<String>> = match &list.value {
-        Some(names) if !names.0.is_empty() => names,
-        Some(_) => {
-            check.error(&list.span, "`shape` is empty", write(all));
-            return Vec::new();
-        }
-        None => return Vec::new(),
-    };
-    let unknown = |text: &str| format!("there is no shape `{text}`");
-    let shape = |name| named(check, name, &Shape::ALL, "The shapes are", unknown);
-    names.0.iter().filter_map(shape).collect()
+/// The values of a list of names, which must not be empty.
+fn choices<T: Copy>(
+    check: &mut Checker<'_>,
+    (key, list): (&str, &Maybe<OneOrMore<At<String>>>),
+    all: &[(&'static str, T)],
+    they_are: &str,
+    unknown: impl Fn(&str) -> String,
+) -> Vec<T> {
+    let Some(At { span, value: Some(OneOrMore(names)) }) = list else { return Vec::new() };
+    if names.is_empty() {
+        check.error(span, format!("`{key}` is empty"), write(listed(all)));
+    }
+    names.iter().filter_map(|name| named(check, name, all, they_are, &unknown)).collect()
+}
+
+/// All names of a table, as a scenario lists them.
+fn listed<T>(all: &[(&str, T)]) -> String {
+    format!("[{}]", all.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", "))
 }
 
 /// The value of a name, from a table of all names.
@@ -149,25 +152,50 @@ fn named<T: Copy>(
 fn crashes(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Outages> {
     let at = faults.crash.as_ref()?;
     let spec = at.value.as_ref()?;
-    let rhythm = rhythm(check, "crash", at, (&spec.every, &spec.lasting), chaos);
-    let at_most = at_most(check, at, &spec.at_most);
-    let (every, lasting) = rhythm?;
+    let outages = outages(check, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
+    let unknown = |text: &str| format!("crashes have no aim `{text}`");
+    let aims = choices(check, ("aim", &spec.aim), &Aim::ALL, "The choices are", unknown);
     let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
-    let aims = aims(check, spec);
     let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
-    Some(Outages { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
+    Some(Outages { mid_step, aims, for_ever, ..outages? })
 }
 
-fn aims(check: &mut Checker<'_>, spec: &SwarmCrash) -> Vec<Aim> {
-    let Some(list) = &spec.aim else { return Vec::new() };
-    let names = list.value.as_ref().map_or(&[][..], |names| &names.0);
-    if list.value.is_some() && names.is_empty() {
-        let all = format!("[{}]", Aim::ALL.map(|(name, _)| name).join(", "));
-        check.error(&list.span, "`aim` is empty", write(all));
+fn disks(
+    check: &mut Checker<'_>,
+    disk: Option<&SwarmDisk>,
+    faults: &SwarmFaults,
+    chaos: Time,
+) -> Disks {
+    let mut disks = Disks {
+        torn_write: disk.and_then(|disk| span(&disk.torn_write)),
+        lose_unsynced: disk.and_then(|disk| span(&disk.lose_unsynced)),
+        fails: pauses(check, "disk_fails", &faults.disk_fails, chaos),
+        full: pauses(check, "disk_full", &faults.disk_full, chaos),
+        rots: decay(check, "disk_rots", &faults.disk_rots, chaos),
+        forgets: decay(check, "disk_forgets", &faults.disk_forgets, chaos),
+        ..Disks::healthy()
+    };
+    if let Some(at @ At { value: Some(spec), .. }) = &faults.disk_slow {
+        let rhythm = (&spec.every, &spec.lasting);
+        disks.slow = outages(check, "disk_slow", at, rhythm, &spec.at_most, chaos);
+        if spec.fsync.is_none() {
+            check.error(&at.span, "`disk_slow` lacks `fsync`", set("fsync", "20ms..200ms"));
+        }
+        disks.slow_fsync = span(&spec.fsync).unwrap_or(disks.slow_fsync);
     }
-    let unknown = |text: &str| format!("crashes have no aim `{text}`");
-    let aim = |name| named(check, name, &Aim::ALL, "The choices are", unknown);
-    names.iter().filter_map(aim).collect()
+    disks
+}
+
+fn decay(
+    check: &mut Checker<'_>,
+    what: &str,
+    field: &Maybe<SwarmDecay>,
+    chaos: Time,
+) -> Option<Decay> {
+    let (at, spec) = (field.as_ref()?, section(field)?);
+    let every = how_often(check, what, at, &spec.every, chaos);
+    let at_most = at_most(check, at, &spec.at_most);
+    Some(Decay { every: every?, at_most: at_most? })
 }
 
 fn clogs(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Clogs> {
@@ -236,26 +264,31 @@ fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
 }
 
 /// Outages without further settings: pauses, stopped clocks, and disks that fail for a while.
-pub(super) fn outages(
+fn pauses(
     check: &mut Checker<'_>,
     what: &str,
     field: &Maybe<SwarmPause>,
     chaos: Time,
 ) -> Option<Outages> {
-    let at = field.as_ref()?;
-    let spec = at.value.as_ref()?;
-    let rhythm = rhythm(check, what, at, (&spec.every, &spec.lasting), chaos);
-    let at_most = at_most(check, at, &spec.at_most);
+    let SwarmPause { every, lasting, at_most } = section(field)?;
+    outages(check, what, field.as_ref()?, (every, lasting), at_most, chaos)
+}
+
+fn outages<T>(
+    check: &mut Checker<'_>,
+    what: &str,
+    at: &At<T>,
+    times: Rhythm<'_>,
+    most: &Maybe<String>,
+    chaos: Time,
+) -> Option<Outages> {
+    let (rhythm, at_most) = (rhythm(check, what, at, times, chaos), at_most(check, at, most));
     let (every, lasting) = rhythm?;
     let (aims, mid_step, for_ever) = (Vec::new(), Chance::NEVER, Chance::NEVER);
     Some(Outages { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
 }
 
-pub(super) fn at_most<T>(
-    check: &mut Checker<'_>,
-    at: &At<T>,
-    field: &Maybe<String>,
-) -> Option<AtMost> {
+fn at_most<T>(check: &mut Checker<'_>, at: &At<T>, field: &Maybe<String>) -> Option<AtMost> {
     let Some(given) = field else {
         let help = set("at_most", "minority").or(set("at_most", "any"));
         check.error(&at.span, "this fault lacks `at_most`, the number of nodes at a time", help);
@@ -283,7 +316,7 @@ fn rhythm<T>(
 }
 
 /// The time between two faults. One every nanosecond would fill the memory before the run begins.
-pub(super) fn how_often<T>(
+fn how_often<T>(
     check: &mut Checker<'_>,
     what: &str,
     at: &At<T>,
