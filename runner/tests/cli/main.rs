@@ -7,6 +7,7 @@ mod checks;
 mod explains;
 mod explores;
 mod exports;
+mod faults;
 #[cfg(unix)]
 mod interactive;
 mod learns;

@@ -4,15 +4,18 @@
 //! from those of the engine. Their [`Family`] says whether it lasts, may wait for a trigger, and is an outage.
 
 use sim_core::fault::{Ailment, Family, FaultKind};
-use sim_core::trap::Tampering;
+use sim_core::id::{Endpoint, Seat};
+use sim_core::trap::{IT, REST, Tampering};
 
 use self::Build::{Many, One, Tamper};
 use self::Operand::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::Entry;
+use crate::scenario::remedy::{cut_entry, write};
 
 /// All kinds, in the order in which messages list them.
 pub(in crate::scenario) static KINDS: &[Kind] = &[
     Kind::new(Family::Partition, Sides, One(|it| it.partition())).ends("heal {targets}"),
+    Kind { key: "isolate", ..Kind::new(Family::Partition, Nodes, One(isolate)) },
     Kind::new(Family::Cut, Link, One(|it| it.link().map(|(from, to)| FaultKind::Cut { from, to })))
         .ends("heal {targets}"),
     Kind::new(
@@ -77,6 +80,36 @@ pub(in crate::scenario) static KINDS: &[Kind] = &[
     Kind::new(Family::Delay, Length, Tamper(|it| it.length().map(Tampering::Delay))),
     Kind::new(Family::Copy, Length, Tamper(|it| it.length().map(Tampering::Copy))),
 ];
+
+/// A partition with a side for each of the nodes, and one for all others.
+fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
+    let (seats, topology) = (entry.seats()?, entry.topology);
+    let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
+    let others = match topology.sizes[..] {
+        _ if seats.contains(&REST) => Err(("`isolate` cannot name `rest`", write("it"))),
+        // `rest` leaves out the node that triggers the fault.
+        _ if named == 0 => Ok(vec![IT, REST]),
+        // The named node may be the one that the word stands for.
+        _ if named < seats.len() => Err((
+            "`isolate` cannot mix names with a role or a word such as `it`",
+            "write an entry for each".into(),
+        )),
+        [size] => Ok((0..size).map(Seat).collect()),
+        _ => Err((
+            "`isolate` cannot name a node where `node_count` draws the others",
+            "name a role, or write `isolate: it` with `when`".into(),
+        )),
+    };
+    let mut others = others.map_err(|(what, help)| entry.error(what, help)).ok()?;
+    others.retain(|seat| !seats.contains(seat));
+    let sides = seats.chunks(1).chain([&others[..]]).filter(|side| !side.is_empty());
+    let groups: Vec<Vec<Endpoint>> =
+        sides.map(|side| side.iter().copied().map(Endpoint::Seat).collect()).collect();
+    if groups.len() < 2 {
+        entry.error("there is no other node to isolate this one from", cut_entry());
+    }
+    Some(FaultKind::Partition { groups })
+}
 
 /// A kind of fault.
 pub(crate) struct Kind {

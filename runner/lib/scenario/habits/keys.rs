@@ -59,10 +59,9 @@ const NAMES: [(&[&str], &str, &str); 6] = [
 ];
 
 /// The same for faults.
-const FAULTS: [(&str, &str); 6] = [
+const FAULTS: [(&str, &str); 5] = [
     ("kill", "crash"),
     ("stop", "crash"),
-    ("isolate", "partition"),
     ("split", "partition"),
     ("begin", "at"),
     ("end", "until"),
