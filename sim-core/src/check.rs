@@ -367,7 +367,7 @@ pub trait Goal<P: Protocol> {
     /// reached, if no step has changed the state by then.
     fn met_since(&self) -> Option<Time>;
 
-    /// Whether the state, once reached, must last until the end of the run.
+    /// Whether the state, once reached, must last until the end of the run. The engine asks once, when a run begins.
     ///
     /// ```
     /// use sim_core::check::{Goal, Step};

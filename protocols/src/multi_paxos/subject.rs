@@ -1,7 +1,7 @@
 //! Multi-Paxos as a subject of scenarios, with a key-value store.
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
 
@@ -60,11 +60,7 @@ const PROPERTIES: &[Property<MultiPaxosKv>] = &[
     })),
     Property::invariant::<CountsItsOwnBallot>(),
     Property::invariant::<PromisesAreKept>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Kv::linearizable,
-    ),
+    linearizability(Kv::linearizable),
     Property::eventually::<StableLeader<Option<Ballot>>>(
         "stable_leader",
         "one leader, which stays",

@@ -1,6 +1,6 @@
 //! The subject `pbft`: practical Byzantine fault tolerance, replicating a key-value store.
 
-use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::SameLog;
 
@@ -85,11 +85,7 @@ const PROPERTIES: &[Property<PbftKv>] = &[
     Property::invariant::<RequestsAreTimed>(),
     Property::invariant::<VotesInItsView>(),
     Property::invariant::<PromisesAreDurable<Kv>>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Kv::linearizable,
-    ),
+    linearizability(Kv::linearizable),
     Property::eventually::<SameLog<View>>(
         "same_log",
         "all honest replicas that are up have executed the same batches",

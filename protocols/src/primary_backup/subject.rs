@@ -1,6 +1,6 @@
 //! Primary-backup replication as a subject of scenarios, with a key-value store.
 
-use sim_protocol_parts::kv::{self, Kv};
+use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::StableLeader;
 
@@ -53,11 +53,7 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
     Property::invariant::<OnePrimaryPerView>(),
     Property::invariant::<AnsweredIsKept>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Kv::linearizable,
-    ),
+    linearizability(Kv::linearizable),
     Property::eventually::<StableLeader<u64>>("stable_leader", "one primary, which stays"),
     Property::goal::<InStep>(),
 ];

@@ -1,7 +1,7 @@
 //! Raft as a subject of scenarios, with a key-value store.
 
 use sim_core::engine::{self, Tracer};
-use sim_protocol_parts::kv::Kv;
+use sim_protocol_parts::kv::{Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
 use sim_protocol_parts::request::{self, Store};
@@ -137,11 +137,7 @@ const PROPERTIES: &[Property<RaftKv>] = &[
     Property::invariant::<CountsItsOwnTerm>(),
     Property::invariant::<LeaseIsExclusive>(),
     Property::invariant::<SnapshotIsThePrefix<Kv>>(),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect at one instant between its request and its answer",
-        Store::linearizable,
-    ),
+    linearizability(Store::linearizable),
     Property::eventually::<StableLeader<Term>>("stable_leader", "one leader, which stays"),
     Property::eventually::<SameLog<Term>>(
         "same_log",

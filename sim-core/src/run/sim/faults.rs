@@ -16,6 +16,7 @@ use crate::trace::Happening;
 const MID_STEP: u64 = u64::MAX;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
+    #[inline(never)]
     pub(super) fn begin_fault(&mut self, number: u32) {
         let fault = self.world.fault(number);
         self.emit(|| Happening::FaultBegins { fault: &fault });
@@ -75,6 +76,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.counters.fault(fault.kind.family());
     }
 
+    #[inline(never)]
     pub(super) fn end_fault(&mut self, number: u32) {
         let fault = self.world.fault(number);
         self.emit(|| Happening::FaultEnds { fault: &fault });
