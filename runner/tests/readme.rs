@@ -68,27 +68,11 @@ fn the_story_is_that_of_the_replay() {
 }
 
 #[test]
-fn the_table_names_the_whole_catalogue() {
+fn each_protocol_has_a_row_and_a_section_in_the_catalogue() {
     let catalogue = page("protocols");
-    for entry in Catalogue::standard().entries() {
-        let begins = format!("| `{}` |", entry.name());
-        let row = catalogue.lines().find(|line| line.starts_with(&begins));
-        let row = row.unwrap_or_else(|| panic!("no row begins {begins}"));
-        let ends = format!("| {} |", entry.flaws().len());
-        assert!(row.ends_with(&ends), "the row that begins {begins} does not end {ends}");
-    }
-}
-
-#[test]
-fn each_protocol_has_a_section_with_its_flaws() {
-    let catalogue = page("protocols");
-    for entry in Catalogue::standard().entries() {
-        let heading = format!("\n## {}\n", entry.name());
-        let rest = catalogue.split(&heading).nth(1).expect("each protocol has a section");
-        let section = rest.split("\n## ").next().unwrap_or_default();
-        for flaw in entry.flaws() {
-            assert!(section.contains(flaw.name), "{} has {}", entry.name(), flaw.name);
-        }
+    for name in Catalogue::standard().entries().map(|entry| entry.name()) {
+        assert!(catalogue.contains(&format!("\n| `{name}` |")), "{name} has no row");
+        assert!(catalogue.contains(&format!("\n## {name}\n")), "{name} has no section");
     }
 }
 

@@ -39,7 +39,7 @@ pub enum Flaw {
     IgnoresJoining,
     /// A leader commits without a slow follower before the controller has made it ineligible.
     ///
-    /// A record is committed without a follower that the controller still counts as in sync.
+    /// A record is committed without a follower that the controller still counts as in sync (KIP-497).
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "AlterIsr", scenario = "replicated_log/isolated_leader")]
     RemovesUnregistered,

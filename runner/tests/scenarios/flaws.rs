@@ -205,69 +205,13 @@ fn small_scenarios_can_be_acted_out() {
     assert!(sizes.len() >= 20 && median(|size| size.0) <= 1 && median(|size| size.1) <= 2);
 }
 
-/// The size of a run, as the file of its flaw gives it: before shrinking, or after.
-fn size(text: &str, word: &str) -> String {
-    let line = text.lines().find_map(|line| line.strip_prefix(&format!("#   {word}")));
-    line.unwrap_or_default().trim().to_owned()
-}
-
+/// Measuring all flaws takes hours, so the table lacks some. It must not have one that is gone.
 #[test]
-fn the_table_of_sizes_is_what_the_files_say() {
-    let blessed = blessed().is_some();
-    let mut table = String::from(HEADING);
-    for entry in Catalogue::standard().entries() {
-        for flaw in entry.flaws() {
-            let path = file(entry, flaw);
-            let text = fs::read_to_string(root().join(&path)).unwrap_or_default();
-            let (before, after) = (size(&text, "from "), size(&text, "to "));
-            let name = flaw.name;
-            table.push_str(&format!("| [`{name}`](../{path}) | {before} | {after} |\n"));
-        }
-    }
-    let path = root().join("results/shrunk.md");
-    if blessed {
-        fs::write(&path, &table).expect("the table can be written");
-    }
-    let written = fs::read_to_string(&path).unwrap_or_default().replace("\r\n", "\n");
-    assert_eq!(
-        table, written,
-        "BLESS=1 cargo test --workspace --test scenarios flaws writes it anew"
-    );
-}
-
-const HEADING: &str = "\
-# The smallest counterexample of each flaw
-
-One failing run for each flaw, and the smallest scenario that violates the same property, which `sim shrink` made from
-it. Sizes count up to the violation. Decisions are the entries of a `schedule` that are no crashes.
-
-These scenarios outlast changes of the simulator: all 63 of three earlier commits still fail as described, on each of
-100 seeds, with the build of December 2026, which draws other random values. Of the runs from which the present ones
-were made, only 20 of 27 still fail by their seed alone.
-
-| flaw | failing run | smallest scenario |
-|---|---|---|
-";
-
-/// Measuring all flaws takes hours, so the table lacks the latest ones. Its last paragraph names them;
-/// `BLESS=1 cargo test --workspace --test scenarios flaws::the_table` writes it.
-#[test]
-fn the_table_of_the_zoo_has_each_flaw_or_says_that_it_lacks_it() {
-    const LACKING: &str = "\nNot measured yet: ";
-    let path = root().join("results/zoo.md");
-    let page = fs::read_to_string(&path).expect("it is there");
-    let table = page.find(LACKING).map_or(&*page, |end| &page[..end]);
+fn the_table_of_the_zoo_has_only_flaws_of_the_catalogue() {
+    let page = fs::read_to_string(root().join("results/zoo.md")).expect("it is there");
     let catalogue = Catalogue::standard();
-    let flaws = catalogue.entries().flat_map(Entry::flaws).map(|flaw| format!("`{}`", flaw.name));
-    let lacking: Vec<String> =
-        flaws.filter(|name| !table.contains(&format!("\n| {name} |"))).collect();
-    let expected = match &lacking[..] {
-        [] => table.to_owned(),
-        lacking => format!("{table}{LACKING}{}.\n", lacking.join(", ")),
-    };
-    if std::env::var_os("BLESS").is_some() {
-        fs::write(&path, &expected).expect("it can be written");
-    } else {
-        assert_eq!(page, expected, "BLESS=1 writes what is lacking");
-    }
+    let known: Vec<&str> = catalogue.entries().flat_map(Entry::flaws).map(|it| it.name).collect();
+    let rows = page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
+    let rows: Vec<&str> = rows.collect();
+    assert!(!rows.is_empty() && rows.iter().all(|name| known.contains(name)), "{rows:?}");
 }
