@@ -1,5 +1,7 @@
 //! The trace of a run: all its events in order, with the protocol's types. Nothing is built without
 //! a listener.
+//!
+//! A tool that serves every protocol follows the [`events`](crate::events) instead.
 
 use std::cell::RefCell;
 use std::panic::Location;

@@ -1,0 +1,145 @@
+//! The conversion of the engine's typed trace into events.
+//!
+//! It has only this direction. A [`Trace`] gets references to the protocol's own effects, requests
+//! and replies, which a `&dyn Debug` cannot give back: so the engine emits the typed values.
+
+use std::fmt::Debug;
+use std::panic::Location;
+
+use super::{Effect, Event, Follower, Input, Message, Process};
+use crate::client::{Answer, Client};
+use crate::context;
+use crate::id::Endpoint;
+use crate::protocol::Protocol;
+use crate::time::Time;
+use crate::trace::{Cause, Happening, Trace};
+
+impl<'a, P: Protocol> From<&'a context::Effect<P>> for Effect<'a> {
+    fn from(effect: &'a context::Effect<P>) -> Self {
+        match effect {
+            context::Effect::Send { to, message } => {
+                Self::Send { to, message: untyped_message::<P>(message) }
+            }
+            context::Effect::SetTimer { timer, delay } => Self::SetTimer { timer, delay: *delay },
+            context::Effect::CancelTimer { timer } => Self::CancelTimer { timer },
+            context::Effect::Write { record } => Self::Write { record },
+            context::Effect::Checkpoint { records } => Self::Checkpoint { records },
+            context::Effect::Sync { tag } => Self::Sync { tag: *tag },
+            context::Effect::Flush => Self::Flush,
+            context::Effect::Reply { request, reply } => Self::Reply { request: *request, reply },
+            context::Effect::Redirect { request, to } => {
+                Self::Redirect { request: *request, to: *to }
+            }
+            context::Effect::Reached { point } => Self::Reached { point },
+            context::Effect::Halt => Self::Halt,
+        }
+    }
+}
+
+impl<'a, P: Protocol> From<&'a Cause<'a, P>> for Input<'a> {
+    fn from(cause: &'a Cause<'a, P>) -> Self {
+        match cause {
+            Cause::Start { found } => Self::Start { found: found.map(|found| found as _) },
+            Cause::Message { from, message } => {
+                Self::Message { from: *from, message: untyped_message::<P>(message) }
+            }
+            Cause::Timer { timer } => Self::Timer { timer },
+            Cause::Request { id, request } => Self::Request { id: *id, request },
+            Cause::Disk { done } => Self::Disk { done: *done },
+        }
+    }
+}
+
+fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
+    Message { kind: P::kind(message), payload: message }
+}
+
+/// Lets a [`Follower`] follow a [`Simulation`](crate::Simulation), whose events have the protocol's
+/// types.
+///
+/// ```
+/// use sim_core::events::{Event, Follower, Untyped};
+/// use sim_core::{Simulation, Time};
+/// # use sim_core::example::asking;
+///
+/// struct Silent;
+///
+/// impl Follower for Silent {
+///     fn happened(&mut self, _: Time, _: &Event<'_>) {}
+/// }
+///
+/// # let setup = || asking(&[7]);
+/// let (mut alone, mut followed) = (Simulation::new(setup()), Simulation::new(setup()));
+/// followed.follow(Box::new(Untyped(Silent)));
+/// alone.run();
+/// followed.run();
+/// assert_eq!(alone.fingerprint(), followed.fingerprint());
+/// ```
+#[derive(Debug)]
+pub struct Untyped<F>(pub F);
+
+impl<P: Protocol, C: Client<P>, F: Follower> Trace<P, C> for Untyped<F> {
+    fn happened(&mut self, time: Time, what: &Happening<'_, P, C>) {
+        self.0.happened(
+            time,
+            &match what {
+                Happening::Input { seat, cause, state } => {
+                    Event::Input { seat: *seat, input: cause.into(), process: process(*state) }
+                }
+                Happening::Effect { seat, effect } => {
+                    Event::Effect { seat: *seat, effect: (*effect).into() }
+                }
+                Happening::Fate { to, fate } => Event::Fate { to: *to, fate: *fate },
+                Happening::Durable { seat } => Event::Durable { seat: *seat },
+                Happening::Stepped { seat, state } => {
+                    Event::Stepped { seat: *seat, process: process(*state) }
+                }
+                Happening::Undelivered { to, from, why } => {
+                    Event::Undelivered { to: *to, from: *from, why: *why }
+                }
+                Happening::FaultBegins { fault } => Event::FaultBegins { fault },
+                Happening::FaultEnds { fault } => Event::FaultEnds { fault },
+                Happening::Sprung { seat, fault } => Event::Sprung { seat: *seat, fault },
+                Happening::Tampered => Event::Tampered,
+                Happening::Lied { seat, honest, lied } => {
+                    let (honest, forged) = (all(honest), all(lied));
+                    let event = Event::Lied { seat: *seat, honest: &honest, forged: &forged };
+                    return self.0.happened(time, &event);
+                }
+                Happening::Crashed { seat, cut } => Event::Crashed { seat: *seat, cut: *cut },
+                Happening::DiskLost { seat, writes } => Event::DiskLost { seat: *seat, writes },
+                Happening::Invoked { id, asked } => Event::Invoked { id: *id, asked: *asked },
+                Happening::Asked { id, request, to } => {
+                    Event::Asked { id: *id, request: *request, to: *to }
+                }
+                Happening::Answered { client, from, id, answer } => {
+                    let answer: Answer<&dyn Debug> = match answer {
+                        Answer::Reply(reply) => Answer::Reply(reply),
+                        Answer::Redirect(to) => Answer::Redirect(*to),
+                    };
+                    Event::Answered { client: *client, from: *from, id: *id, answer }
+                }
+                Happening::Completed { id, asked, outcome } => {
+                    Event::Completed { id: *id, asked: *asked, outcome: outcome.untyped() }
+                }
+                Happening::Violated { violation } => Event::Violated { violation },
+            },
+        );
+    }
+
+    fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
+        self.0.caused_by(place, lines);
+    }
+
+    fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
+        self.0.event_over(number, time, fingerprint);
+    }
+}
+
+fn process<P: Protocol>(state: &P) -> Process<'_> {
+    Process { role: state.role(), state }
+}
+
+fn all<P: Protocol>(effects: &[context::Effect<P>]) -> Vec<Effect<'_>> {
+    effects.iter().map(Effect::from).collect()
+}

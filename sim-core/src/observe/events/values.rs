@@ -1,0 +1,141 @@
+//! Messages, states and records of a protocol, behind trait objects.
+
+use std::any::Any;
+use std::fmt::{self, Debug};
+use std::hash::Hash;
+
+use crate::hash::content;
+use crate::protocol::{Found, Kind, Recovered};
+
+/// A message between nodes.
+///
+/// ```
+/// use sim_core::events::Message;
+/// use sim_core::protocol::Kind;
+///
+/// let (vote, same) = (("vote", 3), ("vote", 3));
+/// let [vote, same] = [&vote, &same].map(|payload| Message { kind: Kind(0), payload });
+/// assert_eq!(vote.payload.content(), same.payload.content());
+/// ```
+#[derive(Clone, Copy, Debug)]
+pub struct Message<'a> {
+    /// Its kind, as an index into the subject's list.
+    pub kind: Kind,
+    /// Its content.
+    pub payload: &'a dyn Payload,
+}
+
+/// The content of a message: it can be printed, and compared by its hash.
+///
+/// ```
+/// use sim_core::events::Payload;
+///
+/// let payload: &dyn Payload = &7_u64;
+/// assert_eq!((format!("{payload:?}").as_str(), payload.content()), ("7", 7_u64.content()));
+/// ```
+pub trait Payload: Debug {
+    /// The hash of the content, the same in every build.
+    fn content(&self) -> u64;
+}
+
+impl<T: Debug + Hash> Payload for T {
+    fn content(&self) -> u64 {
+        content(self)
+    }
+}
+
+/// A process at an instant.
+///
+/// ```
+/// use sim_core::events::Process;
+///
+/// let process = Process { role: "leader", state: &("term", 3) };
+/// assert_eq!(format!("{} {:?}", process.role, process.state), r#"leader ("term", 3)"#);
+/// ```
+#[derive(Clone, Copy, Debug)]
+pub struct Process<'a> {
+    /// Its role.
+    pub role: &'static str,
+    /// Its whole state.
+    pub state: &'a dyn State,
+}
+
+/// The state of a process: it can be printed, and code that knows the protocol can read it.
+///
+/// ```
+/// use std::any::Any;
+///
+/// use sim_core::events::State;
+///
+/// let state: &dyn State = &7_u64;
+/// let inside: &dyn Any = state;
+/// assert_eq!((format!("{state:?}").as_str(), inside.downcast_ref()), ("7", Some(&7_u64)));
+/// ```
+pub trait State: Debug + Any {}
+
+impl<T: Debug + Any> State for T {}
+
+/// Records in order of writing: those of an effect, or the contents of a disk.
+///
+/// ```
+/// use sim_core::events::Records;
+/// use sim_core::protocol::{Found, Recovered};
+///
+/// let found = Recovered::new(vec![Found::Record(7), Found::Torn]);
+/// let records: &dyn Records = &found;
+/// assert_eq!(records.count(), 2);
+/// assert!(matches!(records.record(1), Found::Torn));
+/// ```
+pub trait Records {
+    /// The number of records.
+    fn count(&self) -> usize;
+    /// The record at this place, counted from zero.
+    ///
+    /// # Panics
+    /// If there is none.
+    fn record(&self, place: usize) -> Found<&dyn Debug>;
+}
+
+impl<R: Debug> Records for Vec<R> {
+    fn count(&self) -> usize {
+        self.len()
+    }
+
+    fn record(&self, place: usize) -> Found<&dyn Debug> {
+        Found::Record(&self[place])
+    }
+}
+
+impl<R: Debug> Records for Recovered<R> {
+    fn count(&self) -> usize {
+        self.found().len()
+    }
+
+    fn record(&self, place: usize) -> Found<&dyn Debug> {
+        match &self.found()[place] {
+            Found::Record(record) => Found::Record(record),
+            Found::Torn => Found::Torn,
+            Found::Corrupt => Found::Corrupt,
+        }
+    }
+}
+
+impl Debug for dyn Records + '_ {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let records = (0..self.count()).map(|place| self.record(place));
+        f.debug_list().entries(records.map(Printed)).finish()
+    }
+}
+
+/// A record prints itself without the word `Record`.
+struct Printed<'a>(Found<&'a dyn Debug>);
+
+impl Debug for Printed<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.0 {
+            Found::Record(record) => record.fmt(f),
+            Found::Torn => f.write_str("Torn"),
+            Found::Corrupt => f.write_str("Corrupt"),
+        }
+    }
+}
