@@ -12,6 +12,7 @@ mod forged;
 mod headline;
 mod in_flight;
 pub(crate) mod lines;
+mod numbered;
 mod recorder;
 mod state_changes;
 mod suspects;
@@ -32,7 +33,7 @@ use crate::text::names::Names;
 pub use chain::Chain;
 pub(crate) use headline::WORLD;
 pub use lines::Lines;
-pub(crate) use recorder::ChronicleRecorder;
+pub(crate) use recorder::Recorder;
 pub use state_changes::Part;
 
 /// Everything that happened in one run.

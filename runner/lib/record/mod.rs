@@ -29,5 +29,6 @@ pub(crate) mod story_options;
 pub(crate) mod summary;
 pub(crate) mod sweep_verdict;
 pub(crate) mod traced;
+pub(crate) mod transcript;
 pub mod variation;
 pub(crate) mod words;

@@ -22,6 +22,11 @@ impl NamedWorld {
         Self { names, world, in_full: false }
     }
 
+    /// The world of a seed, given the names of its scenario. Further nodes continue these.
+    pub(crate) fn drawn(names: &Names, world: World) -> Self {
+        Self::new(names.clone().continued(world.nodes), world)
+    }
+
     /// A world without names: nodes print as their identities.
     pub(crate) fn anonymous() -> Self {
         Self::new(Names::new(Vec::new()), World::calm(u32::MAX, Time::ZERO))

@@ -74,7 +74,8 @@ pub trait Prepared: Send + Sync {
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> Chronicle;
     /// The same without the states of processes, which take far longer to print than all the rest.
     fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
-        self.chronicle(seed, recording)
+        let excerpt = Excerpt { has_states: false, ..Excerpt::default() };
+        self.excerpt(seed, recording, &excerpt).expect("it has no limit")
     }
     /// The same for a part of a run; `None` if that has more events than it may have.
     fn excerpt(

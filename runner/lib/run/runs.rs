@@ -18,6 +18,7 @@ use super::seed_runner::SeedRunner;
 use super::spared::spare;
 use super::watch;
 use crate::record::measure::{Measure, Sort};
+use crate::record::named_world::NamedWorld;
 use crate::record::outcome::Outcome;
 use crate::record::recording::{Tape, TrailRecorder};
 use crate::record::variation::Variation;
@@ -65,6 +66,11 @@ impl Runs {
             spare(&mut world, &self.outline().world.faults, &self.scenario.spared);
         }
         world
+    }
+
+    /// The same with the names of its nodes.
+    pub(crate) fn named_world(&self, seed: u64) -> NamedWorld {
+        NamedWorld::drawn(self.names(), self.world_of(seed))
     }
 
     /// A simulator for its plans.

@@ -13,7 +13,7 @@ use sim_core::engine::Simulator;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::Chosen;
 
-use crate::record::chronicle::{Chronicle, ChronicleRecorder, Excerpt, Lines};
+use crate::record::chronicle::{Chronicle, Excerpt, Lines, Recorder};
 use crate::record::fingerprints::FingerprintRecorder;
 use crate::record::history::{self, Operation};
 use crate::record::notes;
@@ -31,7 +31,7 @@ use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
 use crate::scenario::vocabulary::Vocabulary;
 use crate::scenario::{self, schedule_entry};
-use crate::view::story::Story;
+use crate::view::story::{Story, opening};
 
 impl Prepared for Runs {
     fn about(&self) -> &str {
@@ -152,25 +152,26 @@ impl Prepared for Runs {
     ) -> io::Result<Outcome> {
         let _about = panics::about(seed);
         let _notes = notes::listen(self.loudest(options.everything));
-        let mut story = Story::new(self.names(), options.clone())
-            .speaking(self.facts.messages, self.facts.operations)
-            .scripted(self.scripted_clients())
-            .teaching(self.outline().expect.violated.clone());
-        let (drawn, constants) = (self.world_of(seed), self.outline().knobs.said(seed));
-        story.opens(seed, &drawn, &self.outline().world, &constants);
-        let (outcome, story) =
-            self.followed(seed, |runner| runner.begin_as(seed, recording), story);
+        let recorder = Recorder::of_transcript(self.named_world(seed), options);
+        let (outcome, recorder) =
+            self.followed(seed, |runner| runner.begin_as(seed, recording), recorder);
+        let (transcript, named) = recorder.transcript();
+        let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
+        let story = Story {
+            transcript,
+            named,
+            options,
+            opening: opening(seed, named, &outline.world, (&constants, self.facts.operations)),
+            messages: self.facts.messages,
+            lessons: &outline.expect.violated,
+            scripted: self.scripted_clients(),
+        };
         story.tell(&outcome, out)?;
         Ok(outcome)
     }
 
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
         self.excerpt(seed, recording, &Excerpt::default()).expect("it has no limit")
-    }
-
-    fn chronicle_without_states(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
-        let excerpt = Excerpt { has_states: false, ..Excerpt::default() };
-        self.excerpt(seed, recording, &excerpt).expect("it has no limit")
     }
 
     fn excerpt(
@@ -260,15 +261,14 @@ fn chronicle(
     runs: &Runs,
     seed: u64,
     begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
-    recorder: ChronicleRecorder,
+    recorder: Recorder,
 ) -> (Chronicle, Lines) {
     let _about = panics::about(seed);
     let _notes = notes::listen(runs.loudest(false));
     let (outcome, recorder) = runs.followed(seed, begin, recorder);
-    recorder.finish(outcome)
+    recorder.chronicle(outcome)
 }
 
-fn recorder(runs: &Runs, seed: u64, excerpt: &Excerpt) -> ChronicleRecorder {
-    let world = runs.world_of(seed);
-    ChronicleRecorder::new(runs.names(), runs.facts.messages, &world, excerpt)
+fn recorder(runs: &Runs, seed: u64, excerpt: &Excerpt) -> Recorder {
+    Recorder::of_chronicle(runs.named_world(seed), runs.facts.messages, excerpt)
 }

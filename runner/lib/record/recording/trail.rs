@@ -10,11 +10,10 @@ use std::rc::Rc;
 use serde::{Deserialize, Serialize};
 use sim_core::client::Answer;
 use sim_core::context::Destination;
-use sim_core::events::{Effect, Event as Happening, Follower, Input, Message};
+use sim_core::events::{Effect, Event as Happening, Follower, Input, Message, Undelivered};
 use sim_core::history::Outcome as Ending;
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::DiskDone;
-use sim_core::trace::Undelivered;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 

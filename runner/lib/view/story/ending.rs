@@ -13,7 +13,7 @@ use crate::text::durations;
 use crate::text::words::{grouped, many};
 
 pub(super) fn write(
-    story: &Story,
+    story: &Story<'_>,
     outcome: &Outcome,
     printer: &Printer,
     out: &mut dyn io::Write,
@@ -44,7 +44,7 @@ pub(super) fn write(
 
 /// A violation stands between heavy lines as wide as the page.
 fn violated(
-    story: &Story,
+    story: &Story<'_>,
     violation: &Violation,
     printer: &Printer,
     out: &mut dyn io::Write,

@@ -12,8 +12,7 @@ use crate::text::words::{many, share};
 use crate::text::{durations, suggest};
 
 /// The beginning of a story, with the facts that are known before the first event.
-#[derive(Default)]
-pub(super) struct Opening {
+pub(crate) struct Opening {
     lines: Vec<String>,
     /// The faults that the seed planned, in order of time.
     faults: Vec<(Time, String)>,
@@ -42,7 +41,7 @@ impl Opening {
 }
 
 /// The seed, the nodes and the clients; and the world, if the seed drew its own.
-pub(super) fn opening(
+pub(crate) fn opening(
     seed: u64,
     named: &NamedWorld,
     base: &World,

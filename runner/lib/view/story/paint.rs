@@ -7,10 +7,10 @@ use anstyle::{AnsiColor, Style};
 use sim_core::world::Endpoint;
 use sim_core::{Seat, Time};
 
-use super::block::Block;
 use super::labels::Labels;
 use crate::record::line::{Line, NetworkFault, Sort, Tone};
 use crate::record::named_world::NamedWorld;
+use crate::record::transcript::Block;
 
 /// The colour of a tone.
 const fn style(tone: Tone) -> Style {
@@ -37,21 +37,26 @@ pub(super) struct Columns {
 impl Columns {
     /// Columns that are wide enough for the whole story, whichever part of it is told.
     pub(super) fn of(blocks: &VecDeque<Block>, named: &NamedWorld, width: usize) -> Self {
-        let role = |block: &Block| usize::from(!block.role.is_empty()) + chars(block.role);
+        let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
+        // The name of each, and the width of its role.
+        let actors = actors
+            .into_iter()
+            .map(|(actor, role)| (name(named, actor), usize::from(!role.is_empty()) + chars(role)));
+        let actors: Vec<(String, usize)> = actors.collect();
         let (widest_who, widest_op) = (width / 4, width / 6);
         let seats = (0..named.world.seats()).map(|seat| named.seat(Seat(seat)));
         let names: BTreeSet<String> =
-            seats.chain(blocks.iter().map(|block| block.who.clone())).collect();
+            seats.chain(actors.iter().map(|(name, _)| name.clone())).collect();
         let longest = names.iter().map(|name| chars(name)).max().unwrap_or(0);
-        let is_wide = blocks.iter().any(|block| chars(&block.who) + role(block) > widest_who);
+        let is_wide = actors.iter().any(|(name, role)| chars(name) + role > widest_who);
         let labels = if is_wide || longest + SIGN > widest_op {
-            let roles = blocks.iter().map(role).max().unwrap_or(0);
+            let roles = actors.iter().map(|(_, role)| *role).max().unwrap_or(0);
             Labels::of(names, widest_who.saturating_sub(roles).min(widest_op - SIGN))
         } else {
             Labels::default()
         };
-        let who = |block: &Block| chars(labels.get(&block.who)) + role(block);
-        let who = blocks.iter().map(who).max().unwrap_or(0).max(NARROWEST).min(widest_who);
+        let who = actors.iter().map(|(name, role)| chars(labels.get(name)) + role);
+        let who = who.max().unwrap_or(0).max(NARROWEST).min(widest_who);
         let lines = blocks.iter().filter(|block| !block.is_banner()).flat_map(|block| &block.lines);
         let op = lines.map(|line| chars(&labels.in_op(&line.op))).max().unwrap_or(0);
         // A list of receivers may be cut, but a single name is shown as a whole.
@@ -135,7 +140,7 @@ impl Printer {
         let lines = lines.filter(|(place, _)| wanted(*place)).map(|(_, line)| line);
         for (told, line) in lines.enumerate() {
             let is_first = told == 0 && !block.is_banner();
-            let head = if is_first { self.head(columns, block, line) } else { Vec::new() };
+            let head = if is_first { self.head(named, columns, block, line) } else { Vec::new() };
             self.line(out, named, columns, head, line)?;
         }
         Ok(())
@@ -217,13 +222,14 @@ impl Printer {
     }
 
     /// The time, and the node or client with its role.
-    fn head(&self, columns: &Columns, block: &Block, line: &Line) -> Pieces {
+    fn head(&self, named: &NamedWorld, columns: &Columns, block: &Block, line: &Line) -> Pieces {
         let time = format!("{:>width$}  ", block.time.to_string(), width = columns.time);
         let role = match block.role {
             "" => String::new(),
             role => format!(" {role}"),
         };
-        let who = fit(&format!("{}{role}", columns.labels.get(&block.who)), columns.who);
+        let who =
+            fit(&format!("{}{role}", columns.labels.get(&name(named, block.actor))), columns.who);
         let pad = " ".repeat(columns.who - chars(&who) + GAP);
         let tone = if line.tone == Tone::Dim { Tone::Dim } else { Tone::Strong };
         vec![(time, Tone::Dim), (who, tone), (pad, Tone::Plain)]
@@ -284,6 +290,11 @@ impl Printer {
         }
         writeln!(out)
     }
+}
+
+/// The name of the node or client that acts; empty for a fault.
+fn name(named: &NamedWorld, actor: Option<Endpoint>) -> String {
+    actor.map(|actor| named.endpoint(actor)).unwrap_or_default()
 }
 
 /// The faults that the network imposes on a message: `(lost)`, `(B,C cut, D lost)`.

@@ -8,10 +8,10 @@ use sim_core::world::Endpoint;
 use sim_core::{RequestId, Time};
 
 use super::Story;
-use super::block::Block;
 use super::paint::{Columns, Printer};
 use crate::record::blamed::operations_in;
 use crate::record::line::{Line, Sort, Tone};
+use crate::record::transcript::Block;
 use crate::text::words::{grouped, many};
 
 /// The number of blocks before a violation that are told if nothing is selected.
@@ -54,8 +54,8 @@ enum Gaps {
 }
 
 /// The part of a story that the options select.
-pub(super) fn selection(story: &Story, violation: Option<&Violation>) -> Selection {
-    let options = &story.options;
+pub(super) fn selection(story: &Story<'_>, violation: Option<&Violation>) -> Selection {
+    let options = story.options;
     let mut parts = asked_for(story);
     if options.plot || options.is_default() && violation.is_none() {
         plot(story, &mut parts);
@@ -67,15 +67,16 @@ pub(super) fn selection(story: &Story, violation: Option<&Violation>) -> Selecti
     let Some(violation) = violation.filter(|_| !options.everything) else {
         return Selection { parts, gaps: Gaps::Untold, is_cut: false };
     };
-    let turn = turn(&story.blocks, violation);
+    let turn = turn(&story.transcript.blocks, violation);
     if let Some(window) = options.around_violation {
-        let last = story.blocks.get(turn.saturating_sub(1)).map_or(violation.time, |b| b.time);
+        let last =
+            story.transcript.blocks.get(turn.saturating_sub(1)).map_or(violation.time, |b| b.time);
         let begins = Time::from_nanos(last.as_nanos().saturating_sub(window.as_nanos()));
         let early = |block: &Block| block.time < begins;
-        let parts = parts.iter_mut().zip(&story.blocks);
+        let parts = parts.iter_mut().zip(&story.transcript.blocks);
         parts.filter(|(_, block)| early(block)).for_each(|(part, _)| *part = Part::Hidden);
     } else if options.is_default() {
-        parts = most_telling(&story.blocks, turn, &operations_in(&violation.message));
+        parts = most_telling(&story.transcript.blocks, turn, &operations_in(&violation.message));
     } else {
         return Selection { parts, gaps: Gaps::Untold, is_cut: false };
     }
@@ -83,8 +84,8 @@ pub(super) fn selection(story: &Story, violation: Option<&Violation>) -> Selecti
 }
 
 /// The blocks that involve the selected nodes and are of the selected kinds.
-fn asked_for(story: &Story) -> Vec<Part> {
-    let options = &story.options;
+fn asked_for(story: &Story<'_>) -> Vec<Part> {
+    let options = story.options;
     let nodes = options.nodes.iter();
     let nodes: Vec<Endpoint> = nodes.flat_map(|name| story.named.ends_called(name)).collect();
     let part = |block: &Block| {
@@ -105,13 +106,13 @@ fn asked_for(story: &Story) -> Vec<Part> {
         }
         Part::Lines(lines)
     };
-    story.blocks.iter().map(part).collect()
+    story.transcript.blocks.iter().map(part).collect()
 }
 
 /// Reduces the selection to milestones.
-fn plot(story: &Story, parts: &mut [Part]) {
+fn plot(story: &Story<'_>, parts: &mut [Part]) {
     let mut times: BTreeMap<&str, u32> = BTreeMap::new();
-    let lines = story.blocks.iter().flat_map(|block| &block.lines);
+    let lines = story.transcript.blocks.iter().flat_map(|block| &block.lines);
     for line in lines.filter(|line| line.sort == Sort::Reached) {
         *times.entry(&line.text).or_default() += 1;
     }
@@ -126,7 +127,7 @@ fn plot(story: &Story, parts: &mut [Part]) {
             false
         }
     };
-    for (part, block) in parts.iter_mut().zip(&story.blocks) {
+    for (part, block) in parts.iter_mut().zip(&story.transcript.blocks) {
         let lines = lines_of(block, &mut turns);
         *part = match part {
             Part::All if !lines.is_empty() => Part::Lines(lines),
@@ -144,7 +145,7 @@ impl Selection {
     /// Writes the selected part, with the number of omitted events.
     pub(super) fn write(
         &self,
-        story: &Story,
+        story: &Story<'_>,
         printer: &Printer,
         columns: &Columns,
         out: &mut dyn io::Write,
@@ -152,7 +153,7 @@ impl Selection {
         let mut hidden = Hidden::default();
         let mut known = BTreeSet::new();
         let mut told = false;
-        for (block, part) in story.blocks.iter().zip(&self.parts) {
+        for (block, part) in story.transcript.blocks.iter().zip(&self.parts) {
             let wanted = |place: usize| match part {
                 Part::Hidden => false,
                 Part::Lines(lines) => lines.contains(&place),
@@ -169,12 +170,12 @@ impl Selection {
                 hidden = Hidden::default();
             }
             told = true;
-            printer.block(out, &story.named, columns, block, wanted)?;
+            printer.block(out, story.named, columns, block, wanted)?;
             if let Some(change) = &block.state {
                 // At first the whole state, later only its changes.
                 let is_new = block.actor.is_some_and(|actor| known.insert(actor));
                 let before = if is_new { change.all_before() } else { Vec::new() };
-                printer.state(out, &story.named, columns, &before, &change.lines())?;
+                printer.state(out, story.named, columns, &before, &change.lines())?;
             }
         }
         if hidden.is_worth_telling(self.gaps) {
@@ -230,7 +231,7 @@ impl Hidden {
     }
 }
 
-fn is_wanted(story: &Story, line: &Line) -> bool {
+fn is_wanted(story: &Story<'_>, line: &Line) -> bool {
     let kinds = story.options.kinds.iter();
     kinds.into_iter().any(|kind| line.is_of_kind(kind, story.messages))
 }

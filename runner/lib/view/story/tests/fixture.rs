@@ -13,7 +13,9 @@ pub(super) use sim_core::protocol::{Cluster, Kind, Protocol, Recovered};
 pub(super) use sim_core::world::{Endpoint, LinkSettings, World};
 pub(super) use sim_core::{Context, Duration, RequestId, Seat, Setup, Simulation, Time};
 
-pub(super) use super::super::Story;
+use super::super::{Story, opening};
+use crate::record::chronicle::Recorder;
+use crate::record::named_world::NamedWorld;
 pub(super) use crate::record::notes::listen;
 pub(super) use crate::record::outcome::{Operations, Outcome, Verdict};
 pub(super) use crate::record::story_options::{States, StoryOptions};
@@ -189,15 +191,15 @@ pub(super) fn tell(
     judge: Option<&str>,
 ) -> String {
     let _listening = listen(tracing::Level::TRACE);
-    let story =
-        Rc::new(RefCell::new(Story::new(names, options).scripted(world.clients.count..u32::MAX)));
-    story.borrow_mut().opens(7, &world, base, "");
+    let scripted = world.clients.count..u32::MAX;
+    let recorder = Recorder::of_transcript(NamedWorld::drawn(names, world.clone()), &options);
+    let recorder = Rc::new(RefCell::new(recorder));
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
     let mut setup = Setup::<Register, Asks>::new(7, world, cluster);
     setup.script = script;
     setup.invariants = vec![("no_thirteen", Box::new(NoThirteen))];
     let mut simulation = Simulation::new(setup);
-    simulation.follow(Box::new(Untyped(Rc::clone(&story))));
+    simulation.follow(Box::new(Untyped(Rc::clone(&recorder))));
     simulation.run();
     let judged = judge.map(|says| simulation.violation_at_end("linearizable", says.into()));
     let violation = simulation.violation().cloned().or(judged);
@@ -216,7 +218,12 @@ pub(super) fn tell(
         culprit: None,
     };
     let mut told = Vec::new();
-    story.borrow().tell(&outcome, &mut told).expect("in memory");
+    let recorder = recorder.borrow();
+    let (transcript, named) = recorder.transcript();
+    let (options, opening) = (&options, opening(7, named, base, ("", &[])));
+    let story =
+        Story { transcript, named, options, opening, messages: &[], lessons: &[], scripted };
+    story.tell(&outcome, &mut told).expect("in memory");
     String::from_utf8(told).expect("text")
 }
 

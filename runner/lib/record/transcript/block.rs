@@ -1,4 +1,4 @@
-//! Blocks of a story: causes with their effects, before their layout is decided.
+//! Blocks of a transcript: causes with their effects, before their layout is decided.
 
 use std::collections::BTreeSet;
 
@@ -9,22 +9,20 @@ use crate::record::line::{Line, Sort};
 use crate::record::state::Change;
 
 /// A cause with its effects.
-pub(super) struct Block {
-    pub(super) time: Time,
+pub(crate) struct Block {
+    pub(crate) time: Time,
     /// The number of the event of the queue that it belongs to.
-    pub(super) event: u64,
+    pub(crate) event: u64,
     /// The node or client that acts; `None` for a fault.
-    pub(super) actor: Option<Endpoint>,
-    /// The name of that node or client.
-    pub(super) who: String,
+    pub(crate) actor: Option<Endpoint>,
     /// The role of the node before the event; empty if the protocol has no name for it.
-    pub(super) role: &'static str,
+    pub(crate) role: &'static str,
     /// The nodes and clients that act, send or receive in it.
-    pub(super) involved: BTreeSet<Endpoint>,
+    pub(crate) involved: BTreeSet<Endpoint>,
     /// The cause, then its effects.
-    pub(super) lines: Vec<Line>,
+    pub(crate) lines: Vec<Line>,
     /// The state before and after the step that ends here, if it is to be told.
-    pub(super) state: Option<Change>,
+    pub(crate) state: Option<Change>,
 }
 
 impl Block {
@@ -38,12 +36,12 @@ impl Block {
     }
 
     /// Whether a disk loses writes in it.
-    pub(super) fn loses_writes(&self) -> bool {
+    pub(crate) fn loses_writes(&self) -> bool {
         self.lines.iter().any(|line| line.sort == Sort::Fault && line.op == "disk")
     }
 
     /// Whether it is a line across the page.
-    pub(super) const fn is_banner(&self) -> bool {
+    pub(crate) const fn is_banner(&self) -> bool {
         self.actor.is_none()
     }
 }
