@@ -1,17 +1,78 @@
-//! Decisions of a schedule.
+//! Two deciders of one run: a schedule, and a recorder before or after it.
 
 use std::cell::RefCell;
+use std::fmt;
+use std::rc::Rc;
 
-use sim_core::schedule::Schedule;
+use sim_core::decide::{Decider, Left, MidStepCrash, Sent, SharedDecider, StepBegun};
+use sim_core::id::{ClientId, Seat};
+use sim_core::rng::Key;
+use sim_core::{Duration, Fate};
 
-/// The decision of the schedule, or the drawn one without a schedule.
-pub(crate) fn scheduled<T>(
-    schedule: Option<&RefCell<Schedule>>,
-    drawn: T,
-    say: impl FnOnce(&mut Schedule, T) -> T,
-) -> T {
-    match schedule {
-        Some(schedule) => say(&mut schedule.borrow_mut(), drawn),
-        None => drawn,
+/// Both deciders as one: the decision of the first is the draw of the second.
+pub(crate) fn in_turn(
+    first: Option<SharedDecider>,
+    second: Option<SharedDecider>,
+) -> Option<SharedDecider> {
+    match (first, second) {
+        (Some(first), Some(second)) => Some(Rc::new(RefCell::new(InTurn(first, second)))),
+        (first, second) => first.or(second),
+    }
+}
+
+struct InTurn(SharedDecider, SharedDecider);
+
+impl InTurn {
+    fn ask<T>(&self, drawn: T, decide: impl Fn(&mut dyn Decider, T) -> T) -> T {
+        let decided = decide(&mut *self.0.borrow_mut(), drawn);
+        decide(&mut *self.1.borrow_mut(), decided)
+    }
+}
+
+// A new kind of decision must reach both.
+#[deny(clippy::missing_trait_methods)]
+impl Decider for InTurn {
+    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+        self.ask(drawn, |decider, drawn| decider.fate(sent, drawn))
+    }
+
+    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+        self.ask(drawn, |decider, drawn| decider.timer(seat, timer, drawn))
+    }
+
+    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
+        self.ask(drawn, |decider, drawn| decider.fsync(seat, drawn))
+    }
+
+    fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
+        self.ask(drawn, |decider, drawn| decider.choice(seat, of, drawn))
+    }
+
+    fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
+        self.ask(drawn, |decider, drawn| decider.entropy(seat, drawn))
+    }
+
+    fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
+        self.ask(drawn, |decider, drawn| decider.crash(step, drawn))
+    }
+
+    fn trap(&mut self, trap: usize, drawn: Key) -> Key {
+        self.ask(drawn, |decider, drawn| decider.trap(trap, drawn))
+    }
+
+    fn crash_point(&mut self, seat: Seat, effects: usize, drawn: usize) -> usize {
+        self.ask(drawn, |decider, drawn| decider.crash_point(seat, effects, drawn))
+    }
+
+    fn left(&mut self, seat: Seat, drawn: Left) -> Left {
+        self.ask(drawn, |decider, drawn| decider.left(seat, drawn))
+    }
+
+    fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
+        self.ask(drawn, |decider, drawn| decider.gap(client, drawn))
+    }
+
+    fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
+        self.ask(drawn, |decider, drawn| decider.stream(client, drawn))
     }
 }

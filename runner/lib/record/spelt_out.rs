@@ -1,21 +1,17 @@
 //! Records the draws of a run that a script or a schedule can express: the operations of clients, with their times, and
 //! the steps within which a fault crashed a process.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::fmt;
-use std::rc::Rc;
 
-use sim_core::decide::{Decider, MidStepCrash, Parcel, Sent, StepBegun, StepCause};
+use sim_core::decide::{Decider, MidStepCrash, Sent, StepBegun, StepCause};
 use sim_core::events::{Event, Follower};
 use sim_core::fault::Fault;
 use sim_core::id::{ClientId, NodeId, RequestId, Seat};
-use sim_core::schedule::Schedule;
-use sim_core::world::Endpoint;
 use sim_core::{Duration, Fate, Time};
 use sim_yaml::Node;
 
-use crate::record::scheduled::scheduled;
+use crate::record::variation::{chosen_fate, next};
+use crate::scenario::schedule_entry::entry_of;
 use crate::text::names::{self, Names};
 
 /// The draws of a run that a script or a schedule can express.
@@ -70,12 +66,10 @@ pub struct Cut {
     pub at: Time,
 }
 
-/// Records the draws of a run.
+/// Records the draws of a run, before its schedule changes them.
 pub(crate) struct DrawRecorder {
     names: Names,
     messages: &'static [&'static str],
-    /// The scenario's schedule, which decides.
-    schedule: Option<Rc<RefCell<Schedule>>>,
     /// The operations that clients got in the current event, as they print themselves.
     given: Vec<(ClientId, String)>,
     /// The steps that began in the current event: node and name.
@@ -96,15 +90,10 @@ pub(crate) struct DrawRecorder {
 }
 
 impl DrawRecorder {
-    pub(crate) fn new(
-        names: &Names,
-        messages: &'static [&'static str],
-        schedule: Option<Rc<RefCell<Schedule>>>,
-    ) -> Self {
+    pub(crate) fn new(names: &Names, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
             messages,
-            schedule,
             given: Vec::new(),
             begun: Vec::new(),
             steps: BTreeMap::new(),
@@ -127,31 +116,6 @@ impl DrawRecorder {
         std::mem::take(&mut self.spelt)
     }
 
-    fn scheduled<T>(&self, drawn: T, say: impl FnOnce(&mut Schedule, T) -> T) -> T {
-        scheduled(self.schedule.as_deref(), drawn, say)
-    }
-
-    /// The fate that a trap gave to a message, as an entry of a schedule.
-    fn tampered(&self, sent: &Sent, nth: u64, fate: Fate) -> Option<Vec<(&'static str, String)>> {
-        let Parcel::Message(kind) = sent.what else { return None };
-        let name = |end| match end {
-            Endpoint::Seat(Seat(seat)) => self.names.node(NodeId(seat)),
-            Endpoint::Client(client) => self.names.client(client),
-        };
-        let kind = names::message(self.messages, kind);
-        let message = format!("{} -> {} {kind}#{nth}", name(sent.from), name(sent.to));
-        let mut entry = vec![("message", message)];
-        match fate {
-            Fate::Cut => return None,
-            Fate::Lost => entry.push(("drop", "true".into())),
-            Fate::Arrives { after, copy } => {
-                entry.push(("delay", after.to_string()));
-                entry.extend(copy.map(|copy| ("copy", copy.to_string())));
-            }
-        }
-        Some(entry)
-    }
-
     /// A step as a schedule names it.
     fn name(&self, cause: &StepCause<'_>) -> String {
         match cause {
@@ -166,29 +130,13 @@ impl DrawRecorder {
 
 impl Decider for DrawRecorder {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
-        let nth = self.sent.entry(*sent).or_default();
-        *nth += 1;
-        let nth = *nth;
-        if std::mem::take(&mut self.is_tampered) {
-            self.spelt.tampered.extend(self.tampered(sent, nth, drawn));
+        let nth = next(&mut self.sent, *sent);
+        if std::mem::take(&mut self.is_tampered)
+            && let Some(chosen) = chosen_fate(sent, nth, drawn)
+        {
+            self.spelt.tampered.push(entry_of(&chosen, &self.names, self.messages));
         }
-        self.scheduled(drawn, |schedule, drawn| schedule.fate(sent, drawn))
-    }
-
-    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        self.scheduled(drawn, |schedule, drawn| schedule.timer(seat, timer, drawn))
-    }
-
-    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        self.scheduled(drawn, |schedule, drawn| schedule.fsync(seat, drawn))
-    }
-
-    fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
-        self.scheduled(drawn, |schedule, drawn| schedule.choice(seat, of, drawn))
-    }
-
-    fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        self.scheduled(drawn, |schedule, drawn| schedule.gap(client, drawn))
+        drawn
     }
 
     /// Called just before [`crash`](Self::crash), for the same step.
@@ -199,8 +147,7 @@ impl Decider for DrawRecorder {
 
     fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
         let name = self.name(&step.cause);
-        let nth = self.steps.entry((step.seat, name.clone())).or_default();
-        *nth += 1;
+        let nth = next(&mut self.steps, (step.seat, name.clone()));
         let node = self.names.node(NodeId(step.seat.0));
         let step_name = format!("{name}#{nth}");
         self.begun.push((node.clone(), step_name.clone()));
@@ -210,7 +157,7 @@ impl Decider for DrawRecorder {
         } else if let Some(after) = self.crash_after.take() {
             self.cuts.insert(step.seat, cut(after));
         }
-        self.scheduled(drawn, |schedule, drawn| schedule.crash(step, drawn))
+        drawn
     }
 }
 
@@ -234,6 +181,30 @@ impl Follower for DrawRecorder {
         for (client, what) in self.given.drain(..) {
             let asked = Asked { at, by: client.to_string(), what };
             self.spelt.asked.get_or_insert_default().push(asked);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::Time;
+
+    use crate::run::catalogue::Catalogue;
+    use crate::scenario::Source;
+
+    /// Only with the torn write is the restart the last step: the violation comes before the second request.
+    #[test]
+    fn the_schedule_decides_what_a_crash_leaves_in_a_run_that_is_spelt_out() {
+        let scenario = "\
+            { protocol: write_ahead_log, nodes: [A], config: { flaw: no_checksum }, disk: { fsync: 1ms }, \
+            script: [{ at: 0s, through: A, do: delete x }, { at: 2s, through: A, do: delete y }], \
+            faults: [{ crash: A, at: 2ms, until: 2500us }], schedule: [{ left: 'A#1', kept: 0, torn: true }], \
+            run: { for: 3s, seeds: 0..8 }, expect: { violated: [recovers_the_past] } }";
+        let scenario = Catalogue::standard().prepare(&Source::new("torn.yaml", scenario));
+        let scenario = scenario.unwrap_or_else(|wrong| panic!("{wrong}"));
+        for seed in scenario.seeds() {
+            let last_step = scenario.spell_out(seed).steps.last().map(|step| step.at);
+            assert_eq!(last_step, Some(Time::from_nanos(2_500_000)), "seed {seed}");
         }
     }
 }

@@ -1,18 +1,14 @@
 //! A run with changed decisions, and the decisions of a run, any of which can be changed.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::rc::Rc;
 
-use sim_core::decide::{Decider, Left, MidStepCrash, Sent, StepBegun};
+use sim_core::decide::{Decider, Sent};
 use sim_core::events::{Event, Follower};
-use sim_core::id::{ClientId, Seat};
-use sim_core::schedule::{Chosen, ChosenFate, Schedule};
+use sim_core::id::Seat;
+use sim_core::schedule::{Chosen, ChosenFate};
 use sim_core::sim::Reseed;
 use sim_core::{Duration, Fate, Time};
-
-use crate::record::scheduled::scheduled;
 
 /// The changes to a run.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -46,10 +42,9 @@ pub struct Decision {
     pub time: Time,
 }
 
-/// Records the decisions of a run.
+/// Records the decisions of a run, after its schedule has made them.
 #[derive(Default)]
 pub(crate) struct DecisionRecorder {
-    schedule: Option<Rc<RefCell<Schedule>>>,
     messages: BTreeMap<Sent, u64>,
     timers: BTreeMap<(Seat, String), u64>,
     syncs: BTreeMap<Seat, u64>,
@@ -60,73 +55,53 @@ pub(crate) struct DecisionRecorder {
 }
 
 impl DecisionRecorder {
-    /// A recorder for a run with this schedule.
-    pub(crate) fn of(schedule: Option<Rc<RefCell<Schedule>>>) -> Self {
-        Self { schedule, ..Self::default() }
-    }
-
     /// Takes the recorded decisions, in order.
     pub(crate) fn noted(&mut self) -> Vec<Decision> {
         std::mem::take(&mut self.noted)
     }
-
-    fn scheduled<T>(&self, drawn: T, say: impl FnOnce(&mut Schedule, T) -> T) -> T {
-        scheduled(self.schedule.as_deref(), drawn, say)
-    }
 }
 
-fn next<K: Ord>(counts: &mut BTreeMap<K, u64>, key: K) -> u64 {
+/// The decision that gives a message this fate. A cut follows from the faults, and is no decision.
+pub(crate) const fn chosen_fate(sent: &Sent, nth: u64, fate: Fate) -> Option<Chosen> {
+    let fate = match fate {
+        Fate::Cut => return None,
+        Fate::Lost => ChosenFate::Lost,
+        Fate::Arrives { after, copy } => ChosenFate::Arrives { after: Some(after), copy },
+    };
+    Some(Chosen::Message { sent: *sent, nth, fate })
+}
+
+/// Counts one more of this key; returns its number, from one.
+pub(crate) fn next<K: Ord>(counts: &mut BTreeMap<K, u64>, key: K) -> u64 {
     let count = counts.entry(key).or_default();
     *count += 1;
     *count
 }
 
 impl Decider for DecisionRecorder {
-    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
-        let is = self.scheduled(drawn, |schedule, drawn| schedule.fate(sent, drawn));
+    fn fate(&mut self, sent: &Sent, is: Fate) -> Fate {
         let nth = next(&mut self.messages, *sent);
-        let fate = match is {
-            // A cut follows from the faults, and is not drawn.
-            Fate::Cut => return is,
-            Fate::Lost => ChosenFate::Lost,
-            Fate::Arrives { after, copy } => ChosenFate::Arrives { after: Some(after), copy },
-        };
-        self.open.push((Chosen::Message { sent: *sent, nth, fate }, 0));
+        self.open.extend(chosen_fate(sent, nth, is).map(|chosen| (chosen, 0)));
         is
     }
 
-    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        let is = self.scheduled(drawn, |schedule, drawn| schedule.timer(seat, timer, drawn));
+    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, is: Duration) -> Duration {
         let timer = format!("{timer:?}");
         let nth = next(&mut self.timers, (seat, timer.clone()));
         self.open.push((Chosen::Timer { seat, timer, nth, is }, 0));
         is
     }
 
-    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        let is = self.scheduled(drawn, |schedule, drawn| schedule.fsync(seat, drawn));
+    fn fsync(&mut self, seat: Seat, is: Duration) -> Duration {
         let nth = next(&mut self.syncs, seat);
         self.open.push((Chosen::Sync { seat, nth, is }, 0));
         is
     }
 
-    fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
-        let is = self.scheduled(drawn, |schedule, drawn| schedule.choice(seat, of, drawn));
+    fn choice(&mut self, seat: Seat, of: u64, is: u64) -> u64 {
         let nth = next(&mut self.choices, seat);
         self.open.push((Chosen::Choice { seat, nth, is }, of));
         is
-    }
-
-    fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
-        self.scheduled(drawn, |schedule, drawn| schedule.crash(step, drawn))
-    }
-
-    fn left(&mut self, seat: Seat, drawn: Left) -> Left {
-        self.scheduled(drawn, |schedule, drawn| schedule.left(seat, drawn))
-    }
-
-    fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        self.scheduled(drawn, |schedule, drawn| schedule.gap(client, drawn))
     }
 }
 

@@ -147,9 +147,9 @@ impl Runs {
         TrailRecorder::new(self.names(), self.facts.messages)
     }
 
-    /// A tape that records the decisions of one run. The schedule decides first.
-    pub(crate) fn tape(&self, schedule: Option<Rc<RefCell<Schedule>>>) -> Tape {
-        Tape::blank(self.names(), self.facts.messages, schedule)
+    /// A tape that records the decisions of one run.
+    pub(crate) fn tape(&self) -> Tape {
+        Tape::blank(self.names(), self.facts.messages)
     }
 
     /// The properties of this tense that the scenario expects.

@@ -15,6 +15,7 @@ use sim_core::schedule::Schedule;
 use super::answers;
 use super::runs::Runs;
 use crate::record::coverage::CoverageRecorder;
+use crate::record::in_turn::in_turn;
 use crate::record::outcome::{Operations, Outcome, Served, Verdict};
 use crate::record::recording::{Recording, Tape};
 use crate::record::round_trips::RoundTripRecorder;
@@ -104,8 +105,7 @@ impl<'a> SeedRunner<'a> {
 
     /// Prepares a run; returns it before its first event.
     pub(crate) fn begin(&mut self, seed: u64) -> &mut dyn Simulator {
-        let schedule = self.runs.schedule();
-        self.begin_with(seed, schedule, None)
+        self.begin_with(seed, None)
     }
 
     /// The same with the decisions of a recording, if there is one.
@@ -114,23 +114,18 @@ impl<'a> SeedRunner<'a> {
         seed: u64,
         recording: Option<&Recording>,
     ) -> &mut dyn Simulator {
-        let schedule = self.runs.schedule();
-        let tape = recording.map(|recording| {
-            let tape = self.runs.tape(schedule.clone()).imposing(&recording.decisions);
-            Rc::new(RefCell::new(tape))
-        });
-        self.begin_with(seed, schedule, tape)
+        let tape = recording.map(|recording| self.runs.tape().imposing(&recording.decisions));
+        self.begin_with(seed, tape.map(|tape| Rc::new(RefCell::new(tape))))
     }
 
-    /// The same with a tape that records or imposes decisions. The tape asks the schedule itself.
+    /// The same with a tape that records or imposes decisions.
     pub(crate) fn begin_with(
         &mut self,
         seed: u64,
-        schedule: Option<Rc<RefCell<Schedule>>>,
         tape: Option<Rc<RefCell<Tape>>>,
     ) -> &mut dyn Simulator {
         let tape = tape.map(|tape| tape as SharedDecider);
-        self.begin_plan(self.runs.plan(seed), schedule, tape)
+        self.begin_plan(self.runs.plan(seed), self.runs.schedule(), tape)
     }
 
     /// Prepares a run with a variation.
@@ -143,15 +138,14 @@ impl<'a> SeedRunner<'a> {
         self.begin_plan(self.runs.plan_otherwise(seed, variation), schedule, None)
     }
 
-    /// Prepares the run of a plan. The decider makes its decisions or, without one, the schedule.
+    /// Prepares the run of a plan. The schedule decides first, then the decider.
     fn begin_plan(
         &mut self,
         mut plan: Plan,
         schedule: Option<Rc<RefCell<Schedule>>>,
         decider: Option<SharedDecider>,
     ) -> &mut dyn Simulator {
-        let scheduled = || schedule.clone().map(|schedule| schedule as SharedDecider);
-        plan.decider = decider.or_else(scheduled);
+        plan.decider = in_turn(schedule.clone().map(|schedule| schedule as SharedDecider), decider);
         self.schedule = schedule;
         self.simulation.begin(plan);
         &mut *self.simulation

@@ -13,7 +13,7 @@ use crate::text::names::{self, Names};
 pub(crate) type Entry = Vec<(&'static str, String)>;
 
 /// The writes that survived a crash: the number `kept`, and `torn` if a torn one follows.
-pub(crate) fn left(left: &Left) -> Entry {
+fn left(left: &Left) -> Entry {
     let torn = left.torn.then(|| ("torn", String::from("true")));
     [("kept", left.kept.to_string())].into_iter().chain(torn).collect()
 }

@@ -16,6 +16,7 @@ use sim_core::schedule::Chosen;
 use crate::record::chronicle::{Chronicle, Excerpt, Lines, Recorder};
 use crate::record::fingerprints::FingerprintRecorder;
 use crate::record::history::{self, Operation};
+use crate::record::in_turn::in_turn;
 use crate::record::notes;
 use crate::record::outcome::Outcome;
 use crate::record::recording::{Recording, Retraced, Trail};
@@ -94,11 +95,10 @@ impl Prepared for Runs {
 
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {
         let _about = panics::about(seed);
-        let schedule = self.schedule();
-        let tape = Rc::new(RefCell::new(self.tape(schedule.clone())));
+        let tape = Rc::new(RefCell::new(self.tape()));
         let recorder = Rc::new(RefCell::new(self.trail_recorder().with(Rc::clone(&tape))));
         let mut runner = SeedRunner::new(self);
-        let simulation = runner.begin_with(seed, schedule, Some(Rc::clone(&tape)));
+        let simulation = runner.begin_with(seed, Some(Rc::clone(&tape)));
         simulation.follow(Box::new(Rc::clone(&recorder)));
         // Events after a full recording are not in it.
         watch::run_until(simulation, || !recorder.borrow().is_complete());
@@ -111,9 +111,9 @@ impl Prepared for Runs {
     fn spell_out(&self, seed: u64) -> SpeltOut {
         let _about = panics::about(seed);
         let mut plan = self.plan(seed);
-        let recorder = DrawRecorder::new(self.names(), self.facts.messages, self.schedule());
-        let recorder = Rc::new(RefCell::new(recorder));
-        plan.decider = Some(Rc::clone(&recorder) as SharedDecider);
+        let recorder = Rc::new(RefCell::new(DrawRecorder::new(self.names(), self.facts.messages)));
+        let schedule = self.schedule().map(|schedule| schedule as SharedDecider);
+        plan.decider = in_turn(Some(Rc::clone(&recorder) as SharedDecider), schedule);
         let given = Rc::clone(&recorder);
         plan.on_task = Some(Rc::new(move |id, task| {
             given.borrow_mut().gave(id, format!("{task:?}"));
@@ -129,12 +129,10 @@ impl Prepared for Runs {
 
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<Retraced, String> {
         let _about = panics::about(seed);
-        let schedule = self.schedule();
-        let tape = self.tape(schedule.clone()).imposing(&recording.decisions);
-        let tape = Rc::new(RefCell::new(tape));
+        let tape = Rc::new(RefCell::new(self.tape().imposing(&recording.decisions)));
         let (outcome, recorder) = self.followed(
             seed,
-            |runner| runner.begin_with(seed, schedule, Some(Rc::clone(&tape))),
+            |runner| runner.begin_with(seed, Some(Rc::clone(&tape))),
             self.trail_recorder(),
         );
         let departure = recording.departure(recorder.events())?;
@@ -228,9 +226,9 @@ impl Prepared for Runs {
     fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision> {
         let _about = panics::about(seed);
         let mut plan = self.plan_otherwise(seed, variation);
-        let schedule = self.schedule_and(&variation.chosen);
-        let recorder = Rc::new(RefCell::new(DecisionRecorder::of(schedule)));
-        plan.decider = Some(Rc::clone(&recorder) as SharedDecider);
+        let schedule = self.schedule_and(&variation.chosen).map(|it| it as SharedDecider);
+        let recorder = Rc::new(RefCell::new(DecisionRecorder::default()));
+        plan.decider = in_turn(schedule, Some(Rc::clone(&recorder) as SharedDecider));
         self.unjudged(plan, Box::new(Rc::clone(&recorder)));
         recorder.borrow_mut().noted()
     }

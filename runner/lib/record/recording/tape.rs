@@ -4,22 +4,20 @@
 //! node, the syncs of one disk. The decisions of a lane are in order. So a replay does not depend on how a build draws
 //! random values.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
-use sim_core::decide::{Decider, Left, MidStepCrash, Parcel, Sent, StepBegun};
+use sim_core::decide::{Decider, Left, Parcel, Sent};
 use sim_core::id::{ClientId, NodeId, Seat};
 use sim_core::rng::Key;
-use sim_core::schedule::Schedule;
+use sim_core::schedule::Chosen;
 use sim_core::world::Endpoint;
 use sim_core::{Duration, Fate};
 
 use super::token::{self, Token};
-use crate::record::scheduled::scheduled;
-use crate::scenario::schedule_entry::{self, Entry};
+use crate::record::variation::chosen_fate;
+use crate::scenario::schedule_entry::{Entry, entry_of};
 use crate::text::names::{self, Names};
 
 /// Decisions by sort and lane: `messages`, `A -> B AppendEntries`, and the decisions with a blank between them.
@@ -28,12 +26,11 @@ use crate::text::names::{self, Names};
 #[serde(transparent)]
 pub struct Decisions(BTreeMap<String, BTreeMap<String, String>>);
 
-/// The decisions of a run, while it runs.
+/// The decisions of a run, while it runs. The scenario's schedule decides before the tape does. Its crashes are part of
+/// the scenario, and need no recording.
 pub(crate) struct Tape {
     names: Names,
     messages: &'static [&'static str],
-    /// The scenario's schedule, which decides before the tape does.
-    schedule: Option<Rc<RefCell<Schedule>>>,
     imposes: bool,
     /// The run is too long to be kept: no more decisions are recorded.
     is_full: bool,
@@ -77,15 +74,10 @@ struct Strip {
 
 impl Tape {
     /// A tape that records decisions, drawn ones and those of a schedule.
-    pub(crate) fn blank(
-        names: &Names,
-        messages: &'static [&'static str],
-        schedule: Option<Rc<RefCell<Schedule>>>,
-    ) -> Self {
+    pub(crate) fn blank(names: &Names, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
             messages,
-            schedule,
             imposes: false,
             is_full: false,
             lanes: BTreeMap::new(),
@@ -131,12 +123,12 @@ impl Tape {
     }
 
     /// Records a decision, or replaces it with the recorded one.
-    fn decide<T: Token + PartialEq + Copy>(&mut self, lane: &Lane, decided: T) -> Made<T> {
+    fn decide<T: Token + PartialEq + Copy>(&mut self, lane: &Lane, drawn: T) -> Made<T> {
         if !self.imposes {
             if !self.is_full {
-                self.lanes.entry(lane.clone()).or_default().tokens.push(decided.print());
+                self.lanes.entry(lane.clone()).or_default().tokens.push(drawn.print());
             }
-            return Made { is: decided, instead: None };
+            return Made { is: drawn, instead: None };
         }
         if !self.lanes.contains_key(lane) {
             let (sort, name) = self.name(lane);
@@ -147,17 +139,22 @@ impl Tape {
         let strip = self.lanes.get_mut(lane).expect("it was just put there");
         let noted = strip.tokens.get(strip.next).and_then(|token| T::parse(token));
         strip.next += 1;
-        let is = noted.unwrap_or(decided);
-        self.changed += u64::from(is != decided);
-        Made { is, instead: (is != decided).then_some(strip.next) }
+        let is = noted.unwrap_or(drawn);
+        self.changed += u64::from(is != drawn);
+        Made { is, instead: (is != drawn).then_some(strip.next) }
     }
 
-    /// Adds a decision as an entry of a schedule.
-    fn enter(&mut self, key: &'static str, lane: &Lane, nth: usize, says: Entry) {
-        let (_, name) = self.name(lane);
-        let mut entry = vec![(key, format!("{name}#{nth}"))];
-        entry.extend(says);
-        self.entries.push(entry);
+    /// A decision that a schedule can express in this way, given its number in its lane.
+    fn decide_as<T: Token + PartialEq + Copy>(
+        &mut self,
+        lane: &Lane,
+        drawn: T,
+        chosen: impl FnOnce(u64, T) -> Option<Chosen>,
+    ) -> T {
+        let Made { is, instead } = self.decide(lane, drawn);
+        let chosen = instead.and_then(|nth| chosen(nth as u64, is));
+        self.entries.extend(chosen.map(|chosen| entry_of(&chosen, &self.names, self.messages)));
+        is
     }
 
     /// The sort of a lane, and its name as a schedule writes it.
@@ -187,72 +184,36 @@ impl Tape {
             Lane::Stream(client) => ("client_streams", client.to_string()),
         }
     }
-
-    fn scheduled<T>(&self, drawn: T, say: impl FnOnce(&mut Schedule, T) -> T) -> T {
-        scheduled(self.schedule.as_deref(), drawn, say)
-    }
 }
 
 impl Decider for Tape {
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
-        let decided = self.scheduled(drawn, |schedule, drawn| schedule.fate(sent, drawn));
-        let lane = Lane::Message(*sent);
-        let made = self.decide(&lane, decided);
+        let is = self.decide_as(&Lane::Message(*sent), drawn, |nth, is| match (is, drawn) {
+            // A schedule cannot remove a cut or a duplicate.
+            (_, Fate::Cut)
+            | (Fate::Arrives { copy: None, .. }, Fate::Arrives { copy: Some(_), .. }) => None,
+            _ => chosen_fate(sent, nth, is),
+        });
         // A cut follows from the faults, and is not drawn.
-        if (made.is == Fate::Cut) != (drawn == Fate::Cut) {
-            return decided;
-        }
-        let delay = |after: Duration| ("delay", after.to_string());
-        let says = match (made.is, decided) {
-            (Fate::Lost, _) => vec![("drop", String::from("true"))],
-            (Fate::Arrives { after, copy: Some(copy) }, _) => {
-                vec![delay(after), ("copy", copy.to_string())]
-            }
-            // A schedule cannot remove a duplicate.
-            (_, Fate::Arrives { copy: Some(_), .. }) | (Fate::Cut, _) => Vec::new(),
-            (Fate::Arrives { after, copy: None }, _) => vec![delay(after)],
-        };
-        if let Some(nth) = made.instead.filter(|_| !says.is_empty()) {
-            self.enter("message", &lane, nth, says);
-        }
-        made.is
+        if is == Fate::Cut || drawn == Fate::Cut { drawn } else { is }
     }
 
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        let decided = self.scheduled(drawn, |schedule, drawn| schedule.timer(seat, timer, drawn));
-        let lane = Lane::Timer(seat, format!("{timer:?}"));
-        let made = self.decide(&lane, decided);
-        if let Some(nth) = made.instead {
-            self.enter("choice", &lane, nth, vec![("is", made.is.to_string())]);
-        }
-        made.is
+        let timer = || format!("{timer:?}");
+        let chosen = |nth, is| Some(Chosen::Timer { seat, timer: timer(), nth, is });
+        self.decide_as(&Lane::Timer(seat, timer()), drawn, chosen)
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
-        let decided = self.scheduled(drawn, |schedule, drawn| schedule.fsync(seat, drawn));
-        let made = self.decide(&Lane::Sync(seat), decided);
-        if let Some(nth) = made.instead {
-            self.enter("sync", &Lane::Sync(seat), nth, vec![("is", made.is.to_string())]);
-        }
-        made.is
+        self.decide_as(&Lane::Sync(seat), drawn, |nth, is| Some(Chosen::Sync { seat, nth, is }))
     }
 
-    fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
-        let decided = self.scheduled(drawn, |schedule, drawn| schedule.choice(seat, of, drawn));
-        let made = self.decide(&Lane::Choice(seat), decided);
-        if let Some(nth) = made.instead {
-            self.enter("choice", &Lane::Choice(seat), nth, vec![("is", made.is.to_string())]);
-        }
-        made.is
+    fn choice(&mut self, seat: Seat, _: u64, drawn: u64) -> u64 {
+        self.decide_as(&Lane::Choice(seat), drawn, |nth, is| Some(Chosen::Choice { seat, nth, is }))
     }
 
     fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
         self.decide(&Lane::Entropy(seat), drawn).is
-    }
-
-    /// The schedule is part of the scenario, so its crashes need no recording.
-    fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
-        self.scheduled(drawn, |schedule, drawn| schedule.crash(step, drawn))
     }
 
     fn trap(&mut self, trap: usize, drawn: Key) -> Key {
@@ -264,17 +225,11 @@ impl Decider for Tape {
     }
 
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
-        let decided = self.scheduled(drawn, |schedule, drawn| schedule.left(seat, drawn));
-        let made = self.decide(&Lane::Left(seat), decided);
-        if let Some(nth) = made.instead {
-            self.enter("left", &Lane::Left(seat), nth, schedule_entry::left(&made.is));
-        }
-        made.is
+        self.decide_as(&Lane::Left(seat), drawn, |nth, is| Some(Chosen::Left { seat, nth, is }))
     }
 
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
-        let decided = self.scheduled(drawn, |schedule, drawn| schedule.gap(client, drawn));
-        self.decide(&Lane::Gap(client), decided).is
+        self.decide(&Lane::Gap(client), drawn).is
     }
 
     fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
