@@ -133,8 +133,15 @@ impl Line {
 /// The text without control characters, which would break the line or control the terminal.
 fn printable(text: String) -> String {
     // Each event has lines, and control characters are rare: in UTF-8 each has one of these bytes.
-    let may_control = |byte: &u8| matches!(byte, 0..0x20 | 0x7f | 0xc2);
-    if text.as_bytes().iter().any(may_control) { text.replace(char::is_control, " ") } else { text }
+    // This crate is built without optimisation, where a pattern is far cheaper than an iterator.
+    let mut rest = text.as_bytes();
+    while let [byte, later @ ..] = rest {
+        if matches!(byte, 0..0x20 | 0x7f | 0xc2) {
+            return text.replace(char::is_control, " ");
+        }
+        rest = later;
+    }
+    text
 }
 
 /// The name that a printed value begins with.

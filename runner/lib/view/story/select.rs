@@ -23,7 +23,7 @@ const FIRST_OF_PLOT: usize = 80;
 /// A plot shows each time that a point was reached if there are at most this many, and otherwise only the first.
 const RARELY: u32 = 3;
 /// The smallest number of omitted events that a plot mentions.
-const MANY: usize = 100;
+const MANY: u64 = 100;
 
 /// The part of a story that is told.
 pub(super) struct Selection {
@@ -194,7 +194,9 @@ impl Selection {
 /// The omitted events between two that are told.
 #[derive(Default)]
 struct Hidden {
-    events: BTreeSet<u64>,
+    events: u64,
+    /// The number of the last of them, from one. An event may have several blocks.
+    last: u64,
     /// Operations that ended in them.
     answered: u64,
     unanswered: u64,
@@ -202,7 +204,8 @@ struct Hidden {
 
 impl Hidden {
     fn add(&mut self, block: &Block) {
-        self.events.insert(block.event);
+        self.events += u64::from(block.event != self.last);
+        self.last = block.event;
         for line in block.lines.iter().filter(|line| line.sort == Sort::Operation) {
             self.answered += u64::from(line.tone == Tone::Good);
             self.unanswered += u64::from(line.tone == Tone::Doubt);
@@ -212,13 +215,13 @@ impl Hidden {
     fn is_worth_telling(&self, gaps: Gaps) -> bool {
         match gaps {
             Gaps::Untold => false,
-            Gaps::Told => !self.events.is_empty(),
-            Gaps::OfManyEvents => self.events.len() >= MANY,
+            Gaps::Told => self.events > 0,
+            Gaps::OfManyEvents => self.events >= MANY,
         }
     }
 
     fn words(&self, gaps: Gaps) -> String {
-        let events = many(self.events.len() as u64, "event");
+        let events = many(self.events, "event");
         let (answered, unanswered) = (self.answered, self.unanswered);
         match (gaps, answered, unanswered) {
             (Gaps::Untold | Gaps::Told, ..) | (_, 0, 0) => events,
@@ -278,7 +281,7 @@ mod tests {
     #[test]
     fn what_is_left_out_is_counted() {
         let hidden = |events, answered, unanswered| {
-            let hidden = Hidden { events: (0..events).collect(), answered, unanswered };
+            let hidden = Hidden { events, last: events, answered, unanswered };
             hidden.is_worth_telling(Gaps::OfManyEvents).then(|| hidden.words(Gaps::OfManyEvents))
         };
         let told = [hidden(99, 9, 9), hidden(100, 0, 0), hidden(1_200, 1, 0), hidden(100, 0, 3)];
