@@ -238,6 +238,17 @@ pub struct Property<S: Subject + ?Sized> {
 }
 
 /// A checker that names its property. The derive macro reads both constants from the checker's documentation.
+///
+/// ```
+/// use sim_core::subject::Described;
+///
+/// struct NeverFalls;
+///
+/// impl Described for NeverFalls {
+///     const NAME: &'static str = "never_falls";
+///     const ABOUT: &'static str = "no node's number falls";
+/// }
+/// ```
 pub trait Described {
     /// The name of the property in scenarios.
     const NAME: &'static str;

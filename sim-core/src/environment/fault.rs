@@ -302,6 +302,12 @@ pub enum Targets<'a> {
 }
 
 /// The effect of a beginning fault on the availability of its nodes. Its end has the opposite one.
+///
+/// ```
+/// use sim_core::fault::{Family, Outage};
+///
+/// assert_eq!((Family::Pause.outage(), Family::Jump.outage()), (Some(Outage::Begins), None));
+/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Outage {
     /// Their processes stop taking steps.
