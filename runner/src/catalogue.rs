@@ -3,6 +3,7 @@
 use std::ops::Deref;
 
 use sim_core::engine::Engine;
+use sim_runner_lib::scenario::{ScenarioErrors, Source};
 use sim_runner_lib::{self as library, Specification};
 
 #[doc(inline)]
@@ -54,6 +55,19 @@ impl Catalogue {
     #[must_use]
     pub fn with_model<S: Specification>(self) -> Self {
         Self(self.0.with_model::<S>())
+    }
+
+    /// Every protocol, in the order in which it was added.
+    pub fn entries(&self) -> impl Iterator<Item = &dyn Entry> {
+        self.0.entries()
+    }
+
+    /// Reads a scenario, and prepares it to run.
+    ///
+    /// # Errors
+    /// All errors in the scenario, each with its position.
+    pub fn prepare(&self, source: &Source) -> Result<Box<dyn Prepared>, ScenarioErrors> {
+        self.0.prepare(source)
     }
 }
 

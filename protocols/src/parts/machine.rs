@@ -1,6 +1,7 @@
 //! The state machine that a consensus protocol replicates.
 
-use crate::prelude::*;
+use std::fmt;
+use std::hash::Hash;
 
 /// A deterministic state machine: the same commands in the same order lead to the same state and
 /// the same outputs on every replica. It knows neither clients nor replicas.
