@@ -2,6 +2,7 @@
 //! owner.
 
 use sim_protocol_parts::kv::{Command, Output};
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Entry, Record};

@@ -1,5 +1,6 @@
 //! The state machine of the controllers: the partition, and its reassignments.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 use sim_replicated_log::LeaderAndIsr;

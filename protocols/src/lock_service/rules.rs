@@ -1,5 +1,6 @@
 //! The rules on which the lock service rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_raft::Index;
 

@@ -1,6 +1,7 @@
 //! The specification of the locks: what each request gets, and in which order, by the committed log.
 
 use sim_core::history::Outcome;
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::InOrder;
 use sim_protocol_parts::replies::Accountable;

@@ -1,5 +1,6 @@
 //! The tests of the table and of the store.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{Alone, request};
 

@@ -2,6 +2,7 @@
 //! Simple §3).
 
 use sim_paxos::Ballot;
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Entry, Message, Proposal, Record, Slot, Timer};

@@ -2,6 +2,7 @@
 //! not by the beliefs of nodes.
 
 use sim_paxos::Ballot;
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Seen;
 use sim_protocol_parts::rows::grow_to;

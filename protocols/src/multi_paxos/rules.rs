@@ -1,6 +1,7 @@
 //! The rules on which the log rests. Each begins with its reason and the correct line; the flaws that break it follow.
 
 use sim_paxos::Ballot;
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 

@@ -5,6 +5,7 @@
 
 use sim_core::check::linearizable::Model;
 
+use crate::machine::Machine;
 use crate::prelude::*;
 
 /// Judges whether histories of a store are linearizable, by a model such as [`Kv`].

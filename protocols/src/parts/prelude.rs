@@ -28,5 +28,4 @@ pub use sim_core::subject::{
 pub use sim_core::time::{Duration, Time};
 
 pub use crate::kv::Key;
-pub use crate::machine::Machine;
 pub use crate::tables::point;

@@ -1,6 +1,7 @@
 //! The client sessions of a replicated state machine: each request is applied once, however often
 //! it is sent (Raft dissertation §6.3).
 
+use crate::machine::Machine;
 use crate::prelude::*;
 use crate::rows::grow_to;
 

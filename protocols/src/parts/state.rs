@@ -1,5 +1,6 @@
 //! A state machine with a digest of its history: a server keeps it, and writes it to its disk.
 
+use crate::machine::Machine;
 use crate::prelude::*;
 use crate::sessions::Sessions;
 

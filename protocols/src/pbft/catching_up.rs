@@ -1,6 +1,7 @@
 //! Retransmission: a replica that turns out to lack messages gets them again (Castro & Liskov 2002
 //! §5.2).
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;

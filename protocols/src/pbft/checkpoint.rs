@@ -1,5 +1,6 @@
 //! Checkpoints: a state that a quorum vouches for replaces the log before it (§4.3).
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;

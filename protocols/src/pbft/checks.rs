@@ -2,6 +2,7 @@
 //! to them.
 
 use sim_core::protocol::Found;
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{Replica, Seen};
 

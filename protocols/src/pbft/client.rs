@@ -3,6 +3,7 @@
 
 use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::statements::View;

@@ -1,5 +1,6 @@
 //! Execution: committed batches, in the order of their sequence numbers. All replicas reply.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 

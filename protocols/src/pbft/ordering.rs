@@ -1,6 +1,7 @@
 //! The normal case: a batch gets a sequence number, and a quorum ensures that no other batch gets
 //! it (§4.2).
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;

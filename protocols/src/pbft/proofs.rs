@@ -1,5 +1,6 @@
 //! Proofs: which votes, and how many, make a certificate valid.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;

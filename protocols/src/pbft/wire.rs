@@ -1,5 +1,6 @@
 //! Messages between nodes, replies to clients, and records on disk.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::authenticator::Sealed;

@@ -1,6 +1,7 @@
 //! The invariants and the goal of primary-backup replication. Linearizability is judged by the
 //! history.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Held;
 

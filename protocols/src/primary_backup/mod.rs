@@ -57,6 +57,7 @@ mod testing;
 mod view_service;
 mod wire;
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{Held, Replica};
 

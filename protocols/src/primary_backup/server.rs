@@ -1,5 +1,6 @@
 //! A server: its role in a view, and its work as the backup.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Held;
 use sim_protocol_parts::state::{Operation, State};

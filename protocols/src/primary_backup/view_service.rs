@@ -1,5 +1,6 @@
 //! The view service: it appoints the primary and the backup.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;

@@ -8,6 +8,7 @@
 //! of even size is only half of all; and its vote replies carry no term. In the *lab* nodes send no
 //! messages: votes are random, heartbeats are printed, and entries reach no other log.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Raft;

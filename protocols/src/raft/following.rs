@@ -1,5 +1,6 @@
 //! The follower's side of log replication: appending entries (Raft §5.3).
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Entry, EntryId, Index, Term};

@@ -15,6 +15,7 @@
 //! the resulting majorities may be disjoint (Ongaro, *bug in single-server membership changes*,
 //! raft-dev, 10 July 2015; published after the dissertation).
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::{Order, Reply};
 

@@ -4,6 +4,7 @@
 //! A node that was partitioned, or removed without knowing it, hears of no leader. Without
 //! pre-votes, its later term would depose the leader of the others as soon as it reached them.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::config::Reads;

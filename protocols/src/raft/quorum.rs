@@ -4,6 +4,7 @@
 //! from a leader may ignore candidates (`prevote`). Then a leader that can send but not receive
 //! would block the cluster for ever.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Raft;

@@ -1,6 +1,7 @@
 //! Client requests: each is appended to the log once, applied once and answered (Raft §8,
 //! dissertation §6.3).
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::Reply;
 

@@ -1,5 +1,6 @@
 //! Messages, and records on disk.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Entry, EntryId, Index, Term};

@@ -1,5 +1,6 @@
 //! The state machine of a shard: its accounts, their locks, and the outcomes of transactions.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Prepared, Reply, Request};

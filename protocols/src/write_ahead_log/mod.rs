@@ -60,6 +60,7 @@ use std::num::NonZeroU32;
 use sim_core::files::{Call, Files};
 use sim_core::protocol::{DiskDone, Medium, Tag};
 use sim_protocol_parts::kv::{Command, Kv, Output};
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, State};
 

@@ -1,5 +1,6 @@
 //! Raft as a replicated log with a leader, for the shared goals.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{Held, Replica};
 

@@ -1,5 +1,6 @@
 //! Leases: a leader that reads by its lease is the only leader.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use crate::Raft;

@@ -1,5 +1,6 @@
 //! Membership changes: one at a time.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use super::Seen;

@@ -1,5 +1,6 @@
 //! A node of an implementation of Raft, as the invariants see it. So they judge other implementations too.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use crate::log::{Index, Log, Term};

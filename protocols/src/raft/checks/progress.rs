@@ -1,5 +1,6 @@
 //! Progress: a leader counts a follower only for entries that the follower has acknowledged to it.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use crate::log::{Index, Term};

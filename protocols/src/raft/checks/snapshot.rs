@@ -1,5 +1,6 @@
 //! Snapshots: each has the state that its entries lead to.
 
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
