@@ -16,4 +16,8 @@ pub enum Flaw {
     #[breaks(tries_enough)]
     #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
     CountsRetries,
+    /// The pause counts from the call and not from its timeout, so a slow service gets no rest.
+    #[breaks(backs_off)]
+    #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
+    PausesFromTheCall,
 }

@@ -15,9 +15,13 @@ impl Caller {
     }
 
     /// The least pause after so many failed calls. It doubles, because a service that is still down needs longer than
-    /// expected.
+    /// expected. It begins when the call has failed: until then the service may be working on it.
     pub(super) fn least_pause(&self, attempts: u32) -> Duration {
         let doubled = if self.config.flaw == Some(Flaw::NeverDoubles) { 0 } else { attempts - 1 };
-        self.config.pause_after(doubled + 1)
+        let pause = self.config.pause_after(doubled + 1);
+        if self.config.flaw != Some(Flaw::PausesFromTheCall) {
+            return pause;
+        }
+        Duration::from_nanos(pause.as_nanos().saturating_sub(self.config.timeout.as_nanos()))
     }
 }

@@ -1,0 +1,22 @@
+# backs_off does not hold under the flaw pauses_from_the_call: Caller called again after 1s, not
+# after 1200ms.
+# Shrunk from seed 0 of scenarios/retries/three_attempts.yaml with config.flaw=pauses_from_the_call
+# and config.jitter=0ms:
+#   from 1 fault, 1 request, 2 nodes, 2.00s, 8 events
+#   to   1 fault, 1 request, 2 nodes, 1.00s, 14 events
+# It fails on every seed.
+#   sim replay scenarios/retries/flaws/pauses_from_the_call.yaml --seed 0
+about: >-
+  Breaks backs_off: the pause counts from the call and not from its timeout, so a slow service gets
+  no rest.
+protocol: retries
+nodes: [Service, Caller]
+config: { flaw: pauses_from_the_call, jitter: 0ms }
+network: { latency: 1ms }
+script:
+  - { at: 0s, through: Caller, do: call }
+faults:
+  - crash: Service
+    at: 0s
+run: { for: 2100ms, seeds: 0..1 }
+expect: { violated: [backs_off] }
