@@ -2,6 +2,7 @@
 
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::rows::grow_to;
 use sim_protocol_parts::waiting::Waiting;
 
 use super::Gossip;
@@ -134,10 +135,7 @@ pub struct SameCopies {
 impl SameCopies {
     /// A node has this from now on.
     fn has(&mut self, time: Time, node: NodeId, checksum: Option<u64>) {
-        if self.nodes.len() <= node.index() {
-            self.nodes.resize(node.index() + 1, None);
-        }
-        let before = std::mem::replace(&mut self.nodes[node.index()], checksum);
+        let before = std::mem::replace(grow_to(&mut self.nodes, node.index()), checksum);
         if before == checksum {
             return;
         }

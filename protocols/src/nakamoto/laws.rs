@@ -8,6 +8,7 @@
 #![expect(clippy::float_arithmetic, reason = "these are laws about probabilities")]
 
 use sim_core::world::{Endpoint, World};
+use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, ProofOfWork, Strategy, Ties};
@@ -147,10 +148,6 @@ fn nodes(cluster: &Cluster<Config>) -> impl Iterator<Item = &Config> {
 
 fn share(node: &Config) -> f64 {
     f64::from(node.hash_power.ppm()) / f64::from(Chance::ALWAYS.ppm())
-}
-
-fn seconds(length: Duration) -> f64 {
-    length.as_nanos() as f64 / 1e9
 }
 
 /// Whether the run is plain mining: by all the hash power, with every block sent to every node, and

@@ -1,6 +1,8 @@
 //! The subject `nakamoto`: proof of work.
 
+use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::words::parse_word;
 
 use super::checks::{ShipsOnce, WorkIsDone};
 use super::flaw::Flaw;
@@ -41,7 +43,7 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
     names: &["pay"],
     draw: |_, scope, _, draw| {
         let coin = Coin(draw.below(u64::from(scope.keys)));
-        let to = u32::try_from(draw.below(u64::from(scope.nodes))).expect("below a u32");
+        let to = below(scope.nodes, draw);
         Request(Payment { coin, to: NodeId(to) })
     },
     parse: |text, node| {
@@ -51,11 +53,7 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
         let coin = coin.trim().parse().map_err(|_| format!("coins have numbers, not `{coin}`"))?;
         Ok(Request(Payment { coin: Coin(coin), to }))
     },
-    parse_told: |text| match text.trim() {
-        "paid" => Ok(Reply::Paid),
-        "spent" => Ok(Reply::Spent),
-        _ => Err("write `paid` or `spent`".into()),
-    },
+    parse_told: |text| parse_word(text, &[Reply::Paid, Reply::Spent]),
     ..Operations::NONE
 };
 

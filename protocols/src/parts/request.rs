@@ -5,6 +5,7 @@ use sim_core::history::Reading;
 use sim_core::subject::NodeByName;
 
 use crate::kv::{self, Command, Kv, Output};
+use crate::operations::{below, parse_node};
 use crate::prelude::*;
 
 /// A request of a client or an administrator.
@@ -91,7 +92,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
     if operation < OPERATIONS.usual() {
         return Request::Command(kv::draw(operation, scope, id, draw));
     }
-    let node = u32::try_from(draw.below(u64::from(scope.nodes))).expect("below a u32");
+    let node = below(scope.nodes, draw);
     let node = NodeId(node);
     Request::Order(match OPERATIONS.names[operation] {
         "transfer" => Order::Transfer(node),
@@ -103,7 +104,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
 /// A request as a script writes it: a command of the store, or an order such as `add D`,
 /// `remove A`, `learn D`, `members A,B,D` or `transfer B`.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
-    let one = |name: &str| node(name).ok_or_else(|| format!("there is no node `{name}`"));
+    let one = |name: &str| parse_node(name, node);
     let words: Vec<&str> = text.split_whitespace().collect();
     let order = match *words.as_slice() {
         ["add", name] => Order::Add(one(name)?),

@@ -17,6 +17,7 @@ use sim_core::rng::Draw;
 use sim_core::subject::{Operations, Scope};
 
 use crate::kv::{self, Key, parse_key};
+use crate::operations::below;
 pub use crate::released::isolated;
 
 /// An atomic transaction.
@@ -71,8 +72,7 @@ impl List {
 
 /// A random transaction of a kind, over two keys; over one if both draws are the same key.
 fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Transaction {
-    let mut key =
-        || Key(u32::try_from(draw.below(u64::from(scope.keys.max(1)))).expect("below a u32"));
+    let mut key = || Key(below(scope.keys, draw));
     let (one, other) = (key(), key());
     let (mut appends, mut reads) = (vec![one], vec![other]);
     reads.retain(|other| *other != one);
