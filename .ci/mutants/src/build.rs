@@ -33,20 +33,17 @@ pub fn at<E: std::fmt::Display>(path: &Path) -> impl Fn(E) -> String {
 
 /// Copies the workspace in the working directory, and returns the mutants of all protocols.
 pub fn copy(to: &Path) -> Result<Vec<Mutant>, String> {
-    let protocols = Path::new("protocols/src");
+    let protocols = Path::new("protocols/crates");
     let (mut mutants, mut rewritten) = (Vec::new(), Vec::new());
     for entry in fs::read_dir(protocols).map_err(at(protocols))? {
-        let folder = entry.map_err(at(protocols))?.path();
-        if !folder.join("mod.rs").exists() {
-            continue;
-        }
+        let entry = entry.map_err(at(protocols))?;
+        let folder = entry.path().join("src");
         let mut files = Files::new();
         for path in files_below(&folder)? {
             let name = path.strip_prefix(&folder).expect("it is below").display().to_string();
             files.insert(name, fs::read_to_string(&path).map_err(at(&path))?);
         }
-        let protocol = folder.file_name().expect("it is an entry").to_string_lossy();
-        mutants.extend(rewrite(&protocol, &mut files)?);
+        mutants.extend(rewrite(&entry.file_name().to_string_lossy(), &mut files)?);
         for (name, text) in files {
             write(&to.join(&folder).join(name), text.as_bytes())?;
         }

@@ -39,7 +39,7 @@ mod tests {
         let mutant = |number: usize| Mutant {
             protocol: if number < 10 { "small" } else { "large" }.to_owned(),
             number,
-            file: "mod.rs".to_owned(),
+            file: "lib.rs".to_owned(),
             line: number,
             change: number.to_string(),
         };

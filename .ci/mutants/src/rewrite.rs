@@ -106,7 +106,7 @@ pub fn rewrite(protocol: &str, files: &mut Files) -> Result<Vec<Mutant>, String>
         files.insert(file.to_owned(), edited(&sources[file], &edits));
     }
     files.insert("mutant.rs".to_owned(), include_str!("switch.rs").to_owned());
-    let root = files.get_mut("mod.rs").ok_or_else(|| format!("{protocol} has no mod.rs"))?;
+    let root = files.get_mut("lib.rs").ok_or_else(|| format!("{protocol} has no lib.rs"))?;
     let count = mutants.len();
     root.push_str(&format!(
         "mod mutant;\nconst MUTATED: &str = {protocol:?};\nconst MUTANTS: usize = {count};\n"
@@ -256,12 +256,12 @@ fn main() {
 
     #[test]
     fn each_switch_makes_its_change_and_flaws_and_points_have_none() {
-        let mut files = Files::from([("mod.rs".to_owned(), SOURCE.to_owned())]);
+        let mut files = Files::from([("lib.rs".to_owned(), SOURCE.to_owned())]);
         let mutants = rewrite("toy", &mut files).unwrap();
         let folder = std::env::temp_dir().join(format!("sim-mutants-{}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         files.iter().for_each(|(name, text)| std::fs::write(folder.join(name), text).unwrap());
-        let flags = ["--edition=2024", "--cap-lints=allow", "mod.rs", "-o", "toy"];
+        let flags = ["--edition=2024", "--cap-lints=allow", "lib.rs", "-o", "toy"];
         assert!(Command::new("rustc").args(flags).current_dir(&folder).status().unwrap().success());
         let sums = |switch: &str| {
             let output = Command::new(folder.join("toy")).env("MUTANT", switch).output().unwrap();

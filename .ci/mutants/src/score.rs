@@ -71,7 +71,7 @@ pub fn report(
         rows.entry(protocol).or_default()[class] += 1;
         all[class] += 1;
         if class == OPEN {
-            text += &format!("- protocols/src/{protocol}/{file}:{line} {change}: {how}\n");
+            text += &format!("- protocols/crates/{protocol}/src/{file}:{line} {change}: {how}\n");
         }
     }
     text += "\n| protocol | found | equivalent | harmless | open | raw | without equivalent | and without harmless |\n";
@@ -96,17 +96,17 @@ mod tests {
     use super::*;
 
     fn mutant(change: &str) -> Mutant {
-        let [protocol, file, change] = ["toy", "mod.rs", change].map(str::to_owned);
+        let [protocol, file, change] = ["toy", "lib.rs", change].map(str::to_owned);
         Mutant { protocol, number: 0, file, line: 7, change }
     }
 
     #[test]
     fn an_entry_needs_a_reason_and_a_mutant() {
         let read = |list| listed(list, &[mutant("a"), mutant("b")]).map(|names| names.len());
-        assert_eq!(read("# A list.\n\ntoy/mod.rs a\ntoy/mod.rs b\n    Both are idle.\n"), Ok(2));
-        assert!(read("toy/mod.rs a\n").unwrap_err().starts_with("line 1 has no reason"));
+        assert_eq!(read("# A list.\n\ntoy/lib.rs a\ntoy/lib.rs b\n    Both are idle.\n"), Ok(2));
+        assert!(read("toy/lib.rs a\n").unwrap_err().starts_with("line 1 has no reason"));
         assert!(
-            read("\ntoy/mod.rs c\n    Idle.\n").unwrap_err().starts_with("line 2 names no mutant")
+            read("\ntoy/lib.rs c\n    Idle.\n").unwrap_err().starts_with("line 2 names no mutant")
         );
     }
 
@@ -120,7 +120,7 @@ mod tests {
         ];
         let list = |change| BTreeSet::from([mutant(change).name()]);
         let report = report(&verdicts, &list("b"), &list("d"));
-        assert!(report.starts_with("- protocols/src/toy/mod.rs:7 c: other runs\n\n"), "{report}");
+        assert!(report.starts_with("- protocols/crates/toy/src/lib.rs:7 c: other runs\n\n"), "{report}");
         assert!(report.contains("| toy | 1 | 1 | 1 | 1 | 25 % | 33 % | 50 % |"), "{report}");
     }
 }

@@ -1,4 +1,4 @@
-//! The page that needs no server, in a real browser. `SITE` names the folder that `runner/web/build` wrote.
+//! The page that needs no server, in a real browser. `SITE` names the folder that `runner/crates/web/build` wrote.
 
 use std::fs;
 use std::path::PathBuf;

@@ -85,7 +85,7 @@ fn it_begins_with_the_evidence_on_one_screen() {
     for operation in ["c1#21", "c4#26"] {
         assert!(said.contains(&format!("-> c{} {operation}", &operation[1..2])), "{said}");
     }
-    assert!(said.contains("\"line\":\"protocols/src/raft/"), "{said}");
+    assert!(said.contains("\"line\":\"protocols/crates/raft/src/"), "{said}");
 }
 
 /// No message says that a node forgot something, and a history is judged at no node.

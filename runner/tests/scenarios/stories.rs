@@ -56,7 +56,7 @@ fn stories_are_those_that_were_committed() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/stories");
     let bless = std::env::var_os("BLESS").is_some();
     let scenarios = files(&folder, "txt");
-    let protocols = fs::read_dir(root().join("protocols/src")).expect("protocols");
+    let protocols = fs::read_dir(root().join("protocols/crates")).expect("protocols");
     for protocol in protocols.map(|entry| entry.expect("a protocol").file_name()) {
         let protocol = protocol.to_string_lossy().into_owned();
         let has_scenarios = root().join("scenarios").join(&protocol).is_dir();

@@ -7,7 +7,7 @@ use crate::files;
 
 #[test]
 fn each_example_in_the_comments_of_a_protocol_is_tested() {
-    let protocols = Path::new(env!("CARGO_MANIFEST_DIR")).join("../protocols/src");
+    let protocols = Path::new(env!("CARGO_MANIFEST_DIR")).join("../protocols/crates");
     let text = |path: &Path| fs::read_to_string(path).expect("it can be read");
     let mut examples = 0;
     for manifest in files(&protocols, &["toml"]) {

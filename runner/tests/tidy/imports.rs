@@ -15,7 +15,7 @@ const FOLDERS: [&str; 7] = ["commands", "view", "search", "run", "record", "scen
 
 #[test]
 fn imports_point_down() {
-    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("lib");
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("lib/src");
     let exports = Exports::of(&fs::read_to_string(source.join("lib.rs")).unwrap());
     let mut offenders = Vec::new();
     for folder in FOLDERS {

@@ -10,7 +10,7 @@ use super::files;
 fn every_link_of_a_page_leads_somewhere() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let (mut checked, mut broken) = (0, Vec::new());
-    let contributing = root.join(".ci/README.md");
+    let contributing = root.join(".github/CONTRIBUTING.md");
     for page in files(&root, &["md"]).into_iter().chain([contributing]) {
         let text = fs::read_to_string(&page).expect("a page");
         let folder = page.parent().expect("it is in a folder");

@@ -163,7 +163,7 @@ fn rule_10_the_engine_uses_no_file_thread_or_clock() {
     let forbidden =
         ["std::fs", "std::thread", "std::time", "std::env", "std::net", "std::io", "println!"];
     let mut files = 0;
-    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("../../src")];
+    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("src")];
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
@@ -182,7 +182,7 @@ fn rule_10_the_engine_uses_no_file_thread_or_clock() {
 
 #[test]
 fn rule_10_the_engine_has_few_dependencies() {
-    let manifest = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../Cargo.toml");
+    let manifest = Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml");
     let text = fs::read_to_string(manifest).unwrap();
     let dependencies = text.split("[dependencies]").nth(1).unwrap().split('[').next().unwrap();
     let names: Vec<&str> = dependencies

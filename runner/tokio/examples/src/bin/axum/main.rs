@@ -1,0 +1,301 @@
+//! An axum service under partitions, crashes and slow links.
+//!
+//! ```text
+//! cargo run --release --bin axum -- run examples/scenarios/payments.yaml
+//! cargo run --release --bin axum -- run examples/scenarios/payments.yaml --set config.flaw=drops_half
+//! ```
+//!
+//! The service is in `service.rs`. Tellers, which are nodes too, ask it over HTTP for each payment of a client, and ask
+//! again until it has answered.
+
+mod service;
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use axum::http::Request;
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::TokioExecutor;
+use serde::Deserialize;
+use service::{Bank, Books, Flaw};
+use sim_core::check::{Goal, Invariant, Step};
+use sim_core::client::OneReply;
+use sim_core::files::Call;
+use sim_core::process::{Node, Process, Program};
+use sim_core::protocol::{Kind, Medium};
+use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Subject};
+use sim_core::{NodeId, RequestId, Time};
+use sim_runner::Catalogue;
+use sim_tokio::Packet;
+use tokio::time::{sleep, timeout};
+
+const BANK: NodeId = NodeId(0);
+const TELLER: NodeId = NodeId(1);
+
+/// The program of every node: the bank, or a teller.
+struct Payments;
+
+#[derive(Clone, Hash)]
+struct Pay;
+
+/// As a script writes it, so that `shrink` can write scripts.
+impl fmt::Debug for Pay {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("pay")
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+struct Paid;
+
+impl Program for Payments {
+    type Config = Config;
+    type Message = Packet;
+    type Request = Pay;
+    type Reply = Paid;
+    type Record = Call;
+    /// The payments that the bank has credited, or that a teller has confirmed.
+    type State = Books;
+    const DISK: Medium<Call> = Medium::FILES;
+
+    async fn run(node: Node<Self>) {
+        let program = async {
+            if node.me() == BANK { run_bank(&node).await } else { run_teller(&node).await }
+        };
+        sim_tokio::run(node.clone(), &["bank", "teller1", "teller2"], program).await;
+    }
+
+    fn kind(packet: &Packet) -> Kind {
+        packet.kind()
+    }
+}
+
+async fn run_bank(node: &Node<Payments>) {
+    let bank = Bank::open(node.config().flaw).await.expect("the disk is well");
+    // The service shares its state with the invariants, and need not know them.
+    node.publish(bank.books.clone());
+    let clients = node.clone();
+    tokio::task::spawn_local(async move {
+        loop {
+            let (id, Pay) = clients.request().await;
+            clients.redirect(id, Some(TELLER));
+        }
+    });
+    service::serve(bank).await.expect("the port is free");
+}
+
+async fn run_teller(node: &Node<Payments>) {
+    let client = Client::builder(TokioExecutor::new()).build_http();
+    loop {
+        let (id, Pay) = node.request().await;
+        let (node, client) = (node.clone(), client.clone());
+        tokio::task::spawn_local(async move {
+            let payment = number(id);
+            pay(&client, payment).await;
+            node.update(|confirmed| confirmed.lock().expect("no task panicked").push(payment));
+            node.reply(id, Paid);
+        });
+    }
+}
+
+/// Asks the bank until it has credited the payment.
+async fn pay(client: &Client<HttpConnector, String>, payment: u64) {
+    loop {
+        let request =
+            Request::put(format!("http://10.0.0.1/payments/{payment}")).body(String::new());
+        let answer = client.request(request.expect("it is a valid request"));
+        match timeout(Duration::from_millis(300), answer).await {
+            Ok(Ok(answer)) if answer.status().is_success() => return,
+            _ => sleep(Duration::from_millis(50)).await,
+        }
+    }
+}
+
+fn number(id: RequestId) -> u64 {
+    u64::from(id.client.0) << 32 | u64::from(id.number)
+}
+
+/// The keys that a scenario can set under `config:`.
+#[derive(Clone, Default, Debug, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct Config {
+    flaw: Option<Flaw>,
+}
+
+/// The new entries of the bank's books, of which each step is told once.
+#[derive(Clone, Default, Hash)]
+struct Entries {
+    /// The process whose books these are.
+    incarnation: u32,
+    seen: usize,
+}
+
+impl Entries {
+    /// The entries since the last step, and whether the bank has restarted and shows all of them again.
+    fn next(&mut self, step: &Step<'_, Process<Payments>>) -> (Vec<u64>, bool) {
+        let Some(process) = step.state.filter(|_| step.node == BANK) else {
+            return (Vec::new(), false);
+        };
+        let has_restarted = self.incarnation != step.incarnation;
+        if has_restarted {
+            *self = Self { incarnation: step.incarnation, seen: 0 };
+        }
+        let state = process.state();
+        let books = state.lock().expect("no task panicked");
+        let new = books[self.seen..].to_vec();
+        self.seen = books.len();
+        (new, has_restarted)
+    }
+}
+
+/// The books of the bank have no payment twice.
+#[derive(Clone, Default, Hash)]
+struct CreditedOnce {
+    entries: Entries,
+    credited: BTreeSet<u64>,
+}
+
+impl Invariant<Process<Payments>> for CreditedOnce {
+    fn observe(&mut self, step: &Step<'_, Process<Payments>>) -> Result<(), String> {
+        let (new, has_restarted) = self.entries.next(step);
+        if has_restarted {
+            self.credited.clear();
+        }
+        match new.into_iter().find(|payment| !self.credited.insert(*payment)) {
+            Some(payment) => Err(format!("the bank credited payment {payment:#x} twice")),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The bank has credited every payment that a teller has confirmed.
+#[derive(Default)]
+struct ConfirmedIsCredited {
+    entries: Entries,
+    credited: BTreeSet<u64>,
+    confirmed: BTreeSet<u64>,
+    missing: BTreeSet<u64>,
+    since: Option<Time>,
+}
+
+impl Goal<Process<Payments>> for ConfirmedIsCredited {
+    fn observe(&mut self, step: &Step<'_, Process<Payments>>) {
+        let (new, has_restarted) = self.entries.next(step);
+        if has_restarted {
+            self.credited.clear();
+            self.missing = self.confirmed.clone();
+        }
+        for payment in new {
+            self.missing.remove(&payment);
+            self.credited.insert(payment);
+        }
+        if let Some(teller) = step.state.filter(|_| step.node != BANK) {
+            // Newest first: all before one that is known are known too.
+            let state = teller.state();
+            let confirmed = state.lock().expect("no task panicked");
+            for payment in
+                confirmed.iter().rev().take_while(|payment| self.confirmed.insert(**payment))
+            {
+                if !self.credited.contains(payment) {
+                    self.missing.insert(*payment);
+                }
+            }
+        }
+        self.since = self.missing.is_empty().then(|| self.since.unwrap_or(step.time));
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn waiting_for(&self) -> String {
+        format!("{} confirmed payments are not in the books of the bank", self.missing.len())
+    }
+}
+
+impl Subject for Payments {
+    type Protocol = Process<Self>;
+    type Client = OneReply<Process<Self>>;
+
+    const NAME: &'static str = "http_payments";
+    const PROMISE: &'static str = "each confirmed payment is credited exactly once";
+    const MESSAGES: &'static [&'static str] = Packet::KINDS;
+    const TIMERS: &'static [&'static str] = &["Sleep"];
+    const OPERATIONS: OperationsOf<Self> = Operations {
+        names: &["pay"],
+        draw: |_, _, _, _| Pay,
+        parse: |text, _| if text == "pay" { Ok(Pay) } else { Err("write `pay`".into()) },
+        ..Operations::NONE
+    };
+    const POINTS: &'static [Point] = &[];
+    const PROPERTIES: &'static [Property<Self>] = &[
+        Property::always::<CreditedOnce>("credited_once", "no payment is credited twice"),
+        Property::eventually::<ConfirmedIsCredited>(
+            "confirmed_is_credited",
+            "every payment that a teller confirmed is credited",
+        ),
+    ];
+    const FLAWS: &'static [subject::Flaw] = &[
+        subject::Flaw {
+            name: "unlocks_between",
+            about: "the lock is given away between the check whether a payment is new and its entry",
+            breaks: "credited_once",
+            or_breaks: &[],
+            trigger: "Data",
+            scenario: "payments",
+            swarm: None,
+        },
+        subject::Flaw {
+            name: "early_ack",
+            about: "the bank answers before its journal is durable",
+            breaks: "confirmed_is_credited",
+            or_breaks: &[],
+            trigger: "Data",
+            scenario: "payments",
+            swarm: None,
+        },
+        subject::Flaw {
+            name: "drops_half",
+            about: "a client that disconnects drops a payment between the journal and the books",
+            breaks: "credited_once",
+            or_breaks: &[],
+            trigger: "Data",
+            scenario: "payments",
+            swarm: None,
+        },
+    ];
+}
+
+fn main() -> ExitCode {
+    sim_runner::main(Catalogue::standard().with::<Payments>())
+}
+
+#[cfg(test)]
+#[path = "../../../../tests/recorded/mod.rs"]
+mod recorded;
+
+#[cfg(test)]
+mod tests {
+    use sim_runner::scenario::Source;
+
+    use super::*;
+
+    #[test]
+    fn each_payment_is_credited_once() {
+        let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/payments.yaml");
+        let catalogue = Catalogue::standard().with::<Payments>();
+        sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..30"]);
+
+        let scenario =
+            Source::read(scenario).and_then(|it| catalogue.prepare(&it)).expect("it passed");
+        let mut worker = scenario.worker();
+        recorded::assert_recorded("axum", (0..3).map(|seed| worker.run(seed).fingerprint));
+    }
+}

@@ -1,0 +1,221 @@
+//! A tonic service under partitions, crashes and slow links.
+//!
+//! ```text
+//! cargo run --release --bin tonic -- run examples/scenarios/store.yaml
+//! cargo run --release --bin tonic -- run examples/scenarios/store.yaml --set config.flaw=reads_at_once
+//! ```
+//!
+//! The service is in `service.rs`, and its description in `store.proto`. The first node has the store, the others are
+//! replicas, which take the requests of the scenario's clients.
+
+mod service;
+
+use std::fmt;
+use std::process::ExitCode;
+
+use serde::Deserialize;
+use service::{Flaw, Log, Replica, Store, proto};
+use sim_core::check::{Goal, Step};
+use sim_core::client::OneReply;
+use sim_core::files::Call;
+use sim_core::process::{Node, Process, Program};
+use sim_core::protocol::{Kind, Medium};
+use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
+use sim_core::{NodeId, RequestId, Time};
+use sim_protocol_parts::kv::{self, Command, Kv, Output};
+use sim_runner::Catalogue;
+use sim_tokio::Packet;
+use tonic::transport::Endpoint;
+
+const STORE: NodeId = NodeId(0);
+
+/// The program of every node: the store, or a replica.
+struct Follow;
+
+/// The log of a node, which its service shares with the goal below.
+#[derive(Default)]
+struct Copy(Log);
+
+impl fmt::Debug for Copy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} entries", self.0.borrow().len())
+    }
+}
+
+impl Program for Follow {
+    type Config = Config;
+    type Message = Packet;
+    type Request = Command;
+    type Reply = Output;
+    type Record = Call;
+    type State = Copy;
+    const DISK: Medium<Call> = Medium::FILES;
+
+    async fn run(node: Node<Self>) {
+        let program = async {
+            if node.me() == STORE { run_store(&node).await } else { run_replica(&node).await }
+        };
+        sim_tokio::run(node.clone(), &["store", "replica1", "replica2"], program).await;
+    }
+
+    fn kind(packet: &Packet) -> Kind {
+        packet.kind()
+    }
+}
+
+async fn run_store(node: &Node<Follow>) {
+    let store = Store::open(node.config().flaw).await.expect("the file is whole");
+    node.publish(Copy(store.log.clone()));
+    let clients = node.clone();
+    tokio::task::spawn_local(async move {
+        loop {
+            let (id, _) = clients.request().await;
+            clients.redirect(id, Some(NodeId(1 + id.client.0 % 2)));
+        }
+    });
+    store.serve(([0, 0, 0, 0], 50_051).into()).await.expect("the port is free");
+}
+
+async fn run_replica(node: &Node<Follow>) {
+    let store = Endpoint::from_static("http://10.0.0.1:50051");
+    let replica = Replica::of(store, node.config().flaw);
+    node.publish(Copy(replica.log.clone()));
+    tokio::spawn(replica.clone().follow());
+    loop {
+        let (id, command) = node.request().await;
+        let (node, mut replica) = (node.clone(), replica.clone());
+        tokio::task::spawn_local(async move {
+            let output = ask(&mut replica, id, command).await;
+            node.reply(id, output);
+        });
+    }
+}
+
+async fn ask(replica: &mut Replica, id: RequestId, command: Command) -> Output {
+    let key = format!("{:?}", command.key());
+    let (value, expected) = match command {
+        Command::Get { .. } => {
+            return replica.read(&key).await.map_or(Output::Absent, Output::Value);
+        }
+        Command::Put { value, .. } => (Some(value), None),
+        Command::Delete { .. } => (None, None),
+        Command::CompareAndSet { expected, value, .. } => (Some(value), Some(expected)),
+    };
+    let id = u64::from(id.client.0) << 32 | u64::from(id.number);
+    let took_effect = replica.execute(proto::Command { id, key, value, expected }).await;
+    if took_effect { Output::Done } else { Output::Differs }
+}
+
+/// The keys that a scenario can set under `config:`.
+#[derive(Clone, Default, Debug, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct Config {
+    flaw: Option<Flaw>,
+}
+
+/// Every replica has the whole log.
+#[derive(Default)]
+struct CaughtUp {
+    /// Of each node that has moved.
+    lengths: Vec<usize>,
+    since: Option<Time>,
+}
+
+impl Goal<Process<Follow>> for CaughtUp {
+    fn observe(&mut self, step: &Step<'_, Process<Follow>>) {
+        let Some(process) = step.state else { return };
+        let place = step.node.index();
+        self.lengths.resize(self.lengths.len().max(place + 1), 0);
+        self.lengths[place] = process.state().0.borrow().len();
+        let are_equal = self.lengths.iter().all(|length| *length == self.lengths[0]);
+        self.since = are_equal.then(|| self.since.unwrap_or(step.time));
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn must_last(&self) -> bool {
+        false
+    }
+
+    fn waiting_for(&self) -> String {
+        format!("the logs of the nodes have {:?} entries", self.lengths)
+    }
+}
+
+impl Subject for Follow {
+    type Protocol = Process<Self>;
+    type Client = OneReply<Process<Self>>;
+
+    const NAME: &'static str = "grpc_store";
+    const PROMISE: &'static str = "linearizable reads and writes through any replica";
+    const MESSAGES: &'static [&'static str] = Packet::KINDS;
+    const TIMERS: &'static [&'static str] = &["Sleep"];
+    const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
+    const POINTS: &'static [Point] = &[];
+    const PROPERTIES: &'static [Property<Self>] = &[
+        Property::of_the_history(
+            "linearizable",
+            "every operation takes effect at one instant while it runs",
+            Kv::linearizable,
+        ),
+        Property::eventually::<CaughtUp>("caught_up", "every replica has the whole log"),
+    ];
+    const FLAWS: &'static [subject::Flaw] = &[
+        subject::Flaw {
+            name: "executes_again",
+            about: "a command that its client sends again is executed again",
+            breaks: "linearizable",
+            or_breaks: &["reply"],
+            trigger: "Data",
+            scenario: "store",
+            swarm: None,
+        },
+        subject::Flaw {
+            name: "renames_early",
+            about: "the file is replaced by a new one that is not yet durable",
+            breaks: "linearizable",
+            or_breaks: &["no_panic"],
+            trigger: "Data",
+            scenario: "store",
+            swarm: None,
+        },
+        subject::Flaw {
+            name: "reads_at_once",
+            about: "a replica answers reads without asking how long the log is",
+            breaks: "linearizable",
+            or_breaks: &[],
+            trigger: "Data",
+            scenario: "store",
+            swarm: None,
+        },
+    ];
+}
+
+fn main() -> ExitCode {
+    sim_runner::main(Catalogue::standard().with::<Follow>())
+}
+
+#[cfg(test)]
+#[path = "../../../../tests/recorded/mod.rs"]
+mod recorded;
+
+#[cfg(test)]
+mod tests {
+    use sim_runner::scenario::Source;
+
+    use super::*;
+
+    #[test]
+    fn the_store_is_linearizable() {
+        let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/store.yaml");
+        let catalogue = Catalogue::standard().with::<Follow>();
+        sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..10"]);
+
+        let scenario =
+            Source::read(scenario).and_then(|it| catalogue.prepare(&it)).expect("it passed");
+        let mut worker = scenario.worker();
+        recorded::assert_recorded("tonic", (0..3).map(|seed| worker.run(seed).fingerprint));
+    }
+}

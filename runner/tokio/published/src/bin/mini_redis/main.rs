@@ -1,0 +1,107 @@
+//! mini-redis, with requests by the client library `redis`.
+//!
+//! ```text
+//! cargo run --release --bin mini_redis -- run published/scenarios/partitions.yaml
+//! cargo run --release --bin mini_redis -- run published/scenarios/partitions.yaml --set config.flaw=asks_either
+//! ```
+
+use std::process::ExitCode;
+
+use redis::{AsyncTypedCommands, Client};
+use serde::Deserialize;
+use sim_core::NodeId;
+use sim_core::process::Node;
+use sim_core::subject::{self, Flaws, Operations};
+use sim_protocol_parts::kv::{self, Command, Output};
+use sim_tokio::clients;
+use sim_tokio_published::{Simulated, Store};
+use tokio::net::TcpListener;
+
+const HOSTS: [&str; 3] = ["redis", "spare", "client"];
+const CLIENT: NodeId = NodeId(2);
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
+enum Flaw {
+    /// The client writes to two servers one after the other, and reads from either.
+    #[breaks(linearizable)]
+    #[flaw(trigger = "Data", scenario = "partitions")]
+    AsksEither,
+}
+
+struct Redis;
+
+impl Store for Redis {
+    type Flaw = Flaw;
+    const NAME: &'static str = "mini_redis";
+    /// mini-redis has no other commands for keys.
+    const OPERATIONS: Operations<Command, Command, Output> =
+        Operations { names: &["put", "get"], ..kv::OPERATIONS };
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    async fn run(node: Node<Simulated<Self>>) {
+        let program = async {
+            let flaw = node.config().flaw;
+            clients::answer(
+                &node,
+                |_| CLIENT,
+                move |id, command| async move {
+                    match flaw {
+                        Some(Flaw::AsksEither) => ask_either(id.number, command).await,
+                        None => ask("redis", command).await,
+                    }
+                },
+            );
+            if node.me() == CLIENT {
+                std::future::pending::<()>().await;
+            }
+            let listener = TcpListener::bind("0.0.0.0:6379").await.expect("the port is free");
+            mini_redis::server::run(listener, std::future::pending::<()>()).await
+        };
+        sim_tokio::run(node.clone(), &HOSTS, program).await.expect("it runs until a crash");
+    }
+}
+
+/// Sends a command over a connection of its own. `None` if its fate is unknown.
+async fn ask(host: &str, command: Command) -> Option<Output> {
+    let client = Client::open(format!("redis://{host}")).expect("it is an address");
+    let mut redis = client.get_multiplexed_async_connection().await.ok()?;
+    let key = format!("{:?}", command.key());
+    if let Command::Put { value, .. } = command {
+        return redis.set(key, value).await.ok().map(|()| Output::Done);
+    }
+    let value = redis.get(key).await.ok()?;
+    Some(value.map_or(Output::Absent, |value| Output::Value(value.parse().expect("a number"))))
+}
+
+/// Writes to both servers, and reads from either.
+async fn ask_either(number: u32, command: Command) -> Option<Output> {
+    if let Command::Get { .. } = command {
+        return ask(HOSTS[number as usize % 2], command).await;
+    }
+    ask("redis", command).await?;
+    ask("spare", command).await
+}
+
+fn main() -> ExitCode {
+    sim_tokio_published::main::<Redis>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SCENARIO: &str = "scenarios/partitions.yaml";
+
+    #[test]
+    fn its_replies_are_right_under_partitions() {
+        sim_tokio_published::assert_passes::<Redis>(SCENARIO, &["run.seeds=0..20"]);
+    }
+
+    #[test]
+    #[should_panic = "linearizable was broken"]
+    fn a_second_server_is_no_copy() {
+        let set = ["run.seeds=0..20", "config.flaw=asks_either"];
+        sim_tokio_published::assert_passes::<Redis>(SCENARIO, &set);
+    }
+}

@@ -1,0 +1,139 @@
+//! openraft with a storage and a network of its own, as a service has them.
+//!
+//! ```text
+//! cargo run --release --bin openraft -- run published/scenarios/faults.yaml
+//! cargo run --release --bin openraft -- run published/scenarios/faults.yaml --set config.flaw=acks_early
+//! ```
+
+mod network;
+mod store;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::{BasicNode, Raft, SnapshotPolicy};
+use reqwest::StatusCode;
+use serde::Deserialize;
+use sim_core::NodeId;
+use sim_core::process::Node;
+use sim_core::subject::{self, Flaws};
+use sim_protocol_parts::kv::{Command, Output, parse_output};
+use sim_tokio::clients;
+use sim_tokio_published::{Simulated, Store};
+use tokio::time::{sleep, timeout};
+
+use crate::network::Network;
+use crate::store::{Log, Machine};
+
+const HOSTS: [&str; 4] = ["n0", "n1", "n2", "client"];
+const CLIENT: NodeId = NodeId(3);
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
+enum Flaw {
+    /// The storage confirms entries that are not durable.
+    #[breaks(linearizable)]
+    #[flaw(trigger = "Data", scenario = "faults")]
+    AcksEarly,
+    /// A node answers reads without asking whether it still leads.
+    #[breaks(linearizable)]
+    #[flaw(trigger = "Data", scenario = "faults")]
+    ReadsAtOnce,
+}
+
+struct Cluster;
+
+impl Store for Cluster {
+    type Flaw = Flaw;
+    const NAME: &'static str = "openraft";
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    async fn run(node: Node<Simulated<Self>>) {
+        let program = async {
+            let http = reqwest::Client::new();
+            clients::answer(&node, |_| CLIENT, move |_, command| execute(http.clone(), command));
+            if node.me() == CLIENT {
+                std::future::pending().await
+            } else {
+                serve(node.me().0.into(), node.config().flaw).await
+            }
+        };
+        sim_tokio::run(node.clone(), &HOSTS, program).await.expect("it runs until a crash");
+    }
+}
+
+async fn serve(me: u64, flaw: Option<Flaw>) -> io::Result<()> {
+    let config = openraft::Config {
+        heartbeat_interval: 50,
+        election_timeout_min: 150,
+        election_timeout_max: 300,
+        // Often, so that sweeps reach it.
+        snapshot_policy: SnapshotPolicy::LogsSinceLast(30),
+        max_in_snapshot_log_to_keep: 5,
+        ..openraft::Config::default()
+    };
+    let config = Arc::new(config.validate().expect("the times fit"));
+    let (log, machine) = (Log::open(flaw).await?, Machine::open().await?);
+    let raft = Raft::new(me, config, Network::default(), log, machine.clone());
+    let raft = raft.await.map_err(io::Error::other)?;
+    if me == 0 {
+        let member = |id: u64| (id, BasicNode::new(HOSTS[id as usize]));
+        // It fails where the cluster has begun before.
+        let _ = raft.initialize((0..3).map(member).collect::<BTreeMap<_, _>>()).await;
+    }
+    network::Node { raft, machine, flaw }.serve().await
+}
+
+/// Sends a command to the leader. `None` if its fate is unknown.
+async fn execute(http: reqwest::Client, command: Command) -> Option<Output> {
+    let mut node = 0;
+    loop {
+        let request = http.post(format!("http://{}/execute", HOSTS[node]));
+        let reply = timeout(Duration::from_secs(1), request.body(format!("{command:?}")).send());
+        match reply.await {
+            Ok(Ok(reply)) if reply.status() == StatusCode::OK => {
+                return parse_output(&reply.text().await.ok()?).ok();
+            }
+            Ok(Ok(reply)) if reply.status() == StatusCode::MISDIRECTED_REQUEST => {
+                node = reply.text().await.ok()?.parse().unwrap_or((node + 1) % 3);
+            }
+            Ok(Err(error)) if error.is_connect() => node = (node + 1) % 3,
+            _ if matches!(command, Command::Get { .. }) => node = (node + 1) % 3,
+            _ => return None,
+        }
+        sleep(Duration::from_millis(20)).await;
+    }
+}
+
+fn main() -> ExitCode {
+    sim_tokio_published::main::<Cluster>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sweep(set: &[&str]) {
+        sim_tokio_published::assert_passes::<Cluster>("scenarios/faults.yaml", set);
+    }
+
+    #[test]
+    fn its_replies_are_right_under_faults() {
+        sweep(&["run.seeds=0..10"]);
+    }
+
+    #[test]
+    #[should_panic = "broken in"]
+    fn an_early_confirmation_is_found() {
+        sweep(&["run.seeds=0..20", "config.flaw=acks_early"]);
+    }
+
+    #[test]
+    #[should_panic = "linearizable was broken"]
+    fn a_read_without_a_quorum_is_found() {
+        sweep(&["run.seeds=0..20", "config.flaw=reads_at_once"]);
+    }
+}

@@ -1,0 +1,151 @@
+//! redb on a disk that loses and tears what is not synced, while its node loses power.
+//!
+//! ```text
+//! cargo run --release --bin redb -- run published/scenarios/power_cuts.yaml
+//! cargo run --release --bin redb -- run published/scenarios/power_cuts.yaml --set config.flaw=forgets_syncs
+//! ```
+
+use std::process::ExitCode;
+use std::sync::Arc;
+
+use redb::{
+    BackendError, Database, ReadableDatabase, ReadableTable, StorageBackend, TableDefinition,
+};
+use serde::Deserialize;
+use sim_core::process::Node;
+use sim_core::subject::{self, Flaws};
+use sim_protocol_parts::kv::{Command, Output};
+use sim_tokio::clients;
+use sim_tokio::fs::BlockingFile;
+use sim_tokio_published::{Simulated, Store};
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
+enum Flaw {
+    /// The storage does not sync.
+    #[breaks(linearizable, no_panic)]
+    #[flaw(trigger = "Data", scenario = "power_cuts")]
+    ForgetsSyncs,
+}
+
+struct Redb;
+
+impl Store for Redb {
+    type Flaw = Flaw;
+    const NAME: &'static str = "redb";
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    async fn run(node: Node<Simulated<Self>>) {
+        let program = async {
+            let file = BlockingFile::open("store.redb").expect("the path is right");
+            let disk = Disk { file, flaw: node.config().flaw };
+            let database = Arc::new(Database::builder().create_with_backend(disk)?);
+            let me = node.me();
+            clients::answer(
+                &node,
+                move |_| me,
+                move |_, command| {
+                    let database = Arc::clone(&database);
+                    async move { Some(execute(&database, &command).expect("the disk is well")) }
+                },
+            );
+            std::future::pending::<Result<(), redb::Error>>().await
+        };
+        sim_tokio::run(node.clone(), &["store"], program).await.expect("the database is whole");
+    }
+}
+
+/// The storage of redb on the disk of the node.
+#[derive(Debug)]
+struct Disk {
+    file: BlockingFile,
+    flaw: Option<Flaw>,
+}
+
+impl StorageBackend for Disk {
+    fn len(&self) -> Result<u64, BackendError> {
+        Ok(self.file.len())
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> Result<(), BackendError> {
+        Ok(self.file.read_exact_at(out, offset)?)
+    }
+
+    fn set_len(&self, len: u64) -> Result<(), BackendError> {
+        self.file.set_len(len);
+        Ok(())
+    }
+
+    fn sync_data(&self) -> Result<(), BackendError> {
+        if self.flaw != Some(Flaw::ForgetsSyncs) {
+            self.file.sync();
+        }
+        Ok(())
+    }
+
+    fn write(&self, offset: u64, data: &[u8]) -> Result<(), BackendError> {
+        self.file.write_all_at(data, offset);
+        Ok(())
+    }
+}
+
+const VALUES: TableDefinition<u32, u64> = TableDefinition::new("values");
+
+/// Executes a command in a transaction of its own.
+fn execute(database: &Database, command: &Command) -> Result<Output, redb::Error> {
+    let key = command.key().0;
+    if let Command::Get { .. } = command {
+        let value = match database.begin_read()?.open_table(VALUES) {
+            Ok(values) => values.get(key)?.map(|value| value.value()),
+            Err(redb::TableError::TableDoesNotExist(_)) => None,
+            Err(error) => return Err(error.into()),
+        };
+        return Ok(value.map_or(Output::Absent, Output::Value));
+    }
+    let transaction = database.begin_write()?;
+    let mut values = transaction.open_table(VALUES)?;
+    let output = match *command {
+        Command::Put { value, .. } => {
+            values.insert(key, value)?;
+            Output::Done
+        }
+        Command::CompareAndSet { expected, value, .. } => {
+            let is_expected = values.get(key)?.is_some_and(|it| it.value() == expected);
+            if is_expected {
+                values.insert(key, value)?;
+            }
+            if is_expected { Output::Done } else { Output::Differs }
+        }
+        _ => {
+            values.remove(key)?;
+            Output::Done
+        }
+    };
+    drop(values);
+    transaction.commit()?;
+    Ok(output)
+}
+
+fn main() -> ExitCode {
+    sim_tokio_published::main::<Redb>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sweep(set: &[&str]) {
+        sim_tokio_published::assert_passes::<Redb>("scenarios/power_cuts.yaml", set);
+    }
+
+    #[test]
+    fn no_commit_is_lost_or_torn() {
+        sweep(&["run.seeds=0..10"]);
+    }
+
+    #[test]
+    #[should_panic = "broken in"]
+    fn a_storage_without_syncs_is_found() {
+        sweep(&["run.seeds=0..10", "config.flaw=forgets_syncs"]);
+    }
+}

@@ -1,0 +1,21 @@
+//! Tests of the engine with small protocols. They share one executable, so that the generic engine is compiled once for
+//! each protocol.
+
+mod byzantine;
+mod client;
+mod clock;
+mod common;
+mod contract;
+mod determinism;
+mod disk;
+mod examples;
+mod explore;
+mod fault;
+mod files;
+mod network;
+mod open_load;
+mod process;
+mod schedule;
+mod symmetry;
+mod throwaway;
+mod trap;
