@@ -19,7 +19,7 @@ pub use sim_runner_lib::catalogue::{
 /// // In a crate with a protocol of its own: Catalogue::standard().with::<MyProtocol>()
 /// assert_passes(&Catalogue::standard(), "scenarios/partition.yaml", &["run.seeds=0..100"]);
 /// ```
-pub struct Catalogue(library::Catalogue);
+pub struct Catalogue(pub(crate) library::Catalogue);
 
 // The library names no protocol, so a change of one does not compile it again. Only this type does.
 impl Catalogue {

@@ -33,8 +33,6 @@
 
 #![forbid(unsafe_code)]
 
-// Code that is generic over a protocol is compiled in the crate that names the protocol: an example, or a program of
-// your own. The rest is in a package of its own, which a release build need not optimise.
 #[doc(inline)]
 pub use sim_runner_lib::*;
 
@@ -50,12 +48,10 @@ pub use self::catalogue::Catalogue;
 /// command, and returns the exit code. Call it once, from `main`.
 #[must_use = "it is the program's exit code"]
 pub fn main(catalogue: Catalogue) -> ExitCode {
-    ship(sim_scenarios::ALL);
-    ship_starter(STARTER, ASYNC);
-    ship_service_starter(SERVICE);
+    let assets = Assets::default().with_starter(STARTER, ASYNC).with_service_starter(SERVICE);
     #[cfg(feature = "programs")]
-    ship_course(course::exercises, course::libraries);
-    sim_runner_lib::main(&*catalogue)
+    let assets = assets.with_course(course::exercises, course::libraries);
+    main_with(&catalogue.0.with_scenarios(scenario::BuiltIn::new(sim_scenarios::ALL)), assets)
 }
 
 /// The crate that `sim new` writes is an example of this package.

@@ -1,7 +1,6 @@
 //! Rules of the house that no compiler knows.
 
 mod examples;
-mod imports;
 mod links;
 mod words;
 

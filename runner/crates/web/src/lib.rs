@@ -11,7 +11,8 @@
 
 use std::cell::RefCell;
 
-use sim_runner_lib::{Catalogue, ship, site};
+use sim_runner_lib::scenario::BuiltIn;
+use sim_runner_lib::{Catalogue, site};
 
 thread_local! {
     /// First the query, then the answer.
@@ -27,9 +28,8 @@ pub extern "C" fn room(bytes: usize) {
 /// Replaces the query by the page of its run and returns true, or else by the reason why there is none.
 #[unsafe(export_name = "sim_answer")]
 pub extern "C" fn answer() -> bool {
-    ship(sim_scenarios::ALL);
     let engines = sim_protocols::engines().into_iter().chain([sim_programs::engine()]);
-    let catalogue = engines.fold(Catalogue::empty(), Catalogue::with_engine);
+    let catalogue = Catalogue::from_iter(engines).with_scenarios(BuiltIn::new(sim_scenarios::ALL));
     let page = site::page(&catalogue, &String::from_utf8_lossy(&BUFFER.take()));
     let is_page = page.is_ok();
     BUFFER.set(page.unwrap_or_else(String::into_bytes));

@@ -18,13 +18,13 @@ use crate::commands::check::promise::Promise;
 use crate::commands::learn::Learn;
 use crate::commands::merge::Merge;
 use crate::commands::play::Play;
-use crate::run::shards::Shard;
-use crate::scenario::quantities;
-use crate::scenario::seeds::{self, NoNumber, Written};
-use crate::text::words::listed;
-use crate::view::export::Notation;
-use crate::view::report::format::ReportFormat;
-use crate::view::terminal::Color;
+use sim_record::run::shards::Shard;
+use sim_scenario::quantities;
+use sim_scenario::seeds::{self, NoNumber, Written};
+use sim_text::words::listed;
+use sim_view::export::Notation;
+use sim_view::report::format::ReportFormat;
+use sim_view::terminal::Color;
 
 /// Tests distributed protocols in a deterministic simulation, with partitions, crashes and lost messages: thousands of
 /// seeds at a time, each the same every time.
@@ -249,7 +249,7 @@ pub(crate) struct Run {
     pub(crate) quiet: bool,
 }
 
-/// The colours of [`crate::view::story`].
+/// The colours of [`sim_record::story`].
 const COLOURS: &str = "\
 Colours: cyan a role, a point or a note; yellow a fault and its effects; green a reply; magenta a \
 missing reply or a warning; red a violation; bold the acting node or client; grey a detail.";

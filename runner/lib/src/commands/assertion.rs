@@ -5,12 +5,12 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 use super::threads;
-use crate::record::story_options::StoryOptions;
-use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Notes;
-use crate::scenario::{ScenarioErrors, Source};
-use crate::search::sweep::{Plan, sweep};
-use crate::view::report::{Determinism, Difference, Ending, Word};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::prepared::Notes;
+use sim_record::story_options::StoryOptions;
+use sim_scenario::{ScenarioErrors, Source};
+use sim_search::sweep::{Plan, sweep};
+use sim_view::report::{Determinism, Difference, Ending, Word};
 
 /// Runs a scenario on all its seeds and panics unless it passes, with the verdict and the story of a failing seed: the
 /// body of a `#[test]`. `set` changes the scenario, as `--set` does. The first seed runs twice, so a protocol whose runs

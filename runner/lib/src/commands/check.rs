@@ -16,13 +16,13 @@ use serde_json::{Value as Json, json};
 use sim_histories::{Verdict, Wrong};
 
 use crate::commands::args::Check;
-use crate::run::catalogue::Catalogue;
-use crate::run::signals;
-use crate::scenario::{Problem, ScenarioErrors};
-use crate::text::files;
-use crate::text::paths::shown;
-use crate::view::judged;
-use crate::view::terminal::{Color, Out};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::signals;
+use sim_scenario::{Problem, ScenarioErrors};
+use sim_text::files;
+use sim_text::paths::shown;
+use sim_view::judged;
+use sim_view::terminal::{Color, Out};
 
 pub(super) fn check(catalogue: &Catalogue, args: &Check, color: Color) -> anyhow::Result<u8> {
     if let Some(page) = &args.html {

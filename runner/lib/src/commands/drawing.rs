@@ -4,12 +4,12 @@ use std::path::Path;
 
 use anyhow::Context as _;
 
-use crate::record::chronicle::Chronicle;
-use crate::search::explain::Explanation;
-use crate::text::files;
-use crate::text::words::many;
-use crate::view::page;
-use crate::view::page::origin::Origin;
+use sim_record::chronicle::Chronicle;
+use sim_search::explain::Explanation;
+use sim_text::files;
+use sim_text::words::many;
+use sim_view::page;
+use sim_view::page::origin::Origin;
 
 /// Writes the page; returns a line about it.
 pub(super) fn draw(

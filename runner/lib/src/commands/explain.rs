@@ -5,17 +5,17 @@ use std::sync::{Mutex, PoisonError};
 
 use super::{drawing, failing, threads};
 use crate::commands::args::{Explain, Format};
-use crate::record::chronicle::Excerpt;
-use crate::run::catalogue::Catalogue;
-use crate::run::signals;
-use crate::scenario::Source;
-use crate::search::explain::{self, ExplainOptions, Explanation};
-use crate::search::progress::Spinner;
-use crate::text::paths;
-use crate::view::explanation;
-use crate::view::invocation::Invocation;
-use crate::view::page::origin::{self, Origin};
-use crate::view::terminal::{Color, Out};
+use sim_record::chronicle::Excerpt;
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::signals;
+use sim_scenario::Source;
+use sim_search::explain::{self, ExplainOptions, Explanation};
+use sim_search::progress::Spinner;
+use sim_text::paths;
+use sim_view::explanation;
+use sim_view::invocation::Invocation;
+use sim_view::page::origin::{self, Origin};
+use sim_view::terminal::{Color, Out};
 
 pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> anyhow::Result<u8> {
     let Some(run) = failing::find_run(catalogue, &args.scenario, args.seed)? else {

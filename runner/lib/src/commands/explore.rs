@@ -13,22 +13,22 @@ use sim_core::explore::{Counterexample, Ending, Exploration, Found, Limits, Prog
 use super::{INCONCLUSIVE, labelled, prepare, threads};
 use crate::commands::args::Explore;
 use crate::commands::results;
-use crate::record::outcome::Verdict;
-use crate::record::story_options::StoryOptions;
-use crate::run::catalogue::Catalogue;
-use crate::run::memory::used;
-use crate::run::prepared::Prepared;
-use crate::run::stopwatch::per_second;
-use crate::run::{panics, signals};
-use crate::scenario::Source;
-use crate::search::explore::Threads;
-use crate::search::progress::{Spinner, StatusLine};
-use crate::search::shrink::{self, Known, Opening, Origin, ShrinkOptions};
-use crate::text::durations::spent;
-use crate::text::words::{WIDTH, grouped, listed, many};
-use crate::text::{files, paths};
-use crate::view::invocation::Invocation;
-use crate::view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out, columns};
+use sim_record::outcome::Verdict;
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::memory::used;
+use sim_record::run::prepared::Prepared;
+use sim_record::run::stopwatch::per_second;
+use sim_record::run::{panics, signals};
+use sim_record::story_options::StoryOptions;
+use sim_scenario::Source;
+use sim_search::explore::Threads;
+use sim_search::progress::{Spinner, StatusLine};
+use sim_search::shrink::{self, Known, Opening, Origin, ShrinkOptions};
+use sim_text::durations::spent;
+use sim_text::words::{WIDTH, grouped, listed, many};
+use sim_text::{files, paths};
+use sim_view::invocation::Invocation;
+use sim_view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out, columns};
 
 pub(super) fn explore(catalogue: &Catalogue, args: &Explore, color: Color) -> anyhow::Result<u8> {
     let (source, scenario) = prepare(catalogue, &args.scenario)?;

@@ -4,15 +4,15 @@ use sim_core::subject::Flaw;
 
 use super::{INCONCLUSIVE, change, prepare, seed_or_only};
 use crate::commands::args;
-use crate::record::outcome::{Outcome, Verdict};
-use crate::run::catalogue::Catalogue;
-use crate::run::kept::{self, Kept};
-use crate::run::prepared::Notes;
-use crate::run::signals;
-use crate::scenario::Source;
-use crate::text::paths;
-use crate::text::words::{WIDTH, wrapped};
-use crate::view::terminal::{Color, complain};
+use sim_record::outcome::{Outcome, Verdict};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::kept::{self, Kept};
+use sim_record::run::prepared::Notes;
+use sim_record::run::signals;
+use sim_scenario::Source;
+use sim_text::paths;
+use sim_text::words::{WIDTH, wrapped};
+use sim_view::terminal::{Color, complain};
 
 /// A run that failed.
 pub(super) struct Run {

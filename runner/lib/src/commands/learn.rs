@@ -4,7 +4,7 @@
 //! and is built there; `judge` sweeps it. A learner has a `lesson` with `progress` and `hints`; a teacher has `marks`,
 //! and can `verify` exercises.
 
-pub(crate) mod course;
+mod course;
 mod hints;
 mod judge;
 mod language;
@@ -27,10 +27,11 @@ use self::language::Language;
 use self::lesson::Lesson;
 use self::progress::Progress;
 use super::{args, threads};
-use crate::run::catalogue::Catalogue;
-use crate::text::table::{Cell, aligned};
-use crate::view::invocation::Invocation;
-use crate::view::terminal::{Color, GOOD, Out};
+use crate::assets::Assets;
+use sim_record::run::catalogue::Catalogue;
+use sim_text::table::{Cell, aligned};
+use sim_view::invocation::Invocation;
+use sim_view::terminal::{Color, GOOD, Out};
 
 #[derive(Args, Debug)]
 #[command(group = ArgGroup::new("task").args(["hint", "once", "marked", "verify"]))]
@@ -81,8 +82,13 @@ pub(crate) struct Learn {
     jobs: Option<NonZeroUsize>,
 }
 
-pub(super) fn learn(catalogue: &Catalogue, args: &Learn, color: Color) -> anyhow::Result<u8> {
-    let course = Course::open(args.course.as_deref())?;
+pub(super) fn learn(
+    catalogue: &Catalogue,
+    assets: &Assets,
+    args: &Learn,
+    color: Color,
+) -> anyhow::Result<u8> {
+    let course = Course::open(assets, args.course.as_deref())?;
     let named = args.exercise.as_deref().map(|name| course.find(name)).transpose()?;
     let (jobs, salt) = (threads(args.jobs), args.salt.as_deref());
     let judge = Judge { catalogue, jobs, salt, most: args.seeds.unwrap_or(u64::MAX) };

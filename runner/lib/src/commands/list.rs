@@ -13,14 +13,14 @@ use sim_core::check::builtin;
 use sim_core::subject::Point;
 
 use crate::commands::args::{List, Topic};
-use crate::run::catalogue::{Catalogue, Entry};
-use crate::scenario::vocabulary::COMMON;
-use crate::scenario::{Source, files_below, protocol_of, shipped};
-use crate::text::paths::shown;
-use crate::text::suggest;
-use crate::text::table::{Cell, aligned};
-use crate::text::words::{WIDTH, clipped, first_sentence, wrapped};
-use crate::view::terminal::{Color, Out, columns};
+use sim_record::run::catalogue::{Catalogue, Entry};
+use sim_scenario::vocabulary::COMMON;
+use sim_scenario::{Source, files_below, protocol_of};
+use sim_text::paths::shown;
+use sim_text::suggest;
+use sim_text::table::{Cell, aligned};
+use sim_text::words::{WIDTH, clipped, first_sentence, wrapped};
+use sim_view::terminal::{Color, Out, columns};
 
 const HEADING: Style = Style::new().bold();
 const BAD: Style = AnsiColor::Red.on_default();
@@ -198,8 +198,11 @@ impl Lists<'_> {
             Some((protocol, _)) => known.contains(&protocol),
             None => protocol_of(&Source::new(name, text), &known).is_ok(),
         };
-        let built_in =
-            shipped::all().iter().filter(|(name, text)| !is_a_file(name) && can_run(name, text));
+        let built_in = self
+            .catalogue
+            .scenarios()
+            .entries()
+            .filter(|(name, text)| !is_a_file(name) && can_run(name, text));
         let built_in = built_in.map(|(name, _)| PathBuf::from(name)).collect();
         let folder = |file: &Path| {
             let below = file.strip_prefix(FOLDER).unwrap_or(file);
@@ -256,7 +259,7 @@ type Block = (String, Vec<[&'static str; 2]>);
 
 /// The description of a scenario, or its first error.
 fn about(catalogue: &Catalogue, file: &Path, width: usize) -> Cell {
-    let prepared = Source::read(file).and_then(|source| catalogue.prepare(&source));
+    let prepared = catalogue.read(file).and_then(|source| catalogue.prepare(&source));
     match prepared {
         Ok(scenario) => clipped(&first_sentence(scenario.about()), width).into(),
         Err(errors) => {

@@ -9,19 +9,19 @@ use super::planned::Planned;
 use super::run::{Task, left_behind, plan, within};
 use crate::commands::args::Run;
 use crate::commands::results::{self, SoFar};
-use crate::record::summary::Summary;
-use crate::run::prepared::Prepared;
-use crate::run::stopwatch::Stopwatch;
-use crate::scenario::{Matrix, Source};
-use crate::search::progress::{Tally, so_far};
-use crate::search::sweep::{SweepEvent, UnderWay, taking_long};
-use crate::text::paths;
-use crate::text::words::many;
-use crate::view::report::figures::Figures;
-use crate::view::report::grid::{self, Row};
-use crate::view::report::scenario_report::{self, Broken, ScenarioReport};
-use crate::view::report::service::Service;
-use crate::view::report::{Ending, Report, Session, Word, human, plot};
+use sim_record::run::prepared::Prepared;
+use sim_record::run::stopwatch::Stopwatch;
+use sim_record::summary::Summary;
+use sim_scenario::{Matrix, Source};
+use sim_search::progress::{Tally, so_far};
+use sim_search::sweep::{SweepEvent, UnderWay, taking_long};
+use sim_text::paths;
+use sim_text::words::many;
+use sim_view::report::figures::Figures;
+use sim_view::report::grid::{self, Row};
+use sim_view::report::scenario_report::{self, Broken, ScenarioReport};
+use sim_view::report::service::Service;
+use sim_view::report::{Ending, Report, Session, Word, human, plot};
 
 /// Refuses options that a grid does not have.
 pub(super) fn check(args: &Run) -> anyhow::Result<()> {

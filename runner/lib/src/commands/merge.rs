@@ -11,15 +11,15 @@ use sim_core::Duration;
 use super::print;
 use super::run::WORTH_A_REPETITION;
 use crate::commands::results;
-use crate::record::summary::Summary;
-use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Prepared;
-use crate::run::shards::{self, Shard, Whole};
-use crate::run::signals;
-use crate::scenario::Source;
-use crate::view::invocation::{Invocation, quoted};
-use crate::view::report::{Determinism, Difference, Ending, Report, Session, Word, human};
-use crate::view::terminal::{Color, Out};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::prepared::Prepared;
+use sim_record::run::shards::{self, Shard, Whole};
+use sim_record::run::signals;
+use sim_record::summary::Summary;
+use sim_scenario::Source;
+use sim_view::invocation::{Invocation, quoted};
+use sim_view::report::{Determinism, Difference, Ending, Report, Session, Word, human};
+use sim_view::terminal::{Color, Out};
 
 #[derive(Args, Debug)]
 pub(crate) struct Merge {

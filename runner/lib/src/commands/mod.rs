@@ -31,16 +31,17 @@ use std::{iter, thread};
 
 use anyhow::bail;
 
+use crate::assets::Assets;
 use crate::commands::args::{Changes, Cli, Command, Export, Scenario};
-use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Prepared;
-use crate::scenario::{ScenarioErrors, Source};
-use crate::text::words::{WIDTH, wrapped};
-use crate::text::{files, paths};
-use crate::view::terminal::{BAD, Color, Out, complain};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::prepared::Prepared;
+use sim_scenario::{ScenarioErrors, Source};
+use sim_text::words::{WIDTH, wrapped};
+use sim_text::{files, paths};
+use sim_view::terminal::{BAD, Color, Out, complain};
 
 /// Runs a command; returns the exit code.
-pub(crate) fn execute(catalogue: &Catalogue, cli: &Cli) -> u8 {
+pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
     let done = match &cli.command {
         Command::Run(args) => run::run(catalogue, args, cli.color),
         Command::Merge(args) => merge::merge(catalogue, args, cli.color),
@@ -51,10 +52,10 @@ pub(crate) fn execute(catalogue: &Catalogue, cli: &Cli) -> u8 {
         Command::Explore(args) => explore::explore(catalogue, args, cli.color),
         Command::Explain(args) => explain::explain(catalogue, args, cli.color),
         Command::Check(args) => check::check(catalogue, args, cli.color),
-        Command::Learn(args) => learn::learn(catalogue, args, cli.color),
+        Command::Learn(args) => learn::learn(catalogue, assets, args, cli.color),
         Command::List(args) => list::list(catalogue, args, cli.color),
-        Command::New(args) => new::new(args, cli.color),
-        Command::Show(scenario) => show(scenario, cli.color),
+        Command::New(args) => new::new(assets, args, cli.color),
+        Command::Show(scenario) => show(catalogue, scenario, cli.color),
         Command::Schema => schema(catalogue, cli.color),
         Command::Completions(args) => shell::completions(args, cli.color),
         Command::Man(args) => shell::man(args),
@@ -81,14 +82,14 @@ fn prepare(
     catalogue: &Catalogue,
     scenario: &Scenario,
 ) -> Result<(Source, Box<dyn Prepared>), ScenarioErrors> {
-    let source = read(scenario)?;
+    let source = read(catalogue, scenario)?;
     let prepared = catalogue.prepare(&source)?;
     Ok((source, prepared))
 }
 
 /// The text of a scenario, with its overrides.
-fn read(scenario: &Scenario) -> Result<Source, ScenarioErrors> {
-    change(Source::read(scenario.path())?, &scenario.changes)
+fn read(catalogue: &Catalogue, scenario: &Scenario) -> Result<Source, ScenarioErrors> {
+    change(catalogue.read(scenario.path())?, &scenario.changes)
 }
 
 /// The seed of the command line or, if there is none, the only one that the scenario names.
@@ -115,8 +116,8 @@ fn change(source: Source, changes: &Changes) -> Result<Source, ScenarioErrors> {
 }
 
 /// Prints a scenario, with the overrides in place.
-fn show(scenario: &Scenario, color: Color) -> anyhow::Result<u8> {
-    print(&read(scenario)?.text, color)
+fn show(catalogue: &Catalogue, scenario: &Scenario, color: Color) -> anyhow::Result<u8> {
+    print(&read(catalogue, scenario)?.text, color)
 }
 
 /// Prints the JSON schema of scenarios.

@@ -1,40 +1,29 @@
 //! `sim new`: writes a crate with a protocol, its scenarios and its tests.
 
-pub(crate) mod service;
+mod service;
 
 use std::fs;
 use std::io::{ErrorKind, Write as _};
 use std::path::Path;
-use std::sync::OnceLock;
 
 use anyhow::{Context as _, bail};
 
+use crate::assets::Assets;
 use crate::commands::args::New;
-use crate::text::files;
-use crate::text::paths::{absolute, shown};
-use crate::view::invocation::quoted;
-use crate::view::terminal::{Color, Out};
+use sim_text::files;
+use sim_text::paths::{absolute, shown};
+use sim_view::invocation::quoted;
+use sim_view::terminal::{Color, Out};
 
-/// A path below the crate, and the text of the file.
-type File = (&'static str, &'static str);
-
-static STARTER: OnceLock<(&[File], File)> = OnceLock::new();
-
-/// Hands over the files of the crate, and the one that takes the place of another in async code. Only the first call has
-/// an effect.
-pub fn ship_starter(files: &'static [File], in_async: File) {
-    STARTER.get_or_init(|| (files, in_async));
-}
-
-pub(super) fn new(args: &New, color: Color) -> anyhow::Result<u8> {
+pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u8> {
     if args.is_service {
-        return service::new(args, color);
+        return service::new(assets, args, color);
     }
     let folder = &args.folder;
     let name = crate_name(folder)?;
     check_vacant(folder)?;
     let checkout = args.path.as_deref().map(checkout).transpose()?;
-    let &(files, in_async) = STARTER.get().context("this program has no crate to write")?;
+    let (files, in_async) = assets.starter.context("this program has no crate to write")?;
     for &file in files {
         let (path, text) = if args.is_async && file.0 == in_async.0 { in_async } else { file };
         let text = match path {

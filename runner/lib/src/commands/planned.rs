@@ -9,11 +9,11 @@ use sim_core::subject::Flaw;
 use super::run::seeds;
 use super::{change, refuse};
 use crate::commands::args::Run;
-use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Prepared;
-use crate::scenario::{Matrix, ScenarioErrors, Source, built_in_below, files_below};
-use crate::text::paths;
-use crate::view::terminal::Color;
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::prepared::Prepared;
+use sim_scenario::{BuiltIn, Matrix, ScenarioErrors, Source, files_below};
+use sim_text::paths;
+use sim_view::terminal::Color;
 
 /// A scenario that is ready to run.
 pub(super) struct Planned {
@@ -52,12 +52,12 @@ impl Planned {
 pub(super) fn all(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Result<Vec<Planned>> {
     let (mut sources, mut seen) = (Vec::new(), BTreeSet::new());
     for path in &args.scenarios {
-        for (file, folder) in files(path)? {
+        for (file, folder) in files(path, catalogue.scenarios())? {
             // A file that is named twice, perhaps by its folder, runs once.
             if !seen.insert(file.canonicalize().unwrap_or_else(|_| file.clone())) {
                 continue;
             }
-            sources.push(Source::read(&file).map(|source| match folder {
+            sources.push(catalogue.read(&file).map(|source| match folder {
                 Some(folder) => source.named_below(folder),
                 None => source,
             }));
@@ -96,7 +96,7 @@ pub(super) fn all(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
 }
 
 /// The files that a path means, each with the folder to which its name is relative.
-fn files(path: &Path) -> anyhow::Result<Vec<(PathBuf, Option<&Path>)>> {
+fn files(path: &Path, built_in: BuiltIn) -> anyhow::Result<Vec<(PathBuf, Option<&Path>)>> {
     if path.is_dir() {
         let files = files_below(path).with_context(|| format!("cannot read {}", path.display()))?;
         if files.is_empty() {
@@ -104,7 +104,7 @@ fn files(path: &Path) -> anyhow::Result<Vec<(PathBuf, Option<&Path>)>> {
         }
         return Ok(files.into_iter().map(|file| (file, Some(path))).collect());
     }
-    let built_in = if Source::exists(path) { Vec::new() } else { built_in_below(path) };
+    let built_in = if Source::exists(path, built_in) { Vec::new() } else { built_in.below(path) };
     if built_in.is_empty() {
         return Ok(vec![(path.into(), None)]);
     }

@@ -15,11 +15,11 @@ use tiny_http::Server;
 use self::guard::Guard;
 use super::args::{self, Scenario};
 use super::replay;
-use crate::run::catalogue::Catalogue;
-use crate::run::signals;
-use crate::view::page::address::Address;
-use crate::view::page::stage::{Saver, Stage};
-use crate::view::terminal::{Color, Out};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::signals;
+use sim_view::page::address::Address;
+use sim_view::page::stage::{Saver, Stage};
+use sim_view::terminal::{Color, Out};
 
 #[derive(Args, Debug)]
 pub(crate) struct Play {
@@ -40,7 +40,7 @@ pub(crate) struct Play {
 }
 
 pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::Result<u8> {
-    let first = |scenario: &dyn crate::run::prepared::Prepared| Ok(scenario.seeds().start);
+    let first = |scenario: &dyn sim_record::run::prepared::Prepared| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
     replay::check_draws(&run)?;
     let stage = Stage {

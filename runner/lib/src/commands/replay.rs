@@ -11,18 +11,18 @@ use sim_core::{Duration, Time};
 
 use super::{change, drawing, prepare, seed_or_only};
 use crate::commands::args::{Replay, Scenario};
-use crate::record::outcome::{Outcome, Verdict};
-use crate::record::recording::{Departure, Event, Recording, Retraced};
-use crate::record::story_options::{States, StoryOptions};
-use crate::run::catalogue::Catalogue;
-use crate::run::kept::{self, Kept};
-use crate::run::prepared::Prepared;
-use crate::run::signals;
-use crate::scenario::Source;
-use crate::text::words::{WIDTH, grouped, hex, many, wrapped};
-use crate::text::{PROGRAM, files};
-use crate::view::page::origin::Origin;
-use crate::view::terminal::{Color, Out, columns, complain};
+use sim_record::outcome::{Outcome, Verdict};
+use sim_record::recording::{Departure, Event, Recording, Retraced};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::kept::{self, Kept};
+use sim_record::run::prepared::Prepared;
+use sim_record::run::signals;
+use sim_record::story_options::{States, StoryOptions};
+use sim_scenario::Source;
+use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
+use sim_text::{PROGRAM, files};
+use sim_view::page::origin::Origin;
+use sim_view::terminal::{Color, Out, columns, complain};
 
 pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyhow::Result<u8> {
     let run =
@@ -107,8 +107,8 @@ fn interactive(_: &Catalogue, _: &Run, _: bool) -> anyhow::Result<u8> {
 /// Lets the user step through the run.
 #[cfg(feature = "debugger")]
 fn interactive(catalogue: &Catalogue, run: &Run, is_colored: bool) -> anyhow::Result<u8> {
-    use crate::run::played::Playable;
-    use crate::view::debugger::{self, DebuggerOptions, Ended};
+    use sim_record::run::played::Playable;
+    use sim_view::debugger::{self, DebuggerOptions, Ended};
 
     check_draws(run)?;
     let stop = signals::heed();

@@ -8,13 +8,13 @@ use anyhow::Context as _;
 
 use super::{WRONG, check_files, print, refuse};
 use crate::commands::args::{Export, Run};
-use crate::run::stopwatch::Stopwatch;
-use crate::text::files::place_text;
-use crate::view::report::Word;
-use crate::view::report::format::ReportFormat;
-use crate::view::report::scenario_report::ScenarioReport;
-use crate::view::report::suite::Suite;
-use crate::view::terminal::Color;
+use sim_record::run::stopwatch::Stopwatch;
+use sim_text::files::place_text;
+use sim_view::report::Word;
+use sim_view::report::format::ReportFormat;
+use sim_view::report::scenario_report::ScenarioReport;
+use sim_view::report::suite::Suite;
+use sim_view::terminal::Color;
 
 /// The results so far.
 pub(super) struct Reports<'a> {

@@ -15,17 +15,16 @@ use anyhow::Context as _;
 use serde::Serialize;
 use sim_core::Duration;
 
-use crate::record::file_parts::{Build, Violation};
-use crate::record::recording::Recording;
-use crate::record::summary::Failure;
-use crate::run::kept::{self, File};
-use crate::run::prepared::Prepared;
-use crate::run::signals;
-use crate::run::stopwatch::Stopwatch;
-use crate::scenario;
-use crate::text::files::{find_room_in, place_text, remove_abandoned};
-use crate::view::report::Report;
-use crate::view::report::json::Sweep;
+use sim_record::file_parts::{Build, Violation};
+use sim_record::recording::Recording;
+use sim_record::run::kept::{self, File};
+use sim_record::run::prepared::Prepared;
+use sim_record::run::signals;
+use sim_record::run::stopwatch::Stopwatch;
+use sim_record::summary::Failure;
+use sim_text::files::{find_room_in, place_text, remove_abandoned};
+use sim_view::report::Report;
+use sim_view::report::json::Sweep;
 
 /// Checks that results can be written, as far as that is known before there are any.
 pub(crate) fn find_room(out: &Path, name: &str) -> anyhow::Result<()> {
@@ -118,8 +117,8 @@ fn file_of(
         violation: Violation::new(failure),
         scenario: report.scenario(),
         replay: report.replay_anywhere(failure.seed),
-        text: lines(&scenario::pinned(report.text)),
-        plan: lines(&scenario::pinned(&plan)),
+        text: lines(&sim_scenario::pinned(report.text)),
+        plan: lines(&sim_scenario::pinned(&plan)),
         recording,
     }
 }

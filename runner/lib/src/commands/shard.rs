@@ -6,22 +6,22 @@ use super::exit_code;
 use super::run::{hint_at_panics, left_behind, plan};
 use crate::commands::args::Run;
 use crate::commands::results;
-use crate::record::file_parts::Build;
-use crate::record::summary::Summary;
-use crate::record::summary::part::Part;
-use crate::run::prepared::Prepared;
-use crate::run::shards::{Shard, Whole, Writer, program};
-use crate::run::signals;
-use crate::scenario::Source;
-use crate::search::budget::Budget;
-use crate::search::progress::Progress;
-use crate::search::sweep::{Plan, SweepEvent, UnderWay, watched};
-use crate::text::durations::spent;
-use crate::text::paths;
-use crate::text::words::many;
-use crate::view::invocation::Invocation;
-use crate::view::report::{Ending, Report, Session, human};
-use crate::view::terminal::{Color, Out};
+use sim_record::file_parts::Build;
+use sim_record::run::prepared::Prepared;
+use sim_record::run::shards::{Shard, Whole, Writer, program};
+use sim_record::run::signals;
+use sim_record::summary::Summary;
+use sim_record::summary::part::Part;
+use sim_scenario::Source;
+use sim_search::budget::Budget;
+use sim_search::progress::Progress;
+use sim_search::sweep::{Plan, SweepEvent, UnderWay, watched};
+use sim_text::durations::spent;
+use sim_text::paths;
+use sim_text::words::many;
+use sim_view::invocation::Invocation;
+use sim_view::report::{Ending, Report, Session, human};
+use sim_view::terminal::{Color, Out};
 
 /// Runs a shard. The exit code says whether it ran: its violations are judged with those of all others.
 pub(super) fn run(

@@ -8,8 +8,8 @@ use clap_complete::aot::{Shell, generate};
 
 use super::print;
 use crate::commands::args::{Cli, Completions, Man};
-use crate::text::files::find_room_in;
-use crate::view::terminal::Color;
+use sim_text::files::find_room_in;
+use sim_view::terminal::Color;
 
 /// Prints the completions for a shell.
 pub(super) fn completions(args: &Completions, color: Color) -> anyhow::Result<u8> {

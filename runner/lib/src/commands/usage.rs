@@ -5,18 +5,18 @@ use std::path::Path;
 use clap::Error;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
-use crate::scenario::shipped;
-use crate::view::invocation::Invocation;
+use sim_scenario::BuiltIn;
+use sim_view::invocation::Invocation;
 
 /// The error with a command that does what was probably meant.
-pub(crate) fn with_tip(mut error: Error) -> Error {
-    if let Some(tip) = tip(&error) {
+pub(crate) fn with_tip(mut error: Error, built_in: BuiltIn) -> Error {
+    if let Some(tip) = tip(&error, built_in) {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
     error
 }
 
-fn tip(error: &Error) -> Option<String> {
+fn tip(error: &Error, built_in: BuiltIn) -> Option<String> {
     let sim = Invocation::of_this_process();
     match (
         error.kind(),
@@ -24,7 +24,7 @@ fn tip(error: &Error) -> Option<String> {
         error.get(ContextKind::InvalidArg),
     ) {
         (ErrorKind::InvalidSubcommand, Some(ContextValue::String(typed)), _) => {
-            let is_shipped = shipped::all().iter().any(|(name, _)| name == typed);
+            let is_shipped = built_in.names().any(|name| name == typed);
             let is_scenario = is_shipped || Path::new(typed).exists();
             is_scenario.then(|| format!("to run a scenario: {}", sim.run(typed, &[], &[])))
         }

@@ -7,13 +7,12 @@ use std::sync::{Mutex, PoisonError};
 
 use super::{INCONCLUSIVE, threads};
 use crate::commands::args::Zoo;
-use crate::run::catalogue::Catalogue;
-use crate::run::signals;
-use crate::search::zoo::{self, FlawResult, Hunt, Swapped, ZooOptions};
-use crate::text::files;
-use crate::text::words::{WIDTH, many, wrapped};
-use crate::view;
-use crate::view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::signals;
+use sim_search::zoo::{self, FlawResult, Hunt, Swapped, ZooOptions};
+use sim_text::files;
+use sim_text::words::{WIDTH, many, wrapped};
+use sim_view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out};
 
 /// The runs of each protocol in which a reply is swapped.
 const SWAPS: u64 = 200;
@@ -63,18 +62,18 @@ fn show(
     let interrupted = options.stop.load(Ordering::Relaxed);
     let mut out = Out::new(color);
     if !results.is_empty() {
-        out.print(view::zoo::for_people(results, options))?;
+        out.print(sim_view::zoo::for_people(results, options))?;
         writeln!(out)?;
     }
     if !swapped.is_empty() {
-        out.print(view::zoo::replies(swapped))?;
+        out.print(sim_view::zoo::replies(swapped))?;
         writeln!(out)?;
     }
     let wrong = results.iter().flat_map(FlawResult::wrong);
     let wrong: Vec<String> = wrong.chain(swapped.iter().filter_map(Swapped::wrong)).collect();
     out.print(wrong.iter().flat_map(|text| wrapped(text, WIDTH)))?;
     if let Some(file) = file.filter(|_| !interrupted) {
-        files::place_text(file, &view::zoo::markdown(results, options))?;
+        files::place_text(file, &sim_view::zoo::markdown(results, options))?;
         writeln!(out, "{}", file.display())?;
     }
     let flaws = many(results.len() as u64, "flaw");

@@ -5,7 +5,7 @@ use std::{fs, io};
 
 use sim_histories::Wrong;
 
-use crate::text::paths::shown;
+use sim_text::paths::shown;
 
 /// The files that Jepsen writes into the folder of a test, the best first.
 const HISTORIES: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];

@@ -10,10 +10,10 @@ use sim_histories::{Consistency, GoesOn, Model, Question, Recorded, Verdict, Wro
 use super::promise::Promise;
 use super::{Refused, found, model, open};
 use crate::commands::args::Check;
-use crate::run::catalogue::Catalogue;
-use crate::run::memory::used;
-use crate::run::stopwatch::Stopwatch;
-use crate::view::judged::{Judged, Promises};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::memory::used;
+use sim_record::run::stopwatch::Stopwatch;
+use sim_view::judged::{Judged, Promises};
 
 /// Reads a file and judges it. In a folder, that is the history of a test.
 pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Judged, Refused> {

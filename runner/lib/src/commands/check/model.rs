@@ -6,8 +6,8 @@ use clap::ValueEnum;
 use clap::builder::{PossibleValue, TypedValueParser};
 use sim_histories::{Model, Wrong};
 
-use crate::run::catalogue::Catalogue;
-use crate::text::suggest::closest;
+use sim_record::run::catalogue::Catalogue;
+use sim_text::suggest::closest;
 
 /// The model of this name.
 pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {

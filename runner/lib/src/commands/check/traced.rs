@@ -11,10 +11,10 @@ use sim_histories::{Wrong, unreadable};
 
 use super::Source;
 use super::etcd::Etcd;
-use crate::run::catalogue::Catalogue;
-use crate::text::names::Names;
-use crate::text::suggest::closest;
-use crate::view::judged::traced::{Found, Traced};
+use sim_record::run::catalogue::Catalogue;
+use sim_text::names::Names;
+use sim_text::suggest::closest;
+use sim_view::judged::traced::{Found, Traced};
 
 /// Why a file is no trace, with the place of the file.
 pub(super) type Misfit = (usize, Wrong);

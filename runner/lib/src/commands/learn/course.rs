@@ -3,39 +3,15 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 
 use anyhow::{Context as _, bail, ensure};
 use serde::Deserialize;
 
 use super::language::Language;
-use crate::scenario::{Source, files_below};
-use crate::text::paths::shown;
-use crate::text::suggest::did_you_mean;
-
-/// Texts by their paths, which have `/` on every system.
-pub(crate) type Files = BTreeMap<String, String>;
-
-/// The exercises that come with the program, and the libraries of the languages; each is a folder.
-static SHIPPED: OnceLock<[fn() -> Files; 2]> = OnceLock::new();
-
-/// Hands over the built-in exercises, and the library of each language. Only the first call has an effect.
-pub fn ship_course(exercises: fn() -> Files, libraries: fn() -> Files) {
-    SHIPPED.get_or_init(|| [exercises, libraries]);
-}
-
-fn shipped() -> anyhow::Result<[fn() -> Files; 2]> {
-    SHIPPED.get().copied().context(
-        "this build has no exercises, because it runs no programs: build it with the feature `programs`, which \
-         `--no-default-features` leaves out",
-    )
-}
-
-/// The files beside a solution in this language.
-pub(super) fn library(language: Language) -> anyhow::Result<Files> {
-    let [_, libraries] = shipped()?;
-    Ok(below(&libraries(), language.name()))
-}
+use crate::assets::{Assets, Files};
+use sim_scenario::{Source, files_below};
+use sim_text::paths::shown;
+use sim_text::suggest::did_you_mean;
 
 fn below(files: &Files, folder: &str) -> Files {
     let inner = |(path, text): (&String, &String)| {
@@ -55,12 +31,16 @@ pub(super) struct Course(Vec<Exercise>);
 
 impl Course {
     /// The exercises in a folder, or the built-in ones.
-    pub(super) fn open(folder: Option<&Path>) -> anyhow::Result<Self> {
-        let [built_in, _] = shipped()?;
+    pub(super) fn open(assets: &Assets, folder: Option<&Path>) -> anyhow::Result<Self> {
+        let [built_in, libraries] = assets.course.context(
+            "this build has no exercises, because it runs no programs: build it with the feature `programs`, which \
+             `--no-default-features` leaves out",
+        )?;
         let files = folder.map_or_else(|| Ok(built_in()), read)?;
         let folder = folder.unwrap_or_else(|| Path::new(""));
         let names = files.keys().filter_map(|path| path.strip_suffix(FACTS)?.strip_suffix('/'));
-        let exercise = |name: &str| Exercise::new(name, folder.join(name), below(&files, name));
+        let exercise =
+            |name: &str| Exercise::new(name, folder.join(name), below(&files, name), libraries);
         let mut exercises = names.map(exercise).collect::<anyhow::Result<Vec<_>>>()?;
         ensure!(
             !exercises.is_empty(),
@@ -114,6 +94,7 @@ pub(super) struct Exercise {
     pub(super) name: String,
     folder: PathBuf,
     files: Files,
+    libraries: fn() -> Files,
     pub(super) facts: Facts,
 }
 
@@ -152,10 +133,15 @@ const BEGIN: &str = "BEGIN SOLUTION";
 const END: &str = "END SOLUTION";
 
 impl Exercise {
-    fn new(name: &str, folder: PathBuf, files: Files) -> anyhow::Result<Self> {
+    fn new(
+        name: &str,
+        folder: PathBuf,
+        files: Files,
+        libraries: fn() -> Files,
+    ) -> anyhow::Result<Self> {
         let place = shown(&folder.join(FACTS));
         let facts = Source::new(folder.join(FACTS), files[FACTS].clone()).read_as("exercise")?;
-        let exercise = Self { name: name.into(), folder, files, facts };
+        let exercise = Self { name: name.into(), folder, files, libraries, facts };
         let lacks = |what: &str| format!("{} lacks {what}", shown(&exercise.folder));
         ensure!(exercise.files.contains_key(TEXT), lacks("README.md, the page with the task"));
         ensure!(exercise.scenarios().next().is_some(), lacks("a scenario: scenarios/1-NAME.yaml"));
@@ -175,6 +161,11 @@ impl Exercise {
             bail!("{place}: `begins_with` names no mistake: {help}");
         }
         Ok(exercise)
+    }
+
+    /// The support files that a solution in this language is built with.
+    pub(super) fn library(&self, language: Language) -> Files {
+        below(&(self.libraries)(), language.name())
     }
 
     pub(super) fn text(&self) -> &str {

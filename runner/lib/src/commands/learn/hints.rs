@@ -2,9 +2,9 @@
 
 use super::course::{Exercise, Mistake};
 use super::judge::Failure;
-use crate::run::catalogue::Catalogue;
-use crate::run::prepared::Prepared;
-use crate::view::page::origin;
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::prepared::Prepared;
+use sim_view::page::origin;
 
 /// Each gives more away than the one before.
 pub(super) const HINTS: [&str; 4] = [

@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 
 use super::course::Exercise;
 use crate::commands::run::salted;
-use crate::run::catalogue::Catalogue;
-use crate::run::prepared::{Notes, Prepared};
-use crate::scenario::Source;
-use crate::search::sweep::{Plan, sweep};
-use crate::view::report::{Ending, Word};
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::prepared::{Notes, Prepared};
+use sim_scenario::Source;
+use sim_search::sweep::{Plan, sweep};
+use sim_view::report::{Ending, Word};
 
 #[derive(Clone, Copy)]
 pub(super) struct Judge<'a> {

@@ -17,13 +17,13 @@ use super::judge::{self, Failure, Judge, Verdict};
 use super::language::Language;
 use super::progress::Progress;
 use super::workshop::{self, Workshop};
-use crate::run::stopwatch::Stopwatch;
-use crate::scenario::Source;
-use crate::search::progress::Spinner;
-use crate::text::durations::spent;
-use crate::text::paths::shown;
-use crate::text::words::{WIDTH, hex, many, wrapped};
-use crate::view::terminal::{BAD, Color, GOOD, Out};
+use sim_record::run::stopwatch::Stopwatch;
+use sim_scenario::Source;
+use sim_search::progress::Spinner;
+use sim_text::durations::spent;
+use sim_text::paths::shown;
+use sim_text::words::{WIDTH, hex, many, wrapped};
+use sim_view::terminal::{BAD, Color, GOOD, Out};
 
 /// How often the solution is read, to see whether it was saved.
 const LOOK: RealTime = RealTime::from_millis(100);
@@ -75,7 +75,7 @@ impl<'a> Lesson<'a> {
         let language = language.or_else(|| exercise.languages().next()).unwrap_or(Language::Rust);
         let skeleton = exercise.skeleton(language)?;
         found.unwrap_or_else(|| Progress::new(exercise)).write(&folder)?;
-        let workshop = Workshop::open(folder, language)?;
+        let workshop = Workshop::open(exercise, folder, language)?;
         workshop.supply(course::TEXT, exercise.text())?;
         workshop.supply(".gitignore", "/target/\n/results/\n")?;
         workshop.supply(&language.solution(), &skeleton)?;

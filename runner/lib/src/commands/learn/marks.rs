@@ -16,8 +16,8 @@ use super::judge::{Failure, Judge};
 use super::language::Language;
 use super::progress::Progress;
 use super::workshop::{self, Scratch};
-use crate::text::paths::shown;
-use crate::view::terminal::{Color, Out};
+use sim_text::paths::shown;
+use sim_view::terminal::{Color, Out};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub(super) enum Format {

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use super::course::Exercise;
 use super::judge::Failure;
-use crate::text::files;
-use crate::text::paths::shown;
+use sim_text::files;
+use sim_text::paths::shown;
 
 const FILE: &str = ".sim-learn.json";
 const SCHEMA: u32 = 1;

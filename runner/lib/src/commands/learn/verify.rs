@@ -7,10 +7,10 @@ use super::course::{Course, Exercise, Mistake};
 use super::judge::{Failure, Judge};
 use super::language::Language;
 use super::workshop::Scratch;
-use crate::run::stopwatch::Stopwatch;
-use crate::text::durations::spent;
-use crate::text::words::many;
-use crate::view::terminal::{BAD, Color, GOOD, Out};
+use sim_record::run::stopwatch::Stopwatch;
+use sim_text::durations::spent;
+use sim_text::words::many;
+use sim_view::terminal::{BAD, Color, GOOD, Out};
 
 pub(super) fn verify(
     course: &Course,

@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use tempfile::TempDir;
 
-use super::course::{self, Exercise};
+use super::course::Exercise;
 use super::language::Language;
-use crate::text::files;
-use crate::text::paths::{absolute, shown};
-use crate::text::words::listed;
+use sim_text::files;
+use sim_text::paths::{absolute, shown};
+use sim_text::words::listed;
 
 pub(super) struct Workshop {
     pub(super) folder: PathBuf,
@@ -24,9 +24,13 @@ pub(super) type Built = Result<PathBuf, String>;
 
 impl Workshop {
     /// Writes the files of the library that the folder lacks.
-    pub(super) fn open(folder: PathBuf, language: Language) -> anyhow::Result<Self> {
+    pub(super) fn open(
+        exercise: &Exercise,
+        folder: PathBuf,
+        language: Language,
+    ) -> anyhow::Result<Self> {
         let workshop = Self { folder, language };
-        for (path, text) in course::library(language)? {
+        for (path, text) in exercise.library(language) {
             workshop.supply(&path, &text)?;
         }
         Ok(workshop)
@@ -102,7 +106,8 @@ impl Scratch {
         let workshop = match self.workshops.entry(language) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
-                let workshop = Workshop::open(self.folder.path().join(language.name()), language)?;
+                let workshop =
+                    Workshop::open(exercise, self.folder.path().join(language.name()), language)?;
                 if let Err(errors) = build(&workshop, exercise.reference(language)?.as_bytes())? {
                     let (name, needs) = (&exercise.name, language.needs());
                     bail!("the reference of {name} does not build; it needs {needs}:\n{errors}");

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use super::{FOLDER, HEADING, Lists};
 use crate::commands::args::Topic;
-use crate::text::paths::shown;
-use crate::text::table::{Cell, aligned};
-use crate::text::words::{WIDTH, in_rows};
+use sim_text::paths::shown;
+use sim_text::table::{Cell, aligned};
+use sim_text::words::{WIDTH, in_rows};
 
 pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
     let protocols: Vec<String> = lists.entries().map(|entry| entry.name().into()).collect();

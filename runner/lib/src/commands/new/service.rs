@@ -3,33 +3,26 @@
 use std::io::Write as _;
 use std::path::Path;
 use std::process::Command;
-use std::sync::OnceLock;
 
 use anyhow::{Context as _, bail};
 use serde::Deserialize;
 
-use super::{File, check_vacant, checkout, with_sources};
+use super::{check_vacant, checkout, with_sources};
+use crate::assets::Assets;
 use crate::commands::args::New;
-use crate::text::files;
-use crate::text::paths::{absolute, shown};
-use crate::view::invocation::quoted;
-use crate::view::terminal::{Color, Out};
+use sim_text::files;
+use sim_text::paths::{absolute, shown};
+use sim_view::invocation::quoted;
+use sim_view::terminal::{Color, Out};
 
-static STARTER: OnceLock<&[File]> = OnceLock::new();
-
-/// Hands over the files of the crate. Only the first call has an effect.
-pub fn ship_service_starter(files: &'static [File]) {
-    STARTER.get_or_init(|| files);
-}
-
-pub(super) fn new(args: &New, color: Color) -> anyhow::Result<u8> {
+pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u8> {
     let service = args.folder.as_path();
     let package = Package::at(service)?;
     let folder = service.join("simulation");
     let folder = folder.strip_prefix(".").unwrap_or(&folder);
     check_vacant(folder)?;
     let checkout = args.path.as_deref().map(checkout).transpose()?;
-    for &(path, text) in *STARTER.get().context("this program has no crate to write")? {
+    for &(path, text) in assets.service_starter.context("this program has no crate to write")? {
         let text = match path {
             "Cargo.toml" => {
                 let text =

@@ -7,9 +7,9 @@ use form_urlencoded::Serializer;
 use tiny_http::{Header, Method, Request, Response};
 
 use super::guard::{Asked, Guard};
-use crate::text::files;
-use crate::view::page::address::Address;
-use crate::view::page::stage::Stage;
+use sim_text::files;
+use sim_view::page::address::Address;
+use sim_view::page::stage::Stage;
 
 type Answer = Response<Cursor<Vec<u8>>>;
 

@@ -9,23 +9,23 @@ use sim_core::{Duration, Time};
 
 use super::{Run, at};
 use crate::commands::args::Replay;
-use crate::record::chronicle::{Chronicle, Excerpt};
-use crate::run::watch::{self, Position};
-use crate::search::progress::StatusLine;
-use crate::text::durations::rough;
-use crate::text::words::{grouped, many};
+use sim_record::chronicle::{Chronicle, Excerpt};
+use sim_record::run::watch::{self, Position};
+use sim_search::progress::StatusLine;
+use sim_text::durations::rough;
+use sim_text::words::{grouped, many};
 
 /// The most events that are recorded: they take about a gigabyte of memory, and a page of them has 90 MB.
 const MOST_EVENTS: usize = 1_000_000;
 
 /// The part of the run that the options name.
 pub(super) fn excerpt(args: &Replay, has_states: bool) -> Excerpt {
-    Excerpt {
-        from: args.from.map_or(Time::ZERO, at),
-        until: args.until.map_or(Time::MAX, at),
-        has_states,
-        most_events: MOST_EVENTS,
-    }
+    let mut excerpt = Excerpt::default();
+    excerpt.from = args.from.map_or(Time::ZERO, at);
+    excerpt.until = args.until.map_or(Time::MAX, at);
+    excerpt.has_states = has_states;
+    excerpt.most_events = MOST_EVENTS;
+    excerpt
 }
 
 /// Records that part, and shows how far the run is.

@@ -5,9 +5,9 @@ use anyhow::Context as _;
 use super::{Run, excerpt};
 use crate::commands::args::Replay;
 use crate::commands::check_files;
-use crate::text::files;
-use crate::view::export::{Notation, exported};
-use crate::view::terminal::Out;
+use sim_text::files;
+use sim_view::export::{Notation, exported};
+use sim_view::terminal::Out;
 
 /// Writes the exports; says whether one of them was printed in place of the story.
 pub(super) fn all(run: &Run, args: &Replay, out: &mut Out) -> anyhow::Result<bool> {

@@ -1,0 +1,221 @@
+//! The anomaly of a violated history, by its usual name: `stale read`, `lost update`, `one reply twice`.
+//!
+//! No single step violates a history, so the last steps of its run say nothing about the bug. The judgement does. It is
+//! read from the message, which is all that a [`Judge`](sim_core::check::Judge) returns and all that a result file
+//! keeps. The names are those of Adya 1999, and of Kingsbury and Alvaro 2020, where they have one.
+
+use std::cmp::Ordering;
+use std::collections::BTreeSet;
+
+use sim_core::check::{Violation, builtin};
+
+/// The anomaly of a judgement that names none.
+const UNNAMED: &str = "wrong reply";
+
+/// The anomaly of a violation; `None` if a step caused it, or the engine itself judged it. A goal that is missed has no
+/// step either, and counts as [`UNNAMED`].
+pub fn of(violation: &Violation) -> Option<&str> {
+    use builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
+    let is_builtin =
+        [ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT].contains(&violation.property);
+    (violation.seat.is_none() && !is_builtin).then(|| named(&violation.message).unwrap_or(UNNAMED))
+}
+
+/// The same, if the judgement names one.
+pub fn named_by(violation: &Violation) -> Option<&str> {
+    of(violation).filter(|anomaly| *anomaly != UNNAMED)
+}
+
+fn named(message: &str) -> Option<&str> {
+    let first = message.lines().next()?;
+    if first.contains(" is not linearizable: ") {
+        return not_linearizable(message);
+    }
+    if first.contains(" cannot be isolated") {
+        return Some(not_isolated(message.split_once("\nbecause\n")?.1));
+    }
+    // Other judges begin with the name: `lost element: c1#1 added 1, and …`.
+    let (name, _) = first.split_once(": ")?;
+    name.chars().all(|letter| letter.is_ascii_lowercase() || " -".contains(letter)).then_some(name)
+}
+
+/// An operation among those that fit in no order: `c2#1  323.000..325.000  get z  told absent`.
+struct Row<'a> {
+    id: &'a str,
+    /// In microseconds.
+    invoked: u64,
+    ended: u64,
+    verb: &'a str,
+    result: &'a str,
+}
+
+impl<'a> Row<'a> {
+    fn read(line: &'a str) -> Option<Self> {
+        let (operation, result) = line.rsplit_once("  told ")?;
+        let mut words = operation.split_whitespace();
+        let (id, (invoked, ended)) = (words.next()?, words.next()?.split_once("..")?);
+        let micros = |millis: &str| millis.replace('.', "").parse().ok();
+        let verb = words.next()?.split(|letter: char| !letter.is_alphabetic()).next()?;
+        let (invoked, ended) = (micros(invoked)?, micros(ended).unwrap_or(u64::MAX));
+        Some(Self { id, invoked, ended, verb, result })
+    }
+
+    /// Whether two concurrent operations of one kind have the same result.
+    fn is_twin_of(&self, other: &Self) -> bool {
+        let overlap = self.invoked < other.ended && other.invoked < self.ended;
+        self.id != other.id && overlap && (self.verb, self.result) == (other.verb, other.result)
+    }
+}
+
+/// The anomaly follows from the operation that no order explains, and from the result that it should have had.
+fn not_linearizable(message: &str) -> Option<&'static str> {
+    let window = message.lines().skip(1).take_while(|line| line.starts_with(' '));
+    let window: Vec<Row<'_>> = window.filter_map(Row::read).collect();
+    let (_, end) = message.split_once("\nno order lets ")?;
+    let stuck = window.iter().find(|row| end.split(' ').next() == Some(row.id))?;
+    let misfit = end.lines().nth(1)?.strip_prefix("  in state ")?;
+    let (state, due) = misfit.split_once(" it would be told ")?;
+    let is_read = ["get", "read"].iter().any(|verb| stuck.verb.eq_ignore_ascii_case(verb));
+    if is_read || state == due {
+        // The window has only the operations that rule out each order. If the read does so alone, no write explains it.
+        return Some(if window.len() == 1 { "garbage read" } else { "stale read" });
+    }
+    if window.iter().any(|one| window.iter().any(|other| one.is_twin_of(other))) {
+        return Some("one reply twice");
+    }
+    // The result of an update of a counter tells whether the counter was behind or ahead.
+    let number = |text: &str| text.parse::<i128>().ok();
+    let (state, due, result) = (number(state)?, number(due)?, number(stuck.result)?);
+    Some(match result.cmp(&due) {
+        Ordering::Equal => return None,
+        side if side == due.cmp(&state) => "duplicate write",
+        _ => "lost write",
+    })
+}
+
+/// The words of a reason that is an anomaly by itself.
+const REASONS: [(&str, &str); 10] = [
+    (" what it appended", "own write missed"),
+    (" twice, and it had changed", "non-repeatable read"),
+    (" in different orders", "incompatible order"),
+    (" which no transaction appended", "garbage read"),
+    (" and that was undone", "aborted read"),
+    (" twice what ", "duplicate write"),
+    (" not in one piece ", "torn appends"),
+    (" only a part of ", "intermediate read"),
+    (" its own append", "future read"),
+    (" so they did not overlap", "lost update"),
+];
+
+/// A cycle of dependencies is named by its anti-dependencies: the reads that miss a write.
+fn not_isolated(reasons: &str) -> &'static str {
+    if let Some((_, name)) = REASONS.iter().find(|(words, _)| reasons.contains(words)) {
+        return name;
+    }
+    let missed = reasons.lines().filter_map(|line| line.split_once(" without what "));
+    let missed = missed.filter(|(read, _)| !read.contains(" was read with "));
+    let keys: Vec<&str> = missed.filter_map(|(read, _)| read.rsplit(' ').next()).collect();
+    match (keys.len(), keys.iter().collect::<BTreeSet<_>>().len()) {
+        (0, _) => "circular information flow",
+        (1, _) if reasons.contains(" was answered before ") => "stale read",
+        (1, _) => "read skew",
+        (_, 1) => "lost update",
+        _ => "write skew",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::check::Judgement;
+    use sim_core::check::linearizable::{Model, judge};
+    use sim_core::history::{History, Outcome};
+    use sim_core::id::ClientId;
+    use sim_core::{RequestId, Time};
+
+    use super::*;
+    use crate::outcome::Verdict;
+    use crate::run::catalogue::Catalogue;
+    use sim_scenario::Source;
+
+    #[derive(PartialEq, Debug)]
+    enum Operation {
+        Add(i64),
+        Total,
+    }
+
+    /// Each operation returns the total after it.
+    struct Counter;
+
+    impl Model for Counter {
+        type Operation = Operation;
+        type Result = i64;
+        type Key = ();
+        type State = i64;
+
+        fn key(_: &Operation) {}
+
+        fn initial((): &()) -> i64 {
+            0
+        }
+
+        fn apply(total: &i64, operation: &Operation) -> (i64, i64) {
+            let total = if let Operation::Add(more) = operation { total + more } else { *total };
+            (total, total)
+        }
+    }
+
+    /// The anomaly of two operations with their results, by two clients.
+    fn of_two(operations: [(Operation, i64); 2], are_concurrent: bool) -> String {
+        let mut history = History::default();
+        let (results, mut asked) = (operations.each_ref().map(|it| it.1), operations.into_iter());
+        let order = if are_concurrent { [0, 1, 0, 1] } else { [0, 0, 1, 1] };
+        for (millis, client) in (1..).zip(order) {
+            let (time, client) = (Time::from_nanos(millis * 1_000_000), ClientId(client));
+            if history.open(client).is_some() {
+                history.complete(client, Outcome::Ok(results[client.index()]), time);
+            } else {
+                history.invoke(RequestId { client, number: 1 }, asked.next().expect("two").0, time);
+            }
+        }
+        let Judgement::Violated(message) = judge::<Counter>().judge(&history) else {
+            panic!("it holds")
+        };
+        named(&message).unwrap_or_else(|| panic!("{message}")).into()
+    }
+
+    #[test]
+    fn a_race_of_a_counter_is_not_its_loss_of_data() {
+        use Operation::{Add, Total};
+        assert_eq!(of_two([(Add(1), 1), (Add(1), 1)], true), "one reply twice");
+        assert_eq!(of_two([(Add(1), 1), (Add(1), 1)], false), "lost write");
+        assert_eq!(of_two([(Add(-1), -1), (Add(-1), -1)], false), "lost write");
+        assert_eq!(of_two([(Add(1), 1), (Add(1), 3)], false), "duplicate write");
+        assert_eq!(of_two([(Add(1), 1), (Total, 0)], false), "stale read");
+    }
+
+    /// This fails if a judge changes the words that the anomaly is read from.
+    #[test]
+    fn known_flaws_have_their_anomalies() {
+        for (flaw, anomaly) in [
+            ("raft/flaws/no_read_index", Some("stale read")),
+            ("erasure_code/flaws/returns_unfinished", Some("stale read")),
+            ("erasure_code/flaws/mixes_versions", Some("garbage read")),
+            ("multi_paxos/flaws/retry_applied_again", Some(UNNAMED)),
+            ("lock_manager/flaws/does_it_twice", Some("duplicate write")),
+            ("lock_manager/flaws/no_fencing", Some("lost update")),
+            ("percolator/flaws/reads_past_locks", Some("read skew")),
+            ("table_commits/flaws/keeps_its_reads", Some("write skew")),
+            ("table_commits/flaws/repeats_in_doubt", Some("future read")),
+            ("raft/flaws/vote_not_durable", None),
+        ] {
+            let path = format!("{}/../../../scenarios/{flaw}.yaml", env!("CARGO_MANIFEST_DIR"));
+            let scenario = Source::read(path)
+                .and_then(|it| Catalogue::from_iter(sim_protocols::engines()).prepare(&it));
+            let outcome = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().run(0);
+            let Verdict::Violated(violation) = outcome.verdict else { panic!("{flaw} passes") };
+            assert_eq!(of(&violation), anomaly, "{flaw}: {}", violation.message);
+        }
+        assert_eq!(named("lost element: c1#1 added 1"), Some("lost element"));
+        assert_eq!(named("not within 2s of the last fault: there is no leader"), None);
+    }
+}

@@ -1,0 +1,104 @@
+//! An event in a few words, for exports and explanations.
+
+use sim_core::world::Endpoint;
+
+use super::{Chronicle, Effect, End, EventId, Message, What};
+
+impl Chronicle {
+    /// An event in a line, without its place: `<- A Vote(term 1, granted)`.
+    #[must_use]
+    pub fn headline(&self, id: EventId) -> String {
+        match &self.event(id).what {
+            What::Start { found: None } => String::from("starts"),
+            What::Start { found: Some(found) } => format!("restarts, {found}"),
+            What::Received(id) => {
+                let message = self.message(*id);
+                format!("{} {} {}", arrow(message), self.name(message.from), self.said(message))
+            }
+            What::Timer(timer) => format!("timer {timer} fires"),
+            What::Disk { text } => format!("disk: {text}"),
+            What::Durable => String::from("disk: durable, the step goes on"),
+            What::Crash { cut: None } => String::from("crashes"),
+            What::Crash { cut: Some((done, of)) } => {
+                format!("crashes after {done} of the {of} effects of a step")
+            }
+            What::FaultBegins { text, .. } | What::FaultEnds { text, .. } => text.clone(),
+            What::Invoked(request) => format!("invokes {request} {}", self.asked(id)),
+            What::Waited => String::from("times out"),
+            What::Violation { property, message } => format!("VIOLATED {property}: {message}"),
+        }
+    }
+
+    /// An effect in a line: `-> B Vote(term 1, granted)`.
+    #[must_use]
+    pub fn in_words(&self, effect: &Effect) -> String {
+        match effect {
+            Effect::Sent(id) => {
+                let message = self.message(*id);
+                let fate = message.end.trouble();
+                let fate = fate.map(|fate| format!(" ({fate})")).unwrap_or_default();
+                format!("-> {} {}{fate}", self.name(message.to), self.said(message))
+            }
+            Effect::SetTimer { timer, delay } => format!("timer {timer} in {delay}"),
+            Effect::CancelTimer { timer } => format!("timer {timer} cancelled"),
+            Effect::Write { record } => format!("disk: {record}"),
+            Effect::Checkpoint { text } | Effect::Sync { text } | Effect::Loses { text } => {
+                format!("disk: {text}")
+            }
+            Effect::Flush => String::from("disk: waits until that is durable"),
+            Effect::Reached(point) => format!("reached {point}"),
+            Effect::Becomes(role) => format!("becomes {role}"),
+            Effect::Completed(id) => format!("{id} is over"),
+            Effect::Note(note) => note.clone(),
+            Effect::Lies(said) => format!("deviates: {said}"),
+        }
+    }
+
+    /// The place of an event: a node, a client, or the world.
+    #[must_use]
+    pub fn whose(&self, id: EventId) -> String {
+        self.event(id).place.map_or_else(|| String::from(WORLD), |place| self.name(place))
+    }
+
+    /// The content of a message, with the request that it belongs to, and whether it is forged.
+    #[must_use]
+    pub fn said(&self, message: &Message) -> String {
+        let text = &message.text;
+        match (message.request, &message.lie) {
+            (Some(id), _) => format!("{id} {text}"),
+            (None, Some(_)) => format!("{text} (forged)"),
+            (None, None) => text.to_string(),
+        }
+    }
+
+    fn asked(&self, invoked: EventId) -> &str {
+        let place = self.operations.binary_search_by_key(&invoked, |operation| operation.invoked);
+        place.map_or("", |place| &self.operations[place].asked)
+    }
+}
+
+/// The place of faults. No node has this name.
+pub const WORLD: &str = "(world)";
+
+const fn arrow(message: &Message) -> &'static str {
+    match (message.from, message.to) {
+        (Endpoint::Seat(_), Endpoint::Seat(_)) => "<-",
+        _ => "<=",
+    }
+}
+
+impl End {
+    /// Why the message did not arrive, in a few words; `None` if it did.
+    #[must_use]
+    pub const fn trouble(self) -> Option<&'static str> {
+        match self {
+            Self::Received(_) => None,
+            Self::Lost => Some("lost"),
+            Self::Cut(_) => Some("cut"),
+            Self::Down(_) => Some("receiver down"),
+            Self::Forgotten(_) => Some("receiver crashed before handling it"),
+            Self::Held(_) => Some("held"),
+            Self::UnderWay => Some("in flight"),
+        }
+    }
+}

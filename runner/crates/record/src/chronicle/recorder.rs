@@ -1,0 +1,348 @@
+//! The recorder of a run: events in order, each with its cause.
+//!
+//! It is the only follower that knows which message arrives, which operation ends, and which role a node has. It records
+//! a run as a chronicle, or as a transcript: then it keeps of the chronicle only what later events refer to, so that the
+//! length of a run does not matter.
+
+mod clients;
+mod faults;
+mod messages;
+mod steps;
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use sim_core::check::Violation;
+use sim_core::events::{Event as Happening, Follower, Input};
+use sim_core::id::ClientId;
+use sim_core::protocol::Tag;
+use sim_core::world::Endpoint;
+use sim_core::{RequestId, Seat, Time};
+use tracing::Level;
+
+use self::clients::OpenOperation;
+use super::forged::Honest;
+use super::in_flight::{InFlight, Sent};
+use super::lines::{self, LineRecorder, Lines};
+use super::numbered::Numbered;
+use super::state_changes::State;
+use super::{Chronicle, Effect, Event, EventId, Excerpt, Message, Operation, What};
+use crate::blamed::operations_blamed;
+use crate::line::{Line, Sort, Tone};
+use crate::named_world::NamedWorld;
+use crate::notes;
+use crate::outcome::{Outcome, Verdict};
+use crate::story_options::StoryOptions;
+use crate::transcript::Transcript;
+
+/// Records a run while it goes on.
+pub(crate) struct Recorder {
+    named: NamedWorld,
+    kinds: &'static [&'static str],
+    events: Numbered<Event>,
+    messages: Numbered<Message>,
+    operations: Numbered<Operation>,
+    violation: Option<EventId>,
+    transcript: Transcript,
+    in_flight: InFlight,
+    seats: Vec<SeatState>,
+    /// By client: its last event.
+    clients: Vec<Option<EventId>>,
+    /// The number of the last event of the queue that is over.
+    number: u64,
+    /// The last event within the current event of the queue: the effects that follow belong to it.
+    now: Option<EventId>,
+    /// The message that was just sent, until its fate is known.
+    sent: Option<Sent>,
+    open: BTreeMap<RequestId, OpenOperation>,
+    lines: LineRecorder,
+    excerpt: Excerpt,
+    /// Set when there are more events than the excerpt may have.
+    is_full: Rc<Cell<bool>>,
+    /// The length of all states that were printed, in bytes.
+    printed: usize,
+}
+
+/// The state of a seat.
+#[derive(Default)]
+struct SeatState {
+    last: Option<EventId>,
+    role: &'static str,
+    /// Whether its disk makes nothing durable.
+    refuses: bool,
+    /// When its last step began.
+    since: Time,
+    state: State,
+    /// By name of a timer: the event that set it.
+    timers: BTreeMap<Rc<str>, EventId>,
+    /// The event that began each sync.
+    syncs: BTreeMap<Tag, EventId>,
+    /// The step that waits at a barrier.
+    waiting: Option<EventId>,
+    /// Of a Byzantine node that deviates in this step: the messages of its honest process.
+    honest: Option<Honest>,
+}
+
+impl Recorder {
+    /// A recorder of a chronicle. The protocol's names for its kinds of messages are in the order of their numbers.
+    pub(crate) fn of_chronicle(
+        named: NamedWorld,
+        kinds: &'static [&'static str],
+        excerpt: &Excerpt,
+    ) -> Self {
+        Self::new(named, kinds, excerpt.clone(), None)
+    }
+
+    /// A recorder of the transcript that these options select.
+    pub(crate) fn of_transcript(named: NamedWorld, options: &StoryOptions) -> Self {
+        let transcript = Transcript::new(&named, options);
+        Self::new(named, &[], Excerpt { has_states: false, ..Excerpt::default() }, Some(transcript))
+    }
+
+    fn new(
+        named: NamedWorld,
+        kinds: &'static [&'static str],
+        excerpt: Excerpt,
+        transcript: Option<Transcript>,
+    ) -> Self {
+        Self {
+            kinds,
+            events: Numbered::new(transcript.is_none()),
+            messages: Numbered::new(transcript.is_none()),
+            operations: Numbered::new(transcript.is_none()),
+            violation: None,
+            transcript: transcript.unwrap_or_default(),
+            in_flight: InFlight::default(),
+            seats: (0..named.world.seats()).map(|_| SeatState::default()).collect(),
+            named,
+            clients: Vec::new(),
+            number: 0,
+            now: None,
+            sent: None,
+            open: BTreeMap::new(),
+            lines: LineRecorder::default(),
+            excerpt,
+            is_full: Rc::default(),
+            printed: 0,
+        }
+    }
+
+    /// Tells from then on whether there are more events than the excerpt may have.
+    pub(crate) fn is_full(&self) -> Rc<Cell<bool>> {
+        Rc::clone(&self.is_full)
+    }
+
+    /// The transcript of the run, and its world.
+    pub(crate) fn transcript(&self) -> (&Transcript, &NamedWorld) {
+        (&self.transcript, &self.named)
+    }
+
+    /// The chronicle of a run that ended with this outcome, and the lines of code that caused its effects.
+    pub(crate) fn chronicle(mut self, outcome: Outcome) -> (Chronicle, Lines) {
+        let mut operations =
+            std::mem::replace(&mut self.operations, Numbered::new(false)).into_vec();
+        if let Verdict::Violated(violation) = &outcome.verdict {
+            let blamed = operations_blamed(&violation.message);
+            for operation in &mut operations {
+                operation.is_blamed = blamed.contains(&operation.id);
+            }
+            if self.violation.is_none() {
+                // A history is judged after the run. It is wrong from the moment when the last operation that the
+                // violation names ended.
+                let blamed = operations.iter().filter(|it| it.is_blamed);
+                self.now = blamed.filter_map(|operation| operation.completed).max();
+                self.number = violation.event.saturating_sub(1);
+                self.violated(violation.time, violation);
+            }
+        }
+        let seats = (0..self.named.world.seats()).map(|seat| Endpoint::Seat(Seat(seat)));
+        let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
+        let chronicle = Chronicle {
+            places: seats.chain(clients).collect(),
+            names: self.named.names,
+            world: self.named.world,
+            kinds: self.kinds,
+            events: self.events.into_vec(),
+            messages: self.messages.into_vec(),
+            operations,
+            violation: self.violation,
+            outcome,
+        };
+        (chronicle, self.lines.finish())
+    }
+
+    /// Whether something that happened is a part of the excerpt.
+    fn is_wanted(&self, time: Time, what: &Happening<'_>) -> bool {
+        let Excerpt { from, until, .. } = self.excerpt;
+        let always = matches!(
+            what,
+            Happening::FaultBegins { .. }
+                | Happening::FaultEnds { .. }
+                | Happening::Crashed { .. }
+                | Happening::Input { input: Input::Start { .. }, .. }
+                | Happening::Violated { .. }
+        );
+        always || from <= time && time <= until
+    }
+
+    fn record(&mut self, time: Time, what: &Happening<'_>) {
+        match what {
+            Happening::Input { seat, input, process } => self.input(time, *seat, input, process),
+            Happening::Effect { seat, effect } => self.effect(*seat, effect),
+            Happening::Fate { to, fate } => self.fate(time, *to, *fate),
+            Happening::Durable { seat } => self.durable(time, *seat),
+            Happening::Stepped { seat, process } => self.stepped(*seat, process),
+            Happening::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),
+            Happening::FaultBegins { fault } => self.fault(time, fault, true),
+            Happening::FaultEnds { fault } => self.fault(time, fault, false),
+            Happening::Sprung { seat, fault } => self.sprung(time, *seat, fault),
+            Happening::Lied { seat, honest, forged } => self.deviated(*seat, honest, forged),
+            Happening::Crashed { seat, cut } => self.crashed(time, *seat, *cut),
+            Happening::DiskLost { seat, writes } => self.disk_lost(time, *seat, writes),
+            Happening::Invoked { id, asked } => self.invoked(time, *id, *asked),
+            Happening::Asked { id, request, to } => self.asked(time, *id, *request, *to),
+            Happening::Answered { from, id, answer, .. } => self.answered(time, *from, *id, answer),
+            Happening::Completed { id, asked, outcome } => {
+                self.completed(time, *id, *asked, outcome);
+            }
+            Happening::Violated { violation } => self.violated(time, violation),
+            // Where a trap tampers with a message, its fate follows.
+            _ => {}
+        }
+    }
+
+    /// Records an event. The effects that follow belong to it.
+    fn happens(
+        &mut self,
+        time: Time,
+        place: Option<Endpoint>,
+        what: What,
+        cause: Option<EventId>,
+    ) -> EventId {
+        let id = EventId(self.events.next());
+        self.is_full.set(id.0 >= self.excerpt.most_events);
+        // Faults do not cause one another: they have no event before them.
+        let before = place.and_then(|place| self.last(place).replace(id));
+        self.events.push(Event {
+            number: self.number + 1,
+            time,
+            place,
+            what,
+            cause: cause.filter(|cause| Some(*cause) != before),
+            before,
+            role: self.role(place),
+            effects: Vec::new(),
+            changed: Vec::new(),
+        });
+        self.now = Some(id);
+        self.sent = None;
+        id
+    }
+
+    /// Records an effect of the last event.
+    fn add(&mut self, effect: Effect) {
+        let Some(now) = self.now else { return };
+        let Some(Event { effects, .. }) = self.events.get(now.0) else { return };
+        // A note is written before the next effect, whose line is known already.
+        if !matches!(effect, Effect::Note(_)) {
+            self.lines.causes(now, effects.len());
+        }
+        effects.push(effect);
+    }
+
+    /// Writes the line of a cause.
+    fn write_cause(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
+        self.transcript.begin(time, place, own_name(self.role(place)), line);
+    }
+
+    /// Writes a line as an effect of the last cause, if that belongs to this event of the queue; otherwise as a cause.
+    fn write(&mut self, time: Time, place: Option<Endpoint>, line: Line) {
+        match self.transcript.open() {
+            Some(_) => self.transcript.add(line),
+            None => self.write_cause(time, place, line),
+        }
+    }
+
+    fn role(&self, place: Option<Endpoint>) -> &'static str {
+        match place {
+            Some(Endpoint::Seat(seat)) => self.seats[seat.index()].role,
+            Some(Endpoint::Client(_)) | None => "",
+        }
+    }
+
+    /// The last event at a place.
+    fn last(&mut self, place: Endpoint) -> &mut Option<EventId> {
+        match place {
+            Endpoint::Seat(seat) => &mut self.seats[seat.index()].last,
+            Endpoint::Client(client) => {
+                if self.clients.len() <= client.index() {
+                    self.clients.resize(client.index() + 1, None);
+                }
+                &mut self.clients[client.index()]
+            }
+        }
+    }
+
+    fn violated(&mut self, time: Time, violation: &Violation) {
+        let (place, property) = (violation.seat.map(Endpoint::Seat), violation.property);
+        self.write(time, place, Line::new("VIOLATED", property, Sort::Violation, Tone::Violation));
+        let what =
+            What::Violation { property, message: self.named.names.rename(&violation.message) };
+        self.violation = Some(self.happens(time, place, what, self.now));
+    }
+
+    /// Notes that handlers wrote since the last call belong to the last event; without one, they wait for the next.
+    fn take_notes(&mut self) {
+        if self.now.is_none() {
+            return;
+        }
+        for note in notes::take() {
+            let (op, tone) = match note.level {
+                Level::ERROR => ("error", Tone::Doubt),
+                Level::WARN => ("warning", Tone::Doubt),
+                _ => ("note", Tone::Milestone),
+            };
+            let text = self.named.names.rename(&note.text);
+            let is_detail = note.level > Level::INFO;
+            self.transcript.add(Line { is_detail, ..Line::new(op, &text, Sort::Note, tone) });
+            self.add(Effect::Note(text));
+        }
+    }
+}
+
+/// The name of a role; empty if the protocol has no name for it.
+fn own_name(role: &'static str) -> &'static str {
+    if role == "node" { "" } else { role }
+}
+
+impl Follower for Recorder {
+    fn happened(&mut self, time: Time, what: &Happening<'_>) {
+        self.lines.happens(what);
+        if !self.is_wanted(time, what) {
+            if let Happening::Input { seat, process, .. } | Happening::Stepped { seat, process } =
+                what
+            {
+                self.seats[seat.index()].role = process.role;
+            }
+        } else if notes::come_before(what) {
+            self.record(time, what);
+            self.take_notes();
+        } else {
+            self.take_notes();
+            self.record(time, what);
+        }
+    }
+
+    fn caused_by(&mut self, place: Endpoint, lines: &[lines::Line]) {
+        self.lines.are_due(place, lines);
+    }
+
+    fn event_over(&mut self, number: u64, time: Time, _: u64) {
+        self.number = number;
+        self.now = None;
+        self.sent = None;
+        self.transcript.close(number, time);
+        notes::clear();
+    }
+}

@@ -1,0 +1,151 @@
+//! Operations of clients: their requests, and the answers to them.
+
+use std::fmt::Debug;
+
+use sim_core::client::Answer;
+use sim_core::history::Outcome;
+use sim_core::id::{ClientId, NodeId};
+use sim_core::world::Endpoint;
+use sim_core::{RequestId, Seat, Time};
+
+use super::Recorder;
+use crate::chronicle::in_flight::Sent;
+use crate::chronicle::{Effect, EventId, Operation, What};
+use crate::line::{Line, Sort, Tone};
+use crate::words;
+use sim_text::durations;
+
+/// An operation that is not over.
+pub(super) struct OpenOperation {
+    /// Its number in the chronicle.
+    number: usize,
+    since: Time,
+    /// The last request that its client sent.
+    request: String,
+    /// Whether the client had sent that request before.
+    is_retry: bool,
+}
+
+impl Recorder {
+    pub(super) fn invoked(&mut self, time: Time, id: RequestId, asked: &dyn Debug) {
+        let (me, asked) = (Some(Endpoint::Client(id.client)), self.named.print(asked));
+        let line = Line::new("invokes", format!("{id} {asked}"), Sort::Operation, Tone::Plain);
+        self.write_cause(time, me, line.about(id));
+        self.transcript.sends(Some(id));
+        let invoked = self.happens(time, me, What::Invoked(id), self.now);
+        let open = self.begins(time, id, asked, invoked);
+        self.open.insert(id, open);
+    }
+
+    fn begins(
+        &mut self,
+        since: Time,
+        id: RequestId,
+        asked: String,
+        invoked: EventId,
+    ) -> OpenOperation {
+        let (number, request) = (self.operations.next(), asked.clone());
+        let (completed, told, is_ok, is_blamed) = (None, None, false, false);
+        self.operations.push(Operation { id, asked, invoked, completed, told, is_ok, is_blamed });
+        OpenOperation { number, since, request, is_retry: false }
+    }
+
+    /// A client sends a request: when it begins an operation, to one more node, or once more.
+    pub(super) fn asked(&mut self, time: Time, id: RequestId, request: &dyn Debug, to: NodeId) {
+        self.client_acts(time, id.client);
+        let me = Endpoint::Client(id.client);
+        let printed = self.named.print(request);
+        let request = Line::new("", &printed, Sort::Client, Tone::Plain).about(id);
+        let (mut is_on_a_line, mut is_retry) = (false, false);
+        if let Some(open) = self.open.get_mut(&id) {
+            let is_same = open.request == printed;
+            is_on_a_line = is_same && self.transcript.is_asking(id);
+            is_retry = if is_on_a_line { open.is_retry } else { is_same };
+            (open.request, open.is_retry) = (printed, is_retry);
+        }
+        self.sent = Some(Sent { is_retry, ..Sent::of(me, "request", &request) });
+        if !is_on_a_line {
+            let text = format!("{id} {}", if is_retry { "retry" } else { &request.text });
+            self.write(time, Some(me), Line { text, ..request });
+            self.transcript.sends(Some(id));
+        }
+        self.transcript.asks(&self.named.node(to), self.named.world.nodes);
+    }
+
+    pub(super) fn answered(
+        &mut self,
+        time: Time,
+        from: NodeId,
+        id: RequestId,
+        answer: &Answer<&dyn Debug>,
+    ) {
+        let me = Endpoint::Client(id.client);
+        let (text, tone) = words::answer(&self.named, answer);
+        let line =
+            Line::new(format!("<= {}", self.named.node(from)), text, Sort::Client, tone).about(id);
+        let kind = match answer {
+            Answer::Reply(_) => "reply",
+            Answer::Redirect(_) => "redirect",
+        };
+        // A node may have a second process.
+        let seats = (0..self.named.world.seats()).map(Seat);
+        let seats = seats.filter(|seat| self.named.world.identity(*seat) == from);
+        let seats: Vec<Endpoint> = seats.map(Endpoint::Seat).collect();
+        let sent = Sent::of(seats[0], kind, &line);
+        self.write_cause(time, Some(me), Line { text: format!("{id} {}", line.text), ..line });
+        self.received(time, me, &seats, &sent);
+    }
+
+    pub(super) fn completed(
+        &mut self,
+        time: Time,
+        id: RequestId,
+        asked: &dyn Debug,
+        outcome: &Outcome<&dyn Debug>,
+    ) {
+        let now = self.client_acts(time, id.client);
+        let asked = self.named.print(asked);
+        // An operation that is not open began before the excerpt.
+        let open =
+            self.open.remove(&id).unwrap_or_else(|| self.begins(time, id, asked.clone(), now));
+        self.add(Effect::Completed(id));
+        if let Some(operation) = self.operations.get(open.number) {
+            operation.completed = Some(now);
+            operation.told = Some(self.named.names.rename(&outcome.to_string()));
+            operation.is_ok = matches!(outcome, Outcome::Ok(_));
+        }
+        let me = Some(Endpoint::Client(id.client));
+        let after = durations::length(time.since(open.since));
+        let (op, text, tone) = match outcome {
+            Outcome::Ok(told) => {
+                let told = self.named.print(told);
+                let text = format!("{id} {asked} = {told} after {after}");
+                // If the answer is the result, one line has both.
+                if let Some(block) = self.transcript.open().filter(|block| block.actor == me)
+                    && let [line] = block.lines.as_mut_slice()
+                    && line.text == format!("{id} {told}")
+                {
+                    (line.text, line.tone, line.sort) = (text, Tone::Good, Sort::Operation);
+                    return;
+                }
+                ("ok", text, Tone::Good)
+            }
+            Outcome::Refused => {
+                ("refused", format!("{id} {asked}: no effect, after {after}"), Tone::Doubt)
+            }
+            Outcome::Unknown => {
+                let text = format!("{id} {asked}: no answer in {after}, may still take effect");
+                ("unknown", text, Tone::Doubt)
+            }
+        };
+        self.write(time, me, Line::new(op, text, Sort::Operation, tone).about(id));
+    }
+
+    /// The event in which a client acts. One that acts without an input does so because of a timeout.
+    fn client_acts(&mut self, time: Time, client: ClientId) -> EventId {
+        let me = Endpoint::Client(client);
+        let last = *self.last(me);
+        let now = self.now.filter(|now| Some(*now) == last);
+        now.unwrap_or_else(|| self.happens(time, Some(me), What::Waited, self.now))
+    }
+}

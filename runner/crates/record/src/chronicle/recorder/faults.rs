@@ -1,0 +1,116 @@
+//! Faults, crashes, lost writes, and the deviations of Byzantine nodes.
+
+use std::rc::Rc;
+
+use sim_core::events::Effect as Done;
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::world::Endpoint;
+use sim_core::{Seat, Time};
+
+use super::{Recorder, SeatState};
+use crate::chronicle::forged::Honest;
+use crate::chronicle::{Effect, End, What};
+use crate::line::{Line, Sort, Tone};
+use crate::words;
+use sim_text::names;
+
+impl Recorder {
+    pub(super) fn fault(&mut self, time: Time, fault: &Fault, begins: bool) {
+        if let FaultKind::Disk { seats, ails } = &fault.kind
+            && ails.may_refuse()
+        {
+            seats.iter().for_each(|seat| self.seats[seat.index()].refuses = begins);
+        }
+        if !begins || fault.kind == FaultKind::Heal {
+            self.in_flight.releases(time);
+        }
+        let text = match begins {
+            true => words::fault_begins(&self.named, &fault.kind),
+            false => words::fault_ends(&self.named, fault),
+        };
+        self.write_cause(time, None, line("", &text));
+        let fault = Rc::new(fault.clone());
+        let what = match begins {
+            true => What::FaultBegins { fault, text },
+            false => What::FaultEnds { fault, text },
+        };
+        self.happens(time, None, what, None);
+    }
+
+    /// A chronicle has the fault of a trap only when it begins.
+    pub(super) fn sprung(&mut self, time: Time, seat: Seat, fault: &Fault) {
+        let text = words::sprung(&self.named, fault);
+        self.write(time, Some(Endpoint::Seat(seat)), line("triggers", &text));
+    }
+
+    pub(super) fn deviated(&mut self, seat: Seat, honest: &[Done<'_>], forged: &[Done<'_>]) {
+        for line in words::deviation(&self.named, honest, forged) {
+            self.add(Effect::Lies(line.text.clone()));
+            self.transcript.add(line);
+        }
+        let mut would = Honest::default();
+        for effect in honest {
+            if let Done::Send { to, message } = effect {
+                let kind = names::message(self.kinds, message.kind);
+                would.would_send((*to).clone(), kind, self.named.print(&message.payload).into());
+            }
+        }
+        self.seats[seat.index()].honest = Some(would);
+    }
+
+    pub(super) fn disk_lost(&mut self, time: Time, seat: Seat, writes: &[String]) {
+        let (me, text) = (Some(Endpoint::Seat(seat)), words::lost(&self.named, writes));
+        self.write(time, me, line("disk", &text));
+        if self.now.is_some() {
+            self.add(Effect::Loses { text });
+        } else {
+            self.happens(time, me, What::Disk { text }, None);
+        }
+    }
+
+    pub(super) fn crashed(&mut self, time: Time, seat: Seat, cut: Option<(usize, usize)>) {
+        let me = Some(Endpoint::Seat(seat));
+        let SeatState { since, refuses, .. } = self.seats[seat.index()];
+        let in_step = self.transcript.open().is_some_and(|block| block.actor == me);
+        if refuses {
+            self.transcript.did_not_wait(seat, "refused");
+        }
+        let text = match cut {
+            None => "volatile state lost".into(),
+            Some(cut) if refuses => format!("the disk refused, {}", how_far(cut)),
+            Some(cut) if in_step => how_far(cut),
+            Some(cut) => format!("in the step of {since}, {}", how_far(cut)),
+        };
+        if in_step && cut.is_some() {
+            self.transcript.add(line("crash", &text));
+        } else {
+            self.write_cause(time, me, line("crash", &text));
+        }
+        self.forget(seat, time, Some(time));
+        self.seats[seat.index()].role = "down";
+        self.happens(time, me, What::Crash { cut }, self.now);
+    }
+
+    /// Clears what a process loses when it ends: messages that waited for it, timers, syncs and its state.
+    pub(super) fn forget(&mut self, seat: Seat, before: Time, at: Option<Time>) {
+        for (due, id) in self.in_flight.forgets(Endpoint::Seat(seat), before) {
+            self.ends(id, |_| End::Forgotten(at.unwrap_or(due)));
+        }
+        let state = &mut self.seats[seat.index()];
+        *state = SeatState { last: state.last, refuses: state.refuses, ..SeatState::default() };
+    }
+}
+
+fn line(op: &str, text: &str) -> Line {
+    Line::new(op, text, Sort::Fault, Tone::Fault)
+}
+
+/// How many of the effects of a step took place before a crash.
+fn how_far((done, all): (usize, usize)) -> String {
+    let effects = if all == 1 { "1 effect".into() } else { format!("{all} effects") };
+    match all {
+        0 => "after a step without effects".into(),
+        all if all == done => format!("after all of its {effects}"),
+        _ => format!("after {done} of {effects}: the rest never happens"),
+    }
+}

@@ -1,0 +1,124 @@
+//! Messages, from their sending to their end.
+
+use std::rc::Rc;
+
+use sim_core::events::Undelivered;
+use sim_core::world::Endpoint;
+use sim_core::{Fate, Time};
+
+use super::Recorder;
+use crate::chronicle::in_flight::{Flight, Sent};
+use crate::chronicle::{Effect, End, EventId, Message, MessageId, What};
+use crate::line::{Line, Sort, Tone};
+use crate::words;
+
+impl Recorder {
+    /// The fate of the message that was just sent.
+    pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: Fate) {
+        self.transcript.fate(to, fate);
+        let (Some(by), Some(sent)) = (self.now, self.sent.clone()) else { return };
+        let lie = self.honest_text(&sent, to);
+        let (latency, copy, end) = match fate {
+            Fate::Cut => (None, None, End::Cut(None)),
+            Fate::Lost => (None, None, End::Lost),
+            Fate::Arrives { after, copy } => (Some(after), copy, End::UnderWay),
+        };
+        for (latency, is_copy) in [(latency, false)].into_iter().chain(copy.map(|_| (copy, true))) {
+            let id = MessageId(self.messages.next());
+            let lie = lie.clone();
+            self.messages.push(Message { latency, is_copy, lie, ..message(&sent, to, by, end) });
+            if let Some(latency) = latency {
+                let flight = Flight { id, by, sent: sent.clone(), was_held: false };
+                self.in_flight.sends(to, time.saturating_add(latency), flight);
+            }
+            self.add(Effect::Sent(id));
+        }
+    }
+
+    /// If a message is forged: the honest one that it replaces.
+    fn honest_text(&self, sent: &Sent, to: Endpoint) -> Option<Rc<str>> {
+        let (Endpoint::Seat(from), Endpoint::Seat(to)) = (sent.from, to) else { return None };
+        let honest = self.seats[from.index()].honest.as_ref()?;
+        honest.instead_of(self.named.world.identity(to), sent.kind, &sent.text)
+    }
+
+    /// A message arrives, which one of these ends sent.
+    pub(super) fn received(&mut self, time: Time, to: Endpoint, from: &[Endpoint], sent: &Sent) {
+        self.transcript.involve(sent.from);
+        let are_all_known = self.excerpt.from == Time::ZERO;
+        let arrives =
+            |from: &Endpoint| self.in_flight.arrives((*from, to), time, are_all_known, sent);
+        if let Some(Flight { id, by, .. }) = from.iter().find_map(arrives) {
+            let received = self.happens(time, Some(to), What::Received(id), Some(by));
+            return self.ends(id, |_| End::Received(received));
+        }
+        assert!(!are_all_known, "a message that arrives was sent");
+        // It was sent before the excerpt begins, so it leaves when it arrives.
+        let id = MessageId(self.messages.next());
+        let received = self.happens(time, Some(to), What::Received(id), None);
+        self.messages.push(message(sent, to, received, End::Received(received)));
+    }
+
+    pub(super) fn undelivered(
+        &mut self,
+        time: Time,
+        from: Endpoint,
+        to: Endpoint,
+        why: Undelivered,
+    ) {
+        let flight = self.in_flight.fails(from, to, time);
+        // Without a scheduler, a message is put off only because its node handles others first, as it always does.
+        if self.named.world.network.scheduler.is_some()
+            || !matches!(why, Undelivered::PutOff { .. })
+        {
+            let line = self.not_delivered((from, to), flight.as_ref().map(|it| &it.sent), why);
+            self.write_cause(time, Some(to), line);
+            self.transcript.involve(from);
+        }
+        let Some(flight) = flight else { return };
+        self.ends(flight.id, |so_far| match (why, so_far) {
+            (Undelivered::Cut, _) => End::Cut(Some(time)),
+            (Undelivered::Down, _) => End::Down(time),
+            (Undelivered::Held, End::Held(since)) => End::Held(since),
+            (Undelivered::Held, _) => End::Held(time),
+            (Undelivered::PutOff { .. }, _) => End::UnderWay,
+        });
+        match why {
+            Undelivered::Held => self.in_flight.holds(to, flight),
+            Undelivered::PutOff { until } => self.in_flight.sends(to, until, flight),
+            Undelivered::Cut | Undelivered::Down => {}
+        }
+    }
+
+    /// The line of a message that is not delivered.
+    fn not_delivered(
+        &self,
+        (from, to): (Endpoint, Endpoint),
+        sent: Option<&Sent>,
+        why: Undelivered,
+    ) -> Line {
+        let what = match sent {
+            Some(Sent { request: Some(id), is_retry: true, .. }) => format!("{id} retry"),
+            Some(Sent { request: Some(id), text, .. }) => format!("{id} {text}"),
+            Some(Sent { text, .. }) => text.to_string(),
+            None => "a message".into(),
+        };
+        let text = format!("{what}: {}", words::undelivered(&self.named.endpoint(to), why));
+        let op = format!("x  {}", self.named.endpoint(from));
+        Line::new(op, text, sent.map_or(Sort::Fault, |sent| sent.sort), Tone::Dim)
+    }
+
+    /// Changes the fate of a message, given its fate so far.
+    pub(super) fn ends(&mut self, id: MessageId, end: impl FnOnce(End) -> End) {
+        if let Some(message) = self.messages.get(id.0) {
+            message.end = end(message.end);
+        }
+    }
+}
+
+/// An honest message that is no duplicate, without its latency.
+fn message(sent: &Sent, to: Endpoint, by: EventId, end: End) -> Message {
+    let Sent { from, kind, request, .. } = *sent;
+    let (text, latency, is_copy, lie) = (Rc::clone(&sent.text), None, false, None);
+    Message { kind, text, request, from, to, sent: by, latency, is_copy, lie, end }
+}

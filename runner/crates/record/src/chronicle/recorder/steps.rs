@@ -1,0 +1,152 @@
+//! Steps of processes: their inputs, their effects and their states.
+
+use std::rc::Rc;
+
+use sim_core::events::{Effect as Done, Input, Process};
+use sim_core::protocol::DiskDone;
+use sim_core::world::Endpoint;
+use sim_core::{Seat, Time};
+
+use super::{Recorder, own_name};
+use crate::chronicle::in_flight::Sent;
+use crate::chronicle::{Effect, What};
+use crate::line::{Line, Sort, Tone};
+use crate::words;
+use sim_text::{durations, names};
+
+/// A state is printed after each step, and may grow with the run: without a limit, a run of minutes would take hours.
+const MOST_PRINTED: usize = 1 << 30;
+
+const NO_MORE_STATES: &str = "(the states so far are a gigabyte of text, so later ones are left out; --from begins with later ones)";
+
+impl Recorder {
+    pub(super) fn input(
+        &mut self,
+        time: Time,
+        seat: Seat,
+        input: &Input<'_>,
+        process: &Process<'_>,
+    ) {
+        let me = Endpoint::Seat(seat);
+        if matches!(input, Input::Start { .. }) {
+            self.forget(seat, time, None);
+        }
+        let now = &mut self.seats[seat.index()];
+        (now.role, now.since, now.honest) = (process.role, time, None);
+        let line = words::cause(&self.named, input);
+        let sender = match input {
+            Input::Start { found } => {
+                let found = found.map(|_| line.text.clone());
+                self.happens(time, Some(me), What::Start { found }, self.now);
+                None
+            }
+            Input::Message { from, message } => {
+                let kind = names::message(self.kinds, message.kind);
+                Some(Sent::of(Endpoint::Seat(*from), kind, &line))
+            }
+            Input::Request { id, .. } => {
+                Some(Sent::of(Endpoint::Client(id.client), "request", &line))
+            }
+            Input::Timer { timer } => {
+                let name: Rc<str> = self.named.print(timer).into();
+                let set = now.timers.remove(&name);
+                self.happens(time, Some(me), What::Timer(name), set);
+                None
+            }
+            Input::Disk { done: DiskDone::Synced(tag) | DiskDone::Failed(tag) } => {
+                let began = now.syncs.remove(tag);
+                self.happens(time, Some(me), What::Disk { text: line.text.clone() }, began);
+                None
+            }
+            _ => unreachable!("a handler has no other input"),
+        };
+        self.write_cause(time, Some(me), line);
+        self.transcript.state_before(seat, process);
+        if let Some(sent) = sender {
+            self.received(time, me, &[sent.from], &sent);
+        }
+    }
+
+    pub(super) fn effect(&mut self, seat: Seat, effect: &Done<'_>) {
+        self.transcript.did_not_wait(seat, "durable at once");
+        let line = words::effect(&self.named, effect);
+        let kind = match effect {
+            Done::Send { message, .. } => names::message(self.kinds, message.kind),
+            Done::Reply { .. } => "reply",
+            Done::Redirect { .. } => "redirect",
+            _ => {
+                let effect = self.local_effect(seat, effect, &line.text);
+                self.add(effect);
+                return self.transcript.add(line);
+            }
+        };
+        self.sent = Some(Sent::of(Endpoint::Seat(seat), kind, &line));
+        self.transcript.add(line);
+        self.transcript.sends(None);
+    }
+
+    /// An effect that sends nothing, given its text.
+    fn local_effect(&mut self, seat: Seat, effect: &Done<'_>, text: &str) -> Effect {
+        let (now, state) = (self.now, &mut self.seats[seat.index()]);
+        match effect {
+            Done::SetTimer { timer, delay } => {
+                let timer: Rc<str> = self.named.print(timer).into();
+                state.timers.extend(now.map(|now| (Rc::clone(&timer), now)));
+                Effect::SetTimer { timer, delay: durations::delay(*delay) }
+            }
+            Done::CancelTimer { timer } => {
+                let timer: Rc<str> = self.named.print(timer).into();
+                state.timers.remove(&timer);
+                Effect::CancelTimer { timer }
+            }
+            Done::Write { .. } => Effect::Write { record: text.into() },
+            Done::Checkpoint { .. } => Effect::Checkpoint { text: text.into() },
+            Done::Sync { tag } => {
+                state.syncs.extend(now.map(|now| (*tag, now)));
+                Effect::Sync { text: text.into() }
+            }
+            Done::Flush => {
+                state.waiting = now;
+                self.transcript.flushes(seat);
+                Effect::Flush
+            }
+            Done::Reached { point } => Effect::Reached(point),
+            Done::Halt => Effect::Note("halts: it cannot continue".into()),
+            _ => Effect::Note(text.into()),
+        }
+    }
+
+    pub(super) fn durable(&mut self, time: Time, seat: Seat) {
+        let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
+        let text = format!("durable: the step of {} goes on", state.since);
+        let step = state.waiting.take();
+        self.happens(time, me, What::Durable, step);
+        self.write_cause(time, me, Line::new("disk", text, Sort::Disk, Tone::Plain));
+    }
+
+    pub(super) fn stepped(&mut self, seat: Seat, process: &Process<'_>) {
+        self.transcript.did_not_wait(seat, "durable at once");
+        let (role, state) = (process.role, &mut self.seats[seat.index()]);
+        let printed = self.excerpt.has_states.then(|| format!("{:#?}", process.state));
+        self.printed += printed.as_ref().map_or(0, String::len);
+        let changed = printed.map(|printed| state.state.becomes(printed, &self.named.names));
+        let was = std::mem::replace(&mut state.role, role);
+        if was != role {
+            let text = match own_name(was) {
+                "" => role.into(),
+                was => format!("{role}, was {was}"),
+            };
+            self.transcript.add(Line::new("becomes", text, Sort::Role, Tone::Milestone));
+            self.add(Effect::Becomes(role));
+        }
+        self.transcript.state_after(seat, process);
+        if let Some(event) = self.now.and_then(|now| self.events.get(now.0)) {
+            event.role = role;
+            event.changed = changed.unwrap_or_default();
+        }
+        if self.excerpt.has_states && self.printed > MOST_PRINTED {
+            self.excerpt.has_states = false;
+            self.add(Effect::Note(NO_MORE_STATES.into()));
+        }
+    }
+}

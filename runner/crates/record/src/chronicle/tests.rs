@@ -1,0 +1,212 @@
+//! A chronicle agrees with the counters of its run.
+
+use std::path::{Path, PathBuf};
+
+use super::*;
+use crate::outcome::Verdict;
+use crate::run::catalogue::Catalogue;
+use crate::run::prepared::Prepared;
+use sim_scenario::Source;
+
+fn source(scenario: &str) -> Source {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
+    Source::read(&path).expect("it is there")
+}
+
+fn prepared(source: &Source) -> Box<dyn Prepared> {
+    Catalogue::from_iter(sim_protocols::engines())
+        .prepare(source)
+        .unwrap_or_else(|wrong| panic!("{wrong}"))
+}
+
+/// The swarm with every kind of fault, and three seconds of chaos.
+fn short_swarm() -> Box<dyn Prepared> {
+    let source = source("raft/swarm_everything.yaml");
+    let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
+    prepared(&source.with_overrides(&short).expect("a length"))
+}
+
+fn chronicle(scenario: &str, seed: u64) -> Chronicle {
+    prepared(&source(scenario)).chronicle(seed, None)
+}
+
+/// Runs with faults of every kind: loss, duplicates, clogs, slow disks, crashes within a step, pauses.
+fn faulty_runs() -> Vec<Chronicle> {
+    let flaws = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/raft/flaws");
+    let files = std::fs::read_dir(flaws).expect("they are there");
+    let mut files: Vec<PathBuf> = files.map(|file| file.expect("a file").path()).collect();
+    files.sort();
+    let flaws = files.iter().map(|file| chronicle(file.to_str().expect("a name"), 0));
+    let swarm = short_swarm();
+    let slow_disk = chronicle("raft/slow_disk.yaml", 0);
+    flaws.chain([swarm.chronicle(1, None), swarm.chronicle(7, None), slow_disk]).collect()
+}
+
+#[test]
+fn an_event_is_younger_than_what_it_depends_on() {
+    for chronicle in faulty_runs() {
+        for (id, event) in (0..).map(EventId).zip(&chronicle.events) {
+            assert!(chronicle.causes(id).all(|cause| cause < id));
+            assert!(chronicle.causes(id).all(|cause| chronicle.event(cause).time <= event.time));
+            let before = event.before.map(|before| chronicle.event(before));
+            assert!(before.is_none_or(|before| before.place == event.place));
+        }
+    }
+}
+
+#[test]
+fn every_message_becomes_what_the_run_counted() {
+    let (mut copies, mut down, mut forgotten, mut cut) = (0, 0, 0, 0);
+    for chronicle in faulty_runs() {
+        let between_nodes = || chronicle.messages.iter().filter(|it| it.request.is_none());
+        let count = |is: &dyn Fn(&Message) -> bool| {
+            u64::try_from(between_nodes().filter(|message| is(message)).count()).expect("few")
+        };
+        let counters = &chronicle.outcome.counters;
+        assert_eq!(count(&|it| !it.is_copy), counters.sent);
+        assert_eq!(count(&|it| it.is_copy), counters.duplicated);
+        assert_eq!(count(&|it| it.end == End::Lost && it.request.is_none()), {
+            let clients = chronicle.messages.iter().filter(|it| it.request.is_some());
+            counters.lost - clients.filter(|it| it.end == End::Lost).count() as u64
+        });
+        // Delivered messages include those that wait for a busy process and may be lost with it.
+        let received = count(&|it| matches!(it.end, End::Received(_)));
+        let lost_waiting = count(&|it| matches!(it.end, End::Forgotten(_)));
+        let waits = |it: &Message| {
+            let due = it.latency.map(|it_takes| chronicle.event(it.sent).time + it_takes);
+            it.end == End::UnderWay && due.is_some_and(|due| due <= chronicle.outcome.ended)
+        };
+        let waiting = count(&waits);
+        assert!(received + lost_waiting <= counters.delivered);
+        assert!(counters.delivered <= received + lost_waiting + waiting);
+        let all = |is: &dyn Fn(&End) -> bool| {
+            chronicle.messages.iter().filter(|message| is(&message.end)).count() as u64
+        };
+        assert_eq!(all(&|end| matches!(end, End::Down(_))), counters.to_the_down);
+        assert_eq!(all(&|end| matches!(end, End::Cut(_))), counters.cut);
+        copies += counters.duplicated;
+        down += counters.to_the_down;
+        cut += counters.cut;
+        forgotten += lost_waiting;
+    }
+    assert!(
+        copies > 0 && down > 0 && cut > 0 && forgotten > 0,
+        "{copies} {down} {cut} {forgotten}"
+    );
+}
+
+#[test]
+fn messages_arrive_at_their_receivers_after_their_latency() {
+    for chronicle in faulty_runs() {
+        for message in &chronicle.messages {
+            let End::Received(received) = message.end else { continue };
+            let (sent, received) = (chronicle.event(message.sent), chronicle.event(received));
+            assert_eq!((sent.place, received.place), (Some(message.from), Some(message.to)));
+            let latency = message.latency.expect("it set out");
+            assert!(received.time >= sent.time + latency);
+        }
+    }
+}
+
+/// The end of another fault releases no message from the clog.
+#[test]
+fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
+    let scenario = "\
+        { protocol: raft, nodes: [A, B], network: { latency: 1ms }, run: { for: 3s, seeds: 0..1 }, \
+        faults: [{ clog: A -> B, at: 0s, until: 2s }, { cut: B -> A, at: 1s, until: 1200ms }, \
+        { crash: B, at: 1500ms, until: 1600ms }], expect: { always: all } }";
+    let chronicle = prepared(&Source::new("clog.yaml", scenario)).chronicle(0, None);
+    assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.verdict);
+    let first = chronicle.messages.iter().find(|it| chronicle.name(it.from) == "A");
+    let End::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };
+    assert_eq!(chronicle.event(at).time.as_nanos(), 2_000_000_000);
+}
+
+#[test]
+fn timers_fire_because_they_were_set() {
+    let mut fired = 0;
+    for chronicle in faulty_runs() {
+        for event in &chronicle.events {
+            let What::Timer(name) = &event.what else { continue };
+            fired += 1;
+            let Some(cause) = event.cause.or(event.before) else { panic!("{name} was never set") };
+            let sets =
+                |effect: &Effect| matches!(effect, Effect::SetTimer { timer, .. } if timer == name);
+            assert!(chronicle.event(cause).effects.iter().any(sets), "{name}");
+        }
+    }
+    assert!(fired > 100);
+}
+
+#[test]
+fn the_changes_of_steps_add_up_to_the_state() {
+    use std::collections::BTreeMap;
+    let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
+    let mut state: BTreeMap<&str, &str> = BTreeMap::new();
+    let of_a = chronicle.events.iter().filter(|it| it.place == Some(chronicle.places[0]));
+    for part in of_a.flat_map(|event| &event.changed) {
+        match &part.is {
+            Some(is) => state.insert(&part.path, is),
+            None => state.remove(&*part.path),
+        };
+    }
+    assert_eq!((state["leader"], state["commit"]), ("A", "3"), "{state:?}");
+    assert_eq!(state["role[0].nodes[1].matched"], "3", "{state:?}");
+}
+
+#[test]
+fn a_stale_read_is_blamed_where_it_returned() {
+    let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
+    let violation = chronicle.event(chronicle.violation.expect("it breaks what it must keep"));
+    assert!(matches!(&violation.what, What::Violation { property: "linearizable", .. }));
+    let blamed: Vec<String> =
+        chronicle.operations.iter().filter(|it| it.is_blamed).map(|it| it.id.to_string()).collect();
+    assert_eq!(blamed, ["c1#1", "c2#1"]);
+    let read = chronicle.operations.iter().max_by_key(|it| it.completed).expect("two");
+    assert_eq!((read.asked.as_str(), read.told.as_deref()), ("get z", Some("absent")));
+    assert_eq!(violation.cause.or(violation.before), read.completed);
+    assert!(matches!(&chronicle.outcome.verdict, Verdict::Violated(_)));
+}
+
+#[test]
+fn the_chain_of_a_stale_read_begins_with_its_invocation() {
+    let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
+    let chains = chronicle.chains();
+    let names: Vec<&str> = chains.iter().map(|chain| chain.to.as_str()).collect();
+    assert_eq!(names, ["c1#1", "c2#1"]);
+    for (Chain { to, links }, (_, end)) in chains.iter().zip(chronicle.suspects()) {
+        assert!(links.is_sorted() && links.last() == Some(&end), "{links:?}");
+        let begin = &chronicle.event(links[0]).what;
+        assert!(matches!(begin, What::Invoked(id) if id.to_string() == *to), "{begin:?}");
+    }
+}
+
+#[test]
+fn recording_a_chronicle_does_not_change_the_run() {
+    for seed in 0..3 {
+        let prepared = short_swarm();
+        let run = prepared.worker().run(seed);
+        let told = prepared.chronicle(seed, None).outcome;
+        assert_eq!((told.fingerprint, told.ended), (run.fingerprint, run.ended));
+    }
+}
+
+#[test]
+fn an_excerpt_says_of_its_time_what_the_whole_run_says() {
+    let swarm = short_swarm();
+    let [from, until] = [1, 2].map(|seconds| Time::ZERO + Duration::from_secs(seconds));
+    let excerpt = Excerpt { from, until, ..Excerpt::default() };
+    for seed in [1, 7] {
+        let told = |run: &Chronicle| -> Vec<String> {
+            let ids = (0..run.events.len()).map(EventId);
+            let within = ids.filter(|id| (from..=until).contains(&run.event(*id).time));
+            within.map(|id| format!("{} {}", run.whose(id), run.headline(id))).collect()
+        };
+        let whole = swarm.chronicle(seed, None);
+        let part = swarm.excerpt(seed, None, &excerpt).expect("it has no limit");
+        assert!(part.events.len() * 2 < whole.events.len());
+        assert_eq!(told(&part), told(&whole));
+    }
+    let short = Excerpt { most_events: 100, ..Excerpt::default() };
+    assert!(swarm.excerpt(7, None, &short).is_none(), "the run has more events");
+}

@@ -1,0 +1,157 @@
+//! Coverage of a protocol: which role handled which message or timer, and which role changed into which. A run is
+//! followed for this only on request.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+use sim_core::Time;
+use sim_core::events::{Event, Follower};
+use sim_core::id::Seat;
+
+use crate::signature::handled;
+use sim_scenario::vocabulary::Vocabulary;
+
+/// How often a point was reached.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Reached {
+    /// In total.
+    pub times: u64,
+    /// The number of seeds.
+    pub seeds: u64,
+}
+
+impl Reached {
+    /// Adds the count of other runs.
+    pub(crate) const fn add(&mut self, other: Self) {
+        self.times += other.times;
+        self.seeds += other.seeds;
+    }
+}
+
+/// The coverage of one or more runs.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct Coverage {
+    /// Handled inputs, by role and input.
+    pub handled: BTreeMap<(&'static str, String), Reached>,
+    /// Role changes: from, to, and the input that caused the change.
+    pub turns: BTreeMap<(&'static str, &'static str, String), Reached>,
+}
+
+impl Coverage {
+    /// Adds the coverage of other runs.
+    pub fn add(&mut self, other: &Self) {
+        add(&mut self.handled, &other.handled);
+        add(&mut self.turns, &other.turns);
+    }
+
+    /// The words of the protocol that no run covered, by sort. Points are counted elsewhere: `reached` has them.
+    #[must_use]
+    pub fn never(
+        &self,
+        words: &Vocabulary,
+        reached: &BTreeMap<&'static str, Reached>,
+    ) -> Vec<(&'static str, Vec<&'static str>)> {
+        let roles: BTreeSet<&str> = self.handled.keys().map(|(role, _)| *role).collect();
+        let turned: BTreeSet<&str> = self.turns.keys().map(|(_, into, _)| *into).collect();
+        let what: BTreeSet<&str> = self.handled.keys().map(|(_, what)| what.as_str()).collect();
+        let is_role = |word: &&str| roles.contains(word) || turned.contains(word);
+        let is_handled = |word: &&str| what.contains(word);
+        let is_reached = |word: &&str| reached.contains_key(word);
+        [
+            ("roles", unseen(words.roles, is_role)),
+            ("messages", unseen(words.messages, is_handled)),
+            ("timers", unseen(words.timers, is_handled)),
+            ("points", unseen(&words.points, is_reached)),
+        ]
+        .into_iter()
+        .filter(|(_, words)| !words.is_empty())
+        .collect()
+    }
+}
+
+fn add<K: Ord + Clone>(sums: &mut BTreeMap<K, Reached>, others: &BTreeMap<K, Reached>) {
+    for (key, other) in others {
+        sums.entry(key.clone()).or_default().add(*other);
+    }
+}
+
+fn unseen(words: &[&'static str], is_seen: impl Fn(&&str) -> bool) -> Vec<&'static str> {
+    words.iter().copied().filter(|word| !is_seen(word)).collect()
+}
+
+/// Records the coverage of one run.
+pub(crate) struct CoverageRecorder {
+    messages: &'static [&'static str],
+    coverage: Coverage,
+    /// The input that each seat handles, and the role in which it began.
+    under_way: BTreeMap<Seat, (&'static str, String)>,
+}
+
+impl CoverageRecorder {
+    pub(crate) fn new(messages: &'static [&'static str]) -> Self {
+        Self { messages, coverage: Coverage::default(), under_way: BTreeMap::new() }
+    }
+
+    /// The coverage of the run.
+    pub(crate) fn coverage(&mut self) -> Coverage {
+        let mut coverage = std::mem::take(&mut self.coverage);
+        coverage
+            .handled
+            .values_mut()
+            .chain(coverage.turns.values_mut())
+            .for_each(|it| it.seeds = 1);
+        coverage
+    }
+}
+
+impl Follower for CoverageRecorder {
+    fn happened(&mut self, _: Time, event: &Event<'_>) {
+        match event {
+            Event::Input { seat, input, process } => {
+                let began = (process.role, handled(self.messages, input));
+                self.coverage.handled.entry(began.clone()).or_default().times += 1;
+                self.under_way.insert(*seat, began);
+            }
+            // A step that a crash cuts short changes no role: its process is gone.
+            Event::Stepped { seat, process } => {
+                let Some((role, what)) = self.under_way.remove(seat) else { return };
+                if role != process.role {
+                    let turn = (role, process.role, what);
+                    self.coverage.turns.entry(turn).or_default().times += 1;
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_without_coverage_are_listed() {
+        let mut coverage = Coverage::default();
+        let once = Reached { times: 3, seeds: 1 };
+        coverage.handled.insert(("follower", String::from("Election")), once);
+        let turn = ("follower", "candidate", String::from("Election"));
+        coverage.turns.insert(turn.clone(), once);
+        let words = Vocabulary {
+            roles: &["follower", "candidate", "leader"],
+            messages: &["Vote"],
+            timers: &["Election"],
+            points: vec!["elected"],
+            ..Vocabulary::default()
+        };
+        let never = |reached: &[&'static str]| {
+            let reached = reached.iter().map(|point| (*point, once)).collect();
+            coverage.never(&words, &reached)
+        };
+        let unseen = [("roles", vec!["leader"]), ("messages", vec!["Vote"])];
+        assert_eq!(never(&["elected"]), unseen);
+        assert_eq!(never(&[]).last(), Some(&("points", vec!["elected"])));
+        let mut twice = coverage.clone();
+        twice.add(&coverage);
+        assert_eq!(twice.turns[&turn], Reached { times: 6, seeds: 2 });
+    }
+}

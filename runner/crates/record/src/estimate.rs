@@ -1,0 +1,239 @@
+//! The estimate of a quantity over a sweep: its value, its error, and the distribution of durations.
+//!
+//! Runs are independent, but events within a run are not. So a share or a mean is a ratio of two sums over the runs,
+//! and its error is that of such a ratio (Cochran 1977, §2.11 and §6.4). Runs are added in the order of their seeds, so
+//! that the sums are rounded in the same way for any number of threads.
+
+#![expect(clippy::float_arithmetic, reason = "these are statistics")]
+
+use std::fmt;
+
+use sim_core::{Duration, Time};
+
+use crate::histogram::Histogram;
+use crate::measure::{Measure, Reading, Sort};
+
+/// The estimate of a quantity from the runs of a sweep.
+#[derive(Clone, Debug)]
+pub struct Estimate {
+    /// The quantity.
+    pub measure: Measure,
+    /// The durations, or the times at which a point was first reached.
+    pub lengths: Histogram,
+    runs: f64,
+    /// Sums over the runs: numerators, denominators, their squares and their products.
+    part: f64,
+    whole: f64,
+    part_squared: f64,
+    whole_squared: f64,
+    product: f64,
+}
+
+/// A normally distributed value lies within this many standard deviations of its mean with a probability of 95 %.
+const IN_95_PERCENT: f64 = 1.959_964;
+
+impl Estimate {
+    /// An estimate without any runs.
+    #[must_use]
+    pub fn new(measure: Measure) -> Self {
+        Self {
+            measure,
+            lengths: Histogram::default(),
+            runs: 0.0,
+            part: 0.0,
+            whole: 0.0,
+            part_squared: 0.0,
+            whole_squared: 0.0,
+            product: 0.0,
+        }
+    }
+
+    /// Adds the reading of one run.
+    pub fn add(&mut self, reading: &Reading) {
+        match reading {
+            Reading::Reached(when) => {
+                when.iter().for_each(|when| self.lengths.add(when.since(Time::ZERO)));
+            }
+            Reading::Ratio(..) => {}
+            Reading::Lengths(lengths) => {
+                lengths.iter().for_each(|&length| self.lengths.add(length));
+            }
+        }
+        self.add_terms(reading.terms());
+    }
+
+    /// Adds the terms of one run to the sums, and no durations.
+    pub(crate) fn add_terms(&mut self, [part, whole]: [f64; 2]) {
+        self.runs += 1.0;
+        self.part += part;
+        self.whole += whole;
+        self.part_squared += part * part;
+        self.whole_squared += whole * whole;
+        self.product += part * whole;
+    }
+
+    /// The share, the number, or the mean duration in seconds; `None` without data.
+    #[must_use]
+    pub fn value(&self) -> Option<f64> {
+        (self.whole > 0.0).then(|| self.part / self.whole)
+    }
+
+    /// The 95 % confidence interval. For the share of runs that reach a point, it is known even if none or all did
+    /// (Wilson 1927).
+    #[must_use]
+    pub fn interval(&self) -> Option<[f64; 2]> {
+        let value = self.value()?;
+        if self.measure.sort != Sort::Point {
+            let reach = IN_95_PERCENT * self.error()?;
+            return Some([value - reach, value + reach]);
+        }
+        let square = IN_95_PERCENT * IN_95_PERCENT / self.runs;
+        let middle = (value + square / 2.0) / (1.0 + square);
+        let spread = (value * (1.0 - value) * square + square * square / 4.0).sqrt();
+        let reach = spread / (1.0 + square);
+        Some([(middle - reach).max(0.0), (middle + reach).min(1.0)])
+    }
+
+    /// By how many standard deviations the value exceeds the law.
+    #[must_use]
+    pub fn deviation(&self) -> Option<f64> {
+        let (law, _) = self.measure.law?;
+        let error = match self.measure.sort {
+            Sort::Point => (law * (1.0 - law) / self.runs).sqrt(),
+            Sort::Share | Sort::Number | Sort::Lengths => self.error()?,
+        };
+        (error > 0.0).then_some((self.value()? - law) / error)
+    }
+
+    /// The deviation from the law, if chance alone causes such a deviation less than once in 100,000 times. With few
+    /// runs, the standard deviation is too uncertain to say so.
+    pub(crate) fn contradiction(&self) -> Option<f64> {
+        const FAR: f64 = 5.0;
+        const ENOUGH: f64 = 50.0;
+        self.deviation().filter(|it| it.abs() > FAR && self.runs >= ENOUGH)
+    }
+
+    /// The cumulative distribution: durations in seconds, each with the share of all durations that are no longer; for
+    /// a point, with the share of runs that had reached it by then.
+    pub fn within(&self) -> impl Iterator<Item = (f64, f64)> + '_ {
+        let steps = self.lengths.steps();
+        steps.map(|(length, upto)| (seconds(length), upto as f64 / self.whole))
+    }
+
+    /// The standard deviation of the value; `None` for a single run.
+    fn error(&self) -> Option<f64> {
+        let value = self.value()?;
+        let squares =
+            self.part_squared - 2.0 * value * self.product + value * value * self.whole_squared;
+        let variance = squares.max(0.0) * self.runs / (self.runs - 1.0);
+        (self.runs > 1.0).then(|| variance.sqrt() / self.whole)
+    }
+}
+
+/// The value, with as many digits as are certain; empty without data.
+impl fmt::Display for Estimate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some(value) = self.value() else { return Ok(()) };
+        let scale = Scale::of(self.measure.sort, value);
+        let spread = self.interval().map_or(0.0, |[low, high]| (high - low) / 2.0);
+        f.write_str(&scale.show(value, scale.decimals(spread)))
+    }
+}
+
+/// The unit in which numbers are shown.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[doc(hidden)]
+pub struct Scale {
+    /// The number of units in a whole, or in a second.
+    pub factor: f64,
+    pub unit: &'static str,
+}
+
+impl Scale {
+    /// The unit in which a number of this size is easy to read.
+    pub fn of(sort: Sort, value: f64) -> Self {
+        let (factor, unit) = match sort {
+            Sort::Point | Sort::Share => (100.0, "%"),
+            Sort::Number => (1.0, ""),
+            Sort::Lengths if value >= 1.0 => (1.0, "s"),
+            Sort::Lengths if value >= 1e-3 => (1e3, "ms"),
+            Sort::Lengths => (1e6, "us"),
+        };
+        Self { factor, unit }
+    }
+
+    /// The number of decimals that show two digits of an error.
+    pub fn decimals(self, error: f64) -> usize {
+        let shown = |least: &f64| error * self.factor >= *least;
+        [10.0, 1.0, 0.1, 0.01].iter().position(shown).unwrap_or(4)
+    }
+
+    pub fn show(self, value: f64, decimals: usize) -> String {
+        // Adding zero turns -0.0 into 0.0.
+        format!("{:.decimals$}{}", value * self.factor + 0.0, self.unit)
+    }
+}
+
+impl Reading {
+    /// Numerator and denominator.
+    pub(crate) fn terms(&self) -> [f64; 2] {
+        match self {
+            Self::Reached(when) => [f64::from(u8::from(when.is_some())), 1.0],
+            Self::Ratio(part, whole) => [*part as f64, *whole as f64],
+            Self::Lengths(lengths) => {
+                [lengths.iter().map(|it| seconds(*it)).sum(), lengths.len() as f64]
+            }
+        }
+    }
+}
+
+/// A duration in seconds.
+fn seconds(length: Duration) -> f64 {
+    length.as_nanos() as f64 / 1e9
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn estimate(sort: Sort, law: f64, readings: impl IntoIterator<Item = Reading>) -> Estimate {
+        let mut estimate = Estimate::new(Measure { name: "x", sort, law: Some((law, "me")) });
+        readings.into_iter().for_each(|reading| estimate.add(&reading));
+        estimate
+    }
+
+    fn assert_close(value: Option<f64>, expected: f64) {
+        assert!(value.is_some_and(|it| (it - expected).abs() < 1e-4), "{value:?}, not {expected}");
+    }
+
+    #[test]
+    fn how_many_runs_reach_a_point_lies_within_wilsons_interval() {
+        let reached = |run| Reading::Reached((run < 10).then_some(Time::from_nanos(run)));
+        let found = estimate(Sort::Point, 0.2, (0..100).map(reached));
+        assert_close(found.value(), 0.1);
+        // As computed by others: 0.0552, 0.1744.
+        assert_close(found.interval().map(|it| it[0]), 0.05523);
+        assert_close(found.interval().map(|it| it[1]), 0.17437);
+        assert_close(found.deviation(), -2.5);
+        assert_eq!(found.lengths.count(), 10);
+        let never = estimate(Sort::Point, 0.0, (0..100).map(|_| Reading::Reached(None)));
+        assert_eq!((never.value(), never.deviation()), (Some(0.0), None));
+        assert_close(never.interval().map(|it| it[1]), 0.03699);
+    }
+
+    #[test]
+    fn a_mean_is_as_sure_as_runs_agree() {
+        let lengths = |secs: &[u64]| {
+            Reading::Lengths(secs.iter().map(|&secs| Duration::from_secs(secs)).collect())
+        };
+        // Each run has the same duration twice: four durations, but only two independent ones.
+        let found = estimate(Sort::Lengths, 1.0, [lengths(&[1, 1]), lengths(&[3, 3])]);
+        assert_close(found.value(), 2.0);
+        assert_close(found.deviation(), 1.0);
+        let agreed = estimate(Sort::Number, 1.0, [Reading::Ratio(4, 2), Reading::Ratio(6, 3)]);
+        assert_eq!((agreed.interval(), agreed.deviation()), (Some([2.0, 2.0]), None));
+        let alone = estimate(Sort::Share, 1.0, [Reading::Ratio(1, 2)]);
+        assert_eq!((alone.value(), alone.interval()), (Some(0.5), None));
+        assert_eq!(estimate(Sort::Share, 1.0, []).value(), None);
+    }
+}

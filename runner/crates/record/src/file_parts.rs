@@ -1,0 +1,70 @@
+//! Parts that the files of a sweep have in common: the build, the scenario, a violation.
+
+use std::fmt;
+
+use anyhow::Context as _;
+use serde::{Deserialize, Serialize};
+
+use super::summary::Failure;
+use sim_text::PROGRAM;
+use sim_text::words::hex;
+
+/// The build that wrote a file.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Build {
+    pub(crate) name: String,
+    pub(crate) version: String,
+}
+
+/// The scenario of a sweep.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct ScenarioOf {
+    pub name: String,
+    pub path: String,
+    pub protocol: String,
+    pub about: String,
+    pub overrides: Vec<String>,
+}
+
+/// The violation of one run.
+#[derive(Serialize, Deserialize)]
+pub struct Violation {
+    pub(crate) seed: String,
+    pub(crate) fingerprint: String,
+    pub(crate) time_ns: u64,
+    pub(crate) event: u64,
+    pub(crate) node: Option<String>,
+    pub(crate) message: String,
+}
+
+impl Build {
+    /// The build that is running.
+    pub fn this() -> Self {
+        Self { name: PROGRAM.into(), version: env!("CARGO_PKG_VERSION").into() }
+    }
+}
+
+impl fmt::Display for Build {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.name, self.version)
+    }
+}
+
+impl Violation {
+    /// The seed of the run.
+    pub(crate) fn seed(&self) -> anyhow::Result<u64> {
+        self.seed.parse().context("its seed is not a number")
+    }
+
+    pub fn new(failure: &Failure) -> Self {
+        let violation = &failure.violation;
+        Self {
+            seed: failure.seed.to_string(),
+            fingerprint: hex(failure.fingerprint),
+            time_ns: violation.time.as_nanos(),
+            event: violation.event,
+            node: failure.culprit.clone(),
+            message: violation.message.clone(),
+        }
+    }
+}

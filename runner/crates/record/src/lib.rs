@@ -1,0 +1,40 @@
+//! The record of a run, and the sums over many runs.
+//!
+//! Each `…Recorder` follows a run and records one aspect of it as data: text and numbers, without the protocol's types,
+//! and independent of how they are shown.
+//!
+//! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
+
+#![forbid(unsafe_code)]
+
+pub mod anomaly;
+pub mod blamed;
+pub mod chronicle;
+pub mod coverage;
+pub mod estimate;
+pub mod file_parts;
+pub(crate) mod fingerprints;
+pub mod histogram;
+pub mod history;
+pub(crate) mod in_turn;
+pub(crate) mod line;
+pub mod measure;
+pub(crate) mod named_world;
+pub(crate) mod notes;
+pub mod outcome;
+pub mod property_results;
+pub mod recording;
+pub(crate) mod round_trips;
+pub mod run;
+pub mod signature;
+pub mod spelt_out;
+pub(crate) mod staleness;
+pub(crate) mod state;
+mod story;
+pub mod story_options;
+pub mod summary;
+pub mod sweep_verdict;
+pub(crate) mod traced;
+pub(crate) mod transcript;
+pub mod variation;
+pub(crate) mod words;

@@ -1,0 +1,190 @@
+//! The result of each property over a sweep. The rows of a summary and the verdict of the sweep follow from these
+//! alone.
+
+use sim_core::Duration;
+use sim_core::check::builtin;
+
+use crate::estimate::Estimate;
+use crate::summary::{Failures, Summary};
+use sim_scenario::Least;
+use sim_scenario::quantity::Expected;
+
+/// The result of one property.
+#[derive(Clone, Debug)]
+pub struct PropertyResult {
+    pub property: &'static str,
+    pub tense: Tense,
+    pub how: Standing,
+    /// The time within which it must come about: `eventually` only.
+    pub within: Option<Duration>,
+    /// The number of runs in which it was judged and held; for `sometimes`, of seeds in which it happened.
+    pub runs: u64,
+    /// The number of runs that broke it.
+    pub broken: u64,
+    /// The number of runs in which its checker gave up.
+    pub undecided: u64,
+    /// How often it happened: `sometimes` only.
+    pub times: u64,
+}
+
+/// When a property must hold.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Tense {
+    Always,
+    Eventually,
+    Sometimes,
+    Often,
+    Violated,
+    Measured,
+}
+
+impl Tense {
+    /// The key in a scenario.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Always => "always",
+            Self::Eventually => "eventually",
+            Self::Sometimes => "sometimes",
+            Self::Often => "often",
+            Self::Violated => "violated",
+            Self::Measured => "measured",
+        }
+    }
+}
+
+/// The result of a property in a word.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Standing {
+    /// It is as expected.
+    Held,
+    /// A run broke it.
+    Broken,
+    /// It was expected to happen, and never did.
+    Unmet,
+    /// Too few runs to judge it.
+    NotJudged,
+    /// The checker gave up in some runs, and found no violation in the others.
+    Undecided,
+}
+
+impl Standing {
+    /// The name in JSON.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Held => "held",
+            Self::Broken => "broken",
+            Self::Unmet => "unmet",
+            Self::NotJudged => "not_judged",
+            Self::Undecided => "undecided",
+        }
+    }
+}
+
+/// The results, in the order in which the scenario names the properties.
+pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
+    let expectations = &summary.expectations;
+    let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
+    let mut rows: Vec<PropertyResult> = Vec::new();
+    rows.extend(expectations.always.iter().map(|property| always(summary, property)));
+    // Some properties are judged although the scenario does not list them: the script, and those that hold for every
+    // run.
+    let listed = |property: &str| {
+        expectations.always.contains(&property)
+            || summary.is_lesson(property)
+            || goals().any(|(goal, _)| *goal == property)
+    };
+    let script = (expectations.scripted > 0).then_some(builtin::SCRIPT);
+    let broken = summary.failures.keys().copied().filter(|property| Some(*property) != script);
+    let unasked = script.into_iter().chain(broken).filter(|property| !listed(property));
+    rows.extend(unasked.map(|property| always(summary, property)));
+    rows.extend(goals().map(|&(property, within)| {
+        let (tense, within) = (Tense::Eventually, Some(within));
+        PropertyResult { tense, within, ..always(summary, property) }
+    }));
+    rows.extend(expectations.sometimes.iter().map(|point| sometimes(summary, point)));
+    rows.extend(expectations.often.iter().map(|&(point, least)| often(summary, point, least)));
+    rows.extend(expectations.violated.iter().map(|property| violated(summary, property)));
+    rows.extend(summary.expected().map(|(values, found)| measured(summary, values, found)));
+    rows
+}
+
+/// The failures, in the order in which the scenario lists their properties.
+pub fn groups(summary: &Summary) -> Vec<(&'static str, &Failures)> {
+    // A point may have the name of a property.
+    let is_point = |row: &PropertyResult| {
+        matches!(row.tense, Tense::Sometimes | Tense::Often | Tense::Measured)
+    };
+    let broken = |row: PropertyResult| Some((row.property, summary.failures.get(row.property)?));
+    property_results(summary).into_iter().filter(|row| !is_point(row)).filter_map(broken).collect()
+}
+
+fn always(summary: &Summary, property: &'static str) -> PropertyResult {
+    let broken = summary.failures.get(property).map_or(0, |failures| failures.count);
+    let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
+    let runs = summary.judged.get(property).copied().unwrap_or(0);
+    let how = match (broken, undecided, runs) {
+        (1.., ..) => Standing::Broken,
+        (_, 1.., _) => Standing::Undecided,
+        (_, _, 0) => Standing::NotJudged,
+        _ => Standing::Held,
+    };
+    PropertyResult {
+        property,
+        tense: Tense::Always,
+        how,
+        within: None,
+        runs,
+        broken,
+        undecided,
+        times: 0,
+    }
+}
+
+fn sometimes(summary: &Summary, point: &'static str) -> PropertyResult {
+    let reached = summary.reached.get(point).copied().unwrap_or_default();
+    let how = match (reached.seeds, summary.judges_sometimes()) {
+        (0, true) => Standing::Unmet,
+        (0, false) => Standing::NotJudged,
+        _ => Standing::Held,
+    };
+    let (runs, times) = (reached.seeds, reached.times);
+    PropertyResult { tense: Tense::Sometimes, how, runs, times, ..always(summary, point) }
+}
+
+/// As with `sometimes`, too few seeds say nothing, unless enough of them reached the point already.
+fn often(summary: &Summary, point: &'static str, least: Least) -> PropertyResult {
+    let row = sometimes(summary, point);
+    let how = match (least.is_met(row.runs, summary.ran), summary.judges_sometimes()) {
+        (true, _) => Standing::Held,
+        (false, true) => Standing::Unmet,
+        (false, false) => Standing::NotJudged,
+    };
+    PropertyResult { tense: Tense::Often, how, ..row }
+}
+
+/// Few seeds give a rough value, so a wrong one counts only after as many as for `sometimes`.
+fn measured(summary: &Summary, expected: &Expected, found: &Estimate) -> PropertyResult {
+    let how = match found.value() {
+        Some(value) if expected.includes(value) => Standing::Held,
+        Some(_) if summary.judges_sometimes() => Standing::Unmet,
+        Some(_) | None => Standing::NotJudged,
+    };
+    PropertyResult {
+        tense: Tense::Measured,
+        how,
+        runs: summary.ran,
+        ..always(summary, expected.name)
+    }
+}
+
+fn violated(summary: &Summary, property: &'static str) -> PropertyResult {
+    let row = always(summary, property);
+    let how = match row.how {
+        Standing::Broken => Standing::Held,
+        Standing::Held => Standing::Unmet,
+        other => other,
+    };
+    let goals = &summary.expectations.eventually;
+    let within = goals.iter().find(|(goal, _)| *goal == property).map(|&(_, within)| within);
+    PropertyResult { tense: Tense::Violated, how, within, ..row }
+}

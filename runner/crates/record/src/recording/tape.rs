@@ -1,0 +1,238 @@
+//! The decisions of a run: recorded as they are made, or replayed.
+//!
+//! A tape has a lane for each independent sequence of decisions: the messages of one kind on one link, one timer of one
+//! node, the syncs of one disk. The decisions of a lane are in order. So a replay does not depend on how a build draws
+//! random values.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use sim_core::decide::{Decider, Left, Parcel, Sent};
+use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::rng::Key;
+use sim_core::schedule::Chosen;
+use sim_core::world::Endpoint;
+use sim_core::{Duration, Fate};
+
+use super::token::{self, Token};
+use crate::variation::chosen_fate;
+use sim_scenario::schedule_entry::{Entry, entry_of};
+use sim_text::names::{self, Names};
+
+/// Decisions by sort and lane: `messages`, `A -> B AppendEntries`, and the decisions with a blank between them.
+/// Durations are in nanoseconds; `x*3` is three times `x`.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct Decisions(BTreeMap<String, BTreeMap<String, String>>);
+
+/// The decisions of a run, while it runs. The scenario's schedule decides before the tape does. Its crashes are part of
+/// the scenario, and need no recording.
+pub(crate) struct Tape {
+    names: Names,
+    messages: &'static [&'static str],
+    imposes: bool,
+    /// The run is too long to be kept: no more decisions are recorded.
+    is_full: bool,
+    lanes: BTreeMap<Lane, Strip>,
+    /// The recorded decisions of lanes that this run has not used yet.
+    wanted: BTreeMap<String, BTreeMap<String, Vec<String>>>,
+    /// The number of replayed decisions that this build would have drawn otherwise.
+    changed: u64,
+    /// Those of them that a schedule can express.
+    entries: Vec<Entry>,
+}
+
+/// A decision that was made.
+struct Made<T> {
+    is: T,
+    /// Its number in its lane, from one, if it was replayed and this build would have drawn it otherwise.
+    instead: Option<usize>,
+}
+
+/// An independent sequence of decisions.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Lane {
+    Message(Sent),
+    Timer(Seat, String),
+    Sync(Seat),
+    Choice(Seat),
+    Entropy(Seat),
+    CrashPoint(Seat),
+    Trap(usize),
+    Left(Seat),
+    Gap(ClientId),
+    Stream(ClientId),
+}
+
+/// The decisions of one lane, and how many of them this run has made.
+#[derive(Default)]
+struct Strip {
+    tokens: Vec<String>,
+    next: usize,
+}
+
+impl Tape {
+    /// A tape that records decisions, drawn ones and those of a schedule.
+    pub(crate) fn blank(names: &Names, messages: &'static [&'static str]) -> Self {
+        Self {
+            names: names.clone(),
+            messages,
+            imposes: false,
+            is_full: false,
+            lanes: BTreeMap::new(),
+            wanted: BTreeMap::new(),
+            changed: 0,
+            entries: Vec::new(),
+        }
+    }
+
+    /// The same tape, to replay these decisions. After their end, decisions are drawn again.
+    pub(crate) fn imposing(self, decisions: &Decisions) -> Self {
+        let strips = |lanes: &BTreeMap<String, String>| {
+            lanes.iter().map(|(lane, text)| (lane.clone(), token::spread(text))).collect()
+        };
+        let wanted = decisions.0.iter().map(|(sort, lanes)| (sort.clone(), strips(lanes)));
+        Self { imposes: true, wanted: wanted.collect(), ..self }
+    }
+
+    /// Stops recording.
+    pub(crate) const fn fill(&mut self) {
+        self.is_full = true;
+    }
+
+    /// The number of replayed decisions that this build would have drawn otherwise.
+    pub(crate) const fn changed(&self) -> u64 {
+        self.changed
+    }
+
+    /// Those of them that a schedule can express, as its entries.
+    pub(crate) fn entries(&self) -> &[Entry] {
+        &self.entries
+    }
+
+    /// The recorded decisions.
+    pub(crate) fn decisions(&self) -> Decisions {
+        let mut decisions = Decisions::default();
+        for (lane, strip) in &self.lanes {
+            let (sort, name) = self.name(lane);
+            let lanes = decisions.0.entry(sort.into()).or_default();
+            lanes.insert(name, token::gather(&strip.tokens));
+        }
+        decisions
+    }
+
+    /// Records a decision, or replaces it with the recorded one.
+    fn decide<T: Token + PartialEq + Copy>(&mut self, lane: &Lane, drawn: T) -> Made<T> {
+        if !self.imposes {
+            if !self.is_full {
+                self.lanes.entry(lane.clone()).or_default().tokens.push(drawn.print());
+            }
+            return Made { is: drawn, instead: None };
+        }
+        if !self.lanes.contains_key(lane) {
+            let (sort, name) = self.name(lane);
+            let tokens = self.wanted.get_mut(sort).and_then(|lanes| lanes.remove(&name));
+            let strip = Strip { tokens: tokens.unwrap_or_default(), next: 0 };
+            self.lanes.insert(lane.clone(), strip);
+        }
+        let strip = self.lanes.get_mut(lane).expect("it was just put there");
+        let noted = strip.tokens.get(strip.next).and_then(|token| T::parse(token));
+        strip.next += 1;
+        let is = noted.unwrap_or(drawn);
+        self.changed += u64::from(is != drawn);
+        Made { is, instead: (is != drawn).then_some(strip.next) }
+    }
+
+    /// A decision that a schedule can express in this way, given its number in its lane.
+    fn decide_as<T: Token + PartialEq + Copy>(
+        &mut self,
+        lane: &Lane,
+        drawn: T,
+        chosen: impl FnOnce(u64, T) -> Option<Chosen>,
+    ) -> T {
+        let Made { is, instead } = self.decide(lane, drawn);
+        let chosen = instead.and_then(|nth| chosen(nth as u64, is));
+        self.entries.extend(chosen.map(|chosen| entry_of(&chosen, &self.names, self.messages)));
+        is
+    }
+
+    /// The sort of a lane, and its name as a schedule writes it.
+    fn name(&self, lane: &Lane) -> (&'static str, String) {
+        let node = |seat: &Seat| self.names.node(NodeId(seat.0));
+        let end = |end: Endpoint| match end {
+            Endpoint::Seat(seat) => node(&seat),
+            Endpoint::Client(client) => client.to_string(),
+        };
+        match lane {
+            Lane::Message(Sent { from, to, what }) => {
+                let what = match what {
+                    Parcel::Message(kind) => names::message(self.messages, *kind),
+                    Parcel::Request => "request",
+                    Parcel::Reply => "reply",
+                };
+                ("messages", format!("{} -> {} {what}", end(*from), end(*to)))
+            }
+            Lane::Timer(seat, timer) => ("timers", format!("{} {timer}", node(seat))),
+            Lane::Sync(seat) => ("syncs", node(seat)),
+            Lane::Choice(seat) => ("choices", node(seat)),
+            Lane::Entropy(seat) => ("entropy", node(seat)),
+            Lane::CrashPoint(seat) => ("crash_points", node(seat)),
+            Lane::Trap(number) => ("traps", number.to_string()),
+            Lane::Left(seat) => ("left_by_crashes", node(seat)),
+            Lane::Gap(client) => ("client_gaps", client.to_string()),
+            Lane::Stream(client) => ("client_streams", client.to_string()),
+        }
+    }
+}
+
+impl Decider for Tape {
+    fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
+        let is = self.decide_as(&Lane::Message(*sent), drawn, |nth, is| match (is, drawn) {
+            // A schedule cannot remove a cut or a duplicate.
+            (_, Fate::Cut)
+            | (Fate::Arrives { copy: None, .. }, Fate::Arrives { copy: Some(_), .. }) => None,
+            _ => chosen_fate(sent, nth, is),
+        });
+        // A cut follows from the faults, and is not drawn.
+        if is == Fate::Cut || drawn == Fate::Cut { drawn } else { is }
+    }
+
+    fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+        let timer = || format!("{timer:?}");
+        let chosen = |nth, is| Some(Chosen::Timer { seat, timer: timer(), nth, is });
+        self.decide_as(&Lane::Timer(seat, timer()), drawn, chosen)
+    }
+
+    fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {
+        self.decide_as(&Lane::Sync(seat), drawn, |nth, is| Some(Chosen::Sync { seat, nth, is }))
+    }
+
+    fn choice(&mut self, seat: Seat, _: u64, drawn: u64) -> u64 {
+        self.decide_as(&Lane::Choice(seat), drawn, |nth, is| Some(Chosen::Choice { seat, nth, is }))
+    }
+
+    fn entropy(&mut self, seat: Seat, drawn: u64) -> u64 {
+        self.decide(&Lane::Entropy(seat), drawn).is
+    }
+
+    fn trap(&mut self, trap: usize, drawn: Key) -> Key {
+        self.decide(&Lane::Trap(trap), drawn).is
+    }
+
+    fn crash_point(&mut self, seat: Seat, _: usize, drawn: usize) -> usize {
+        self.decide(&Lane::CrashPoint(seat), drawn).is
+    }
+
+    fn left(&mut self, seat: Seat, drawn: Left) -> Left {
+        self.decide_as(&Lane::Left(seat), drawn, |nth, is| Some(Chosen::Left { seat, nth, is }))
+    }
+
+    fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {
+        self.decide(&Lane::Gap(client), drawn).is
+    }
+
+    fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
+        self.decide(&Lane::Stream(client), drawn).is
+    }
+}

@@ -1,0 +1,43 @@
+//! Judges whether requests were answered in time, whatever faults there were.
+
+use sim_core::check::Judgement;
+use sim_core::engine::{Operation, Simulator};
+use sim_core::history::Outcome;
+use sim_core::time::{Duration, Time};
+
+use super::runs::Runs;
+use sim_text::durations::length;
+
+/// Judges the operations of a run that is over. One that began too late to be overdue may be open. A scripted one whose
+/// result the script expects is exempt.
+pub(super) fn judge(runs: &Runs, simulation: &dyn Simulator, within: Duration) -> Judgement {
+    let end = simulation.now();
+    let mut overdue = None;
+    simulation.operations(&mut |operation| {
+        if overdue.is_none() {
+            overdue =
+                complaint(operation, within, end).filter(|_| !runs.expects_result_of(operation.id));
+        }
+    });
+    let waits = simulation.waiting().into_iter().map(|arrived| end.since(arrived));
+    let overdue = overdue.or_else(|| {
+        let longest = waits.max().filter(|&waited| waited > within)?;
+        Some(format!("a request has waited {} for its client at the end", length(longest)))
+    });
+    overdue.map_or(Judgement::Holds, Judgement::Violated)
+}
+
+fn complaint(operation: &Operation<'_>, within: Duration, end: Time) -> Option<String> {
+    let Operation { id, asked, arrived, ended, outcome, .. } = operation;
+    let took = ended.map_or(end, |ended| ended.time).since(*arrived);
+    let is_given_up = ended.is_some() && !matches!(outcome, Outcome::Ok(_));
+    if took <= within && !is_given_up {
+        return None;
+    }
+    let time = length(took);
+    Some(match (outcome, ended) {
+        (Outcome::Ok(_), _) => format!("{id} {asked:?} was answered only after {time}"),
+        (_, Some(_)) => format!("{id} {asked:?} was not answered: outcome {outcome} after {time}"),
+        (_, None) => format!("{id} {asked:?} was not answered: it has waited {time} at the end"),
+    })
+}

@@ -1,0 +1,147 @@
+//! A failure that a sweep kept in a file, with all that a replay needs in this build or a later one.
+//! `results/README.md` describes the file.
+//!
+//! Schema 1 had a seed and a fingerprint, and worked with one build only. Schema 2 adds the run itself: the world that
+//! the seed drew as a scenario, every decision, and every event. Since schema 3, requests of an open load do not wait
+//! for their client; the runs of earlier files are repeated as they were.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, bail};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::file_parts::{Build, ScenarioOf, Violation};
+use crate::recording::Recording;
+use sim_scenario::Source;
+use sim_text::paths::shown;
+
+/// The version of the file format.
+pub const SCHEMA: u32 = 3;
+
+/// The content of the file.
+#[derive(Serialize, Deserialize)]
+pub struct File {
+    pub schema: u32,
+    pub build: Build,
+    pub property: String,
+    pub expected: bool,
+    pub violation: Violation,
+    pub scenario: ScenarioOf,
+    pub replay: String,
+    /// The scenario with every override in place, line by line.
+    pub text: Vec<String>,
+    /// The same with the world that the seed drew, as a scenario of its own.
+    pub plan: Vec<String>,
+    pub recording: Recording,
+}
+
+/// The content of a file of schema 1.
+#[derive(Deserialize)]
+struct FirstFile {
+    build: Build,
+    violation: Violation,
+    text: String,
+}
+
+/// A kept failure.
+#[derive(Debug)]
+pub struct Kept {
+    /// The scenario, with every override of the sweep in place.
+    pub source: Source,
+    /// The failing seed.
+    pub seed: u64,
+    /// The violated property.
+    pub property: Option<String>,
+    /// The message of the violation.
+    pub message: String,
+    /// The fingerprint of its run, in hexadecimal.
+    pub fingerprint: String,
+    /// The build that ran it: name and version.
+    pub build: String,
+    /// The scenario of the run alone, and the recording; schema 1 has neither.
+    pub run: Option<(Source, Recording)>,
+}
+
+/// Whether a file is a kept failure, judged by its ending.
+pub fn is_one(path: &Path) -> bool {
+    path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("json"))
+}
+
+/// Reads a kept failure.
+pub fn read(path: &Path) -> anyhow::Result<Kept> {
+    let shown = shown(path);
+    let text = fs::read_to_string(path).with_context(|| format!("cannot read {shown}"))?;
+    parse(path, &text).with_context(|| format!("{shown} is not a kept failure"))
+}
+
+fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
+    let value: Value = serde_json::from_str(text).context("it is not JSON")?;
+    let schema = value.get("schema").map(Value::as_u64);
+    if value.get("violation").is_none() && value.get("properties").is_some() {
+        bail!("it is the summary of a sweep; the failures are beside it, in failures/");
+    }
+    match schema {
+        Some(Some(1)) => {
+            let file: FirstFile = serde_json::from_value(value)?;
+            Ok(Kept {
+                source: Source::new(path, file.text).queued(),
+                seed: file.violation.seed()?,
+                property: None,
+                message: file.violation.message,
+                fingerprint: file.violation.fingerprint,
+                build: file.build.to_string(),
+                run: None,
+            })
+        }
+        Some(Some(schema @ (2 | 3))) => {
+            let file: File = serde_json::from_value(value)?;
+            let source = |lines: &[String]| {
+                let source = Source::new(path, format!("{}\n", lines.join("\n")));
+                if schema < 3 { source.queued() } else { source }
+            };
+            Ok(Kept {
+                source: source(&file.text),
+                seed: file.violation.seed()?,
+                property: Some(file.property),
+                message: file.violation.message,
+                fingerprint: file.violation.fingerprint,
+                build: file.build.to_string(),
+                run: Some((source(&file.plan), file.recording)),
+            })
+        }
+        Some(Some(schema)) => {
+            bail!(
+                "it has schema {schema}, and this build reads 1 to {SCHEMA}: a newer one is needed"
+            )
+        }
+        Some(None) => bail!("its `schema` is not a number"),
+        None => bail!("it has no `schema`"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn refused(text: &str) -> String {
+        let refused = parse(Path::new("x.json"), text).expect_err("it is none");
+        format!("{refused:#}")
+    }
+
+    #[test]
+    fn what_is_no_kept_failure_says_why() {
+        assert!(refused("protocol: raft").starts_with("it is not JSON"));
+        assert_eq!(refused("{}"), "it has no `schema`");
+        assert_eq!(refused(r#"{ "schema": "x" }"#), "its `schema` is not a number");
+        let newer = "it has schema 99, and this build reads 1 to 3: a newer one is needed";
+        assert_eq!(refused(r#"{ "schema": 99 }"#), newer);
+        let summary = refused(r#"{ "schema": 1, "properties": [] }"#);
+        assert!(summary.contains("failures/"), "{summary}");
+        for schema in [1, 2, 3] {
+            let missing = refused(&format!(r#"{{ "schema": {schema} }}"#));
+            assert!(missing.contains("missing field"), "{missing}");
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! Meters: each reads a measured quantity from a finished run.
+
+use sim_core::engine::{Amount, Facts, QuantityFacts, Simulator};
+
+use crate::measure::Reading;
+use crate::outcome::Operations;
+use crate::staleness::staleness;
+use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
+
+/// Data about a finished run that the engine does not have.
+pub(crate) struct Known<'a> {
+    /// The results of the clients' operations.
+    pub(crate) asked: &'a Operations,
+    /// The number of messages that waited for one another, and twice the number of replies, if they were counted.
+    pub(crate) round_trips: (u64, u64),
+}
+
+/// The source of a quantity.
+pub(crate) enum Meter {
+    Point(&'static str),
+    Latency,
+    Messages,
+    RoundTrips,
+    Answered,
+    Staleness,
+    Own(QuantityFacts),
+}
+
+impl Meter {
+    /// The meter of a point or a quantity.
+    pub(crate) fn of(name: &'static str, facts: &Facts) -> Self {
+        match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
+            (Some(quantity), _) => Self::Own(*quantity),
+            (None, LATENCY) => Self::Latency,
+            (None, MESSAGES) => Self::Messages,
+            (None, ROUND_TRIPS) => Self::RoundTrips,
+            (None, ANSWERED) => Self::Answered,
+            (None, STALENESS) => Self::Staleness,
+            (None, point) => Self::Point(point),
+        }
+    }
+
+    /// Reads the quantity from a finished run.
+    pub(crate) fn read(&self, run: &dyn Simulator, known: &Known<'_>) -> Reading {
+        let latencies = &known.asked.latencies;
+        match self {
+            Self::Point(point) => {
+                let mut reached = run.counters().reached.iter().zip(run.first_reached());
+                Reading::Reached(reached.find(|((name, _), _)| name == point).map(|it| *it.1))
+            }
+            Self::Latency => Reading::Lengths(latencies.clone()),
+            Self::Messages => Reading::Ratio(run.counters().sent, latencies.len() as u64),
+            Self::RoundTrips => Reading::Ratio(known.round_trips.0, known.round_trips.1),
+            Self::Answered => Reading::Ratio(latencies.len() as u64, known.asked.count()),
+            Self::Staleness => Reading::Lengths(staleness(run)),
+            Self::Own(quantity) => match run.quantity(quantity.name) {
+                Some(Amount::Share(part, whole)) => Reading::Ratio(part, whole),
+                Some(Amount::Lengths(lengths)) => Reading::Lengths(lengths),
+                None => unreachable!("the protocol names this quantity"),
+            },
+        }
+    }
+}

@@ -1,0 +1,20 @@
+//! Runs: the catalogue of protocols, prepared scenarios, and kept failures.
+//!
+//! Only this folder starts runs.
+
+mod answers;
+pub mod catalogue;
+pub(crate) mod exploration;
+pub mod kept;
+pub mod memory;
+pub(crate) mod meter;
+pub mod panics;
+pub mod played;
+pub mod prepared;
+pub(crate) mod runs;
+pub(crate) mod seed_runner;
+pub mod shards;
+pub mod signals;
+mod spared;
+pub mod stopwatch;
+pub mod watch;

@@ -1,0 +1,271 @@
+//! The runs of a scenario, which connect the compiled scenario with the engine.
+
+mod outline;
+mod prepared;
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::rc::Rc;
+use std::sync::{Mutex, PoisonError};
+
+use sim_core::check::builtin;
+use sim_core::engine::{Demand, Facts, Load, Plan, Simulator, TaskId, Tense, Terms};
+use sim_core::events::Follower;
+use sim_core::id::{NodeId, RequestId};
+use sim_core::schedule::{Chosen, Schedule};
+use sim_core::world::{Pace, World};
+use tracing::Level;
+
+use super::seed_runner::SeedRunner;
+use super::spared::spare;
+use super::watch;
+use crate::measure::{Measure, Sort};
+use crate::named_world::NamedWorld;
+use crate::outcome::Outcome;
+use crate::recording::{Tape, TrailRecorder};
+use crate::variation::Variation;
+use sim_scenario::{Compiled, Outline};
+use sim_text::names::Names;
+
+/// A scenario, and the terms that hold its protocol's own values.
+pub(crate) struct Runs {
+    pub(crate) scenario: Compiled,
+    pub(crate) terms: Box<dyn Terms + Send + Sync>,
+    pub(crate) facts: Facts,
+    /// The scripted tasks of each client.
+    listed: Vec<Vec<TaskId>>,
+}
+
+impl Runs {
+    pub(crate) fn new(
+        scenario: Compiled,
+        terms: Box<dyn Terms + Send + Sync>,
+        facts: Facts,
+    ) -> Self {
+        let asks = scenario.asks.iter();
+        let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
+        Self { scenario, terms, facts, listed }
+    }
+
+    pub(crate) const fn outline(&self) -> &Outline {
+        &self.scenario.outline
+    }
+
+    /// The names of the nodes.
+    pub(crate) const fn names(&self) -> &Names {
+        &self.outline().names
+    }
+
+    /// The least grave notes that a story tells. Those of the libraries in a service would hide its own.
+    pub(crate) fn loudest(&self, everything: bool) -> Level {
+        if self.terms.is_service() && !everything { Level::INFO } else { Level::TRACE }
+    }
+
+    /// The world of a seed.
+    pub(crate) fn world_of(&self, seed: u64) -> World {
+        let mut world = outline::world_of(self.outline(), seed);
+        if !self.scenario.spared.is_empty() {
+            spare(&mut world, &self.outline().world.faults, &self.scenario.spared);
+        }
+        world
+    }
+
+    /// The same with the names of its nodes.
+    pub(crate) fn named_world(&self, seed: u64) -> NamedWorld {
+        NamedWorld::drawn(self.names(), self.world_of(seed))
+    }
+
+    /// A simulator for its plans.
+    pub(crate) fn simulator(&self) -> Box<dyn Simulator + '_> {
+        if self.terms.is_service() {
+            self.warm_up();
+        }
+        self.terms.simulator()
+    }
+
+    /// Runs seed 0 before any other seed of a service. Crates fill their statics at the first use, with random bytes and
+    /// the time, and statics outlive a run: so these are the same in every process, whatever seed it runs.
+    fn warm_up(&self) {
+        static WARM: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+        let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
+        if warm.insert(self.facts.name) {
+            let mut simulation = self.terms.simulator();
+            simulation.begin(self.plan(0));
+            watch::run(&mut *simulation);
+        }
+    }
+
+    /// The plan for the run of a seed.
+    pub(crate) fn plan(&self, seed: u64) -> Plan {
+        let expect = &self.outline().expect;
+        let world = self.world_of(seed);
+        let configs = self.scenario.configs_of(seed);
+        let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
+        let mut plan = Plan::new(seed, world, cluster);
+        plan.upgrades = configs.upgrades().to_vec();
+        plan.script.clone_from(&self.scenario.script);
+        if !self.listed.is_empty() {
+            plan.load = Load::Listed(self.listed.clone().into());
+        }
+        for property in &self.facts.properties {
+            let within = expect.within(property.name);
+            let is_demanded = match property.tense {
+                Tense::EachStep => expect.judges(property.name),
+                Tense::Eventually => within.is_some(),
+                Tense::History => false,
+            };
+            if is_demanded {
+                plan.demands.push(Demand { property: property.name, within });
+            }
+        }
+        plan.reply_within = expect.within(builtin::REPLY);
+        plan.traffic.clone_from(&self.scenario.traffic);
+        plan.begins_when_free = self.scenario.queue;
+        plan
+    }
+
+    /// The same with a variation.
+    pub(crate) fn plan_otherwise(&self, seed: u64, variation: &Variation) -> Plan {
+        let mut plan = self.plan(seed);
+        plan.reseeds.clone_from(&variation.reseeds);
+        plan.world.end = variation.until.map_or(plan.world.end, |it| it.min(plan.world.end));
+        plan
+    }
+
+    /// The fixed decisions of one run: those of the scenario, and the times of scripted requests.
+    pub(crate) fn schedule(&self) -> Option<Rc<RefCell<Schedule>>> {
+        self.schedule_and(&[])
+    }
+
+    /// The same with further decisions, which take precedence.
+    pub(crate) fn schedule_and(&self, more: &[Chosen]) -> Option<Rc<RefCell<Schedule>>> {
+        let asks = self.scenario.asks.iter();
+        let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
+        outline::schedule_and(self.outline(), &times, more)
+    }
+
+    /// A recorder of the trail of one run.
+    pub(crate) fn trail_recorder(&self) -> TrailRecorder {
+        TrailRecorder::new(self.names(), self.facts.messages)
+    }
+
+    /// A tape that records the decisions of one run.
+    pub(crate) fn tape(&self) -> Tape {
+        Tape::blank(self.names(), self.facts.messages)
+    }
+
+    /// The properties of this tense that the scenario expects.
+    pub(crate) fn judged(&self, tense: Tense) -> impl Iterator<Item = &'static str> + '_ {
+        let properties = self.facts.properties.iter().filter(move |it| it.tense == tense);
+        let expect = &self.outline().expect;
+        properties.map(|property| property.name).filter(|property| expect.judges(property))
+    }
+
+    /// The properties that are judged by the history of a run.
+    pub(crate) fn judged_at_the_end(&self) -> Vec<&'static str> {
+        let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
+        self.judged(Tense::History).chain(answers).collect()
+    }
+
+    /// The properties that are checked at each step, and so hold in a run that reaches its end.
+    pub(crate) fn judged_on_the_way(&self) -> Vec<&'static str> {
+        let mut judged: Vec<&str> = self.judged(Tense::EachStep).collect();
+        let expect = &self.outline().expect;
+        let builtin = [builtin::NO_PANIC, builtin::NO_RUNAWAY];
+        judged.extend(builtin.into_iter().filter(|property| expect.judges(property)));
+        if self.scripted() > 0 {
+            judged.push(builtin::SCRIPT);
+        }
+        judged
+    }
+
+    /// The number of script lines with an expected result.
+    pub(crate) fn scripted(&self) -> u64 {
+        self.scenario.script.iter().filter(|line| line.expect.is_some()).count() as u64
+    }
+
+    /// Whether the script expects a result of this operation.
+    pub(crate) fn expects_result_of(&self, id: RequestId) -> bool {
+        // The clients beside nodes follow the others, in the order of the nodes.
+        let Some(place) = id.client.0.checked_sub(self.outline().world.clients.count) else {
+            return false;
+        };
+        let node = self.beside().into_iter().nth(place as usize);
+        let mut lines = self.scenario.script.iter().filter(|line| Some(line.through) == node);
+        lines.nth(id.number as usize - 1).is_some_and(|line| line.expect.is_some())
+    }
+
+    /// The number of clients, including one beside each node that the script names.
+    pub(crate) fn clients(&self) -> u32 {
+        let beside = u32::try_from(self.beside().len()).unwrap_or(u32::MAX);
+        self.outline().world.clients.count.saturating_add(beside)
+    }
+
+    /// The clients whose requests stand in the script, by their numbers.
+    pub(crate) fn scripted_clients(&self) -> Range<u32> {
+        let first = self.outline().world.clients.count;
+        if self.scenario.asks.is_empty() { first..self.clients() } else { 0..u32::MAX }
+    }
+
+    /// The largest number of clients that a run can have: an open load gets further ones where all are busy.
+    pub(crate) fn most_clients(&self) -> u32 {
+        let is_open = matches!(self.outline().world.clients.pace, Pace::Open { .. });
+        if is_open && !self.scenario.queue { u32::MAX } else { self.clients() }
+    }
+
+    /// The nodes that have a client beside them, because the script names them.
+    fn beside(&self) -> BTreeSet<NodeId> {
+        self.scenario.script.iter().map(|line| line.through).collect()
+    }
+
+    /// The measured quantities, each with its law unless a swarm draws the world.
+    pub(crate) fn measures(&self) -> Vec<Measure> {
+        let world = &self.outline().world;
+        let cluster = self.scenario.configs.cluster(world.nodes);
+        let measure = |&name: &&'static str| {
+            let is_drawn = self.outline().swarm.is_some();
+            let law = if is_drawn { None } else { self.terms.law(name, world, &cluster) };
+            Measure { name, sort: Sort::of(name, &self.facts), law }
+        };
+        self.outline().measure.iter().map(measure).collect()
+    }
+
+    /// A printed task in the form of a script, if it is read as the same task.
+    pub(crate) fn written(&self, printed: &str) -> Option<String> {
+        let names = self.names();
+        let text = names.rename(printed);
+        let read = self.terms.reprint(&text, &|name| names.find(name))?;
+        (read == printed).then_some(text)
+    }
+
+    /// Runs and judges a seed with a follower; returns the outcome and the follower.
+    pub(crate) fn followed<F: Follower + 'static>(
+        &self,
+        seed: u64,
+        begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
+        follower: F,
+    ) -> (Outcome, F) {
+        let mut runner = SeedRunner::new(self);
+        let follower = Rc::new(RefCell::new(follower));
+        begin(&mut runner).follow(Box::new(Rc::clone(&follower)));
+        let outcome = runner.finish(seed);
+        // The simulation holds the other reference.
+        drop(runner);
+        let follower = Rc::into_inner(follower).expect("the only reference");
+        (outcome, follower.into_inner())
+    }
+
+    /// Runs a plan with a follower, and judges only its steps.
+    pub(crate) fn unjudged(
+        &self,
+        plan: Plan,
+        follower: Box<dyn Follower>,
+    ) -> Box<dyn Simulator + '_> {
+        let mut simulation = self.simulator();
+        simulation.begin(plan);
+        simulation.follow(follower);
+        watch::run(&mut *simulation);
+        simulation
+    }
+}

@@ -1,0 +1,85 @@
+//! The world, the schedule and the expectations of runs, as far as they do not depend on the protocol.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use sim_core::Time;
+use sim_core::fault::Family;
+use sim_core::id::ClientId;
+use sim_core::rng::Keys;
+use sim_core::schedule::{Chosen, Schedule};
+use sim_core::swarm::Swarm;
+use sim_core::world::World;
+
+use crate::measure::Measure;
+use crate::summary::Expectations;
+use sim_scenario::Outline;
+use sim_scenario::vocabulary::Vocabulary;
+
+/// The world of a seed.
+pub(super) fn world_of(outline: &Outline, seed: u64) -> World {
+    let mut world = match &outline.swarm {
+        Some(swarm) => swarm.draw(&outline.world, &Keys::new(seed)),
+        None => outline.world.clone(),
+    };
+    world.seat_twins();
+    world
+}
+
+/// The fixed decisions of one run: those of the scenario, the times of scripted requests, and `more`. If two decide
+/// the same, the last one counts.
+pub(super) fn schedule_and(
+    outline: &Outline,
+    asked: &[Vec<Time>],
+    more: &[Chosen],
+) -> Option<Rc<RefCell<Schedule>>> {
+    let chosen = outline.schedule.iter().map(|decision| decision.chosen.clone());
+    let gaps = (0..).map(ClientId).zip(asked).flat_map(|(client, times)| gaps(client, times));
+    let chosen: Vec<Chosen> = chosen.chain(gaps).chain(more.iter().cloned()).collect();
+    (!chosen.is_empty()).then(|| Rc::new(RefCell::new(Schedule::new(&chosen))))
+}
+
+/// The expectations of a sweep, with the protocol's part.
+pub(super) fn expectations(
+    outline: &Outline,
+    words: Vocabulary,
+    measures: Vec<Measure>,
+    scripted: u64,
+    has_script: bool,
+) -> Expectations {
+    let expect = &outline.expect;
+    Expectations {
+        always: expect.always.clone(),
+        eventually: expect.eventually.clone(),
+        sometimes: expect.sometimes.clone(),
+        often: expect.often.clone(),
+        violated: expect.violated.clone(),
+        enough_seeds: outline.seeds.end - outline.seeds.start,
+        has_clients: outline.world.clients.count > 0 || has_script,
+        scripted,
+        planned: families(outline),
+        measures,
+        words,
+        schedule: outline.schedule.iter().map(|d| (d.line, d.anchor.clone())).collect(),
+        traps: outline.traps.clone(),
+    }
+}
+
+fn families(outline: &Outline) -> Vec<Family> {
+    let planned = outline.world.faults.iter().map(|fault| fault.kind.family());
+    let drawn = outline.swarm.iter().flat_map(Swarm::families);
+    let traps = outline.world.traps.iter().map(|trap| trap.blow.family());
+    planned.chain(drawn).chain(traps).collect()
+}
+
+/// The decisions that make a client send requests at these times, and none afterwards.
+fn gaps(client: ClientId, times: &[Time]) -> impl Iterator<Item = Chosen> {
+    let mut last = Time::ZERO;
+    let gaps = times.iter().map(move |&at| {
+        let gap = at.since(last);
+        last = at;
+        gap
+    });
+    let gaps = (1..).zip(gaps.chain([sim_core::Duration::MAX]));
+    gaps.map(move |(nth, is)| Chosen::Gap { client, nth, is })
+}

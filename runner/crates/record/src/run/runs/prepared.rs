@@ -1,0 +1,275 @@
+//! Implements [`Prepared`] for the runs of a scenario.
+
+use std::cell::RefCell;
+use std::io;
+use std::ops::{ControlFlow, Range};
+use std::rc::Rc;
+
+use sim_core::decide::SharedDecider;
+use sim_core::engine::Simulator;
+use sim_core::explore::{Counterexample, Exploration};
+use sim_core::schedule::Chosen;
+
+use crate::chronicle::{Chronicle, Excerpt, Lines, Recorder};
+use crate::fingerprints::FingerprintRecorder;
+use crate::history::{self, Operation};
+use crate::in_turn::in_turn;
+use crate::notes;
+use crate::outcome::Outcome;
+use crate::recording::{Recording, Retraced, Trail};
+use crate::run::exploration::exploration;
+use crate::run::prepared::{Notes, Prepared, Worker};
+use crate::run::runs::Runs;
+use crate::run::seed_runner::SeedRunner;
+use crate::run::{panics, watch};
+use crate::spelt_out::{Asked, DrawRecorder, SpeltOut};
+use crate::story::{Story, opening};
+use crate::story_options::StoryOptions;
+use crate::summary::{Expectations, Summary};
+use crate::traced::TraceRecorder;
+use crate::variation::{Decision, DecisionRecorder, Variation};
+use sim_scenario::schedule_entry;
+use sim_scenario::vocabulary::Vocabulary;
+
+impl Prepared for Runs {
+    fn about(&self) -> &str {
+        &self.outline().about
+    }
+
+    fn protocol(&self) -> &'static str {
+        self.facts.name
+    }
+
+    fn roles(&self) -> Option<String> {
+        if self.facts.roles.len() < 2 {
+            return None;
+        }
+        let world = &self.outline().world;
+        let cluster = self.scenario.configs.cluster(world.nodes);
+        let cluster = cluster.with_regions(&world.network.regions.of);
+        let mut roles = None;
+        // A node that panics at its start is a violation of every seed, which the report shows.
+        panics::quietly(|| {
+            let start = || sim_scenario::Roles::of(&*self.terms, &cluster);
+            roles = std::panic::catch_unwind(std::panic::AssertUnwindSafe(start)).ok();
+        });
+        roles?.told(self.names())
+    }
+
+    fn seeds(&self) -> Range<u64> {
+        self.outline().seeds.clone()
+    }
+
+    fn expectations(&self) -> Expectations {
+        let has_script = !self.scenario.script.is_empty();
+        let words = Vocabulary::new(&self.facts);
+        super::outline::expectations(
+            self.outline(),
+            words,
+            self.measures(),
+            self.scripted(),
+            has_script,
+        )
+    }
+
+    fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
+        let summary = Summary::new(self.expectations(), seeds, remembered);
+        summary.expecting(self.scenario.measured.clone())
+    }
+
+    fn quorum_remains(&self) -> bool {
+        self.outline().quorum_remains
+    }
+
+    fn worker_noting(&self, notes: Notes) -> Box<dyn Worker + '_> {
+        Box::new(SeedRunner::new(self).noting(notes))
+    }
+
+    fn check_story(&self, options: &StoryOptions) -> Result<(), String> {
+        options.check(self.names(), self.most_clients(), self.facts.messages)
+    }
+
+    fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&Retraced>) -> String {
+        let entries = retraced.map_or(&[][..], |retraced| &retraced.entries);
+        let worlds = (&self.outline().world, &self.world_of(seed));
+        let words = (self.names(), &self.facts);
+        sim_scenario::explicit(text, words, worlds, seed, entries)
+    }
+
+    fn record(&self, text: &str, seed: u64) -> (String, Recording) {
+        let _about = panics::about(seed);
+        let tape = Rc::new(RefCell::new(self.tape()));
+        let recorder = Rc::new(RefCell::new(self.trail_recorder().with(Rc::clone(&tape))));
+        let mut runner = SeedRunner::new(self);
+        let simulation = runner.begin_with(seed, Some(Rc::clone(&tape)));
+        simulation.follow(Box::new(Rc::clone(&recorder)));
+        // Events after a full recording are not in it.
+        watch::run_until(simulation, || !recorder.borrow().is_complete());
+        let recorder = recorder.borrow();
+        let (is_complete, trail) = (recorder.is_complete(), Trail::of(recorder.events()));
+        let decisions = tape.borrow().decisions();
+        (self.as_scenario(text, seed, None), Recording { is_complete, decisions, trail })
+    }
+
+    fn spell_out(&self, seed: u64) -> SpeltOut {
+        let _about = panics::about(seed);
+        let mut plan = self.plan(seed);
+        let recorder = Rc::new(RefCell::new(DrawRecorder::new(self.names(), self.facts.messages)));
+        let schedule = self.schedule().map(|schedule| schedule as SharedDecider);
+        plan.decider = in_turn(Some(Rc::clone(&recorder) as SharedDecider), schedule);
+        let given = Rc::clone(&recorder);
+        plan.on_task = Some(Rc::new(move |id, task| {
+            given.borrow_mut().gave(id, format!("{task:?}"));
+        }));
+        let simulation = self.unjudged(plan, Box::new(Rc::clone(&recorder)));
+        let mut spelt = recorder.borrow_mut().spelt_out();
+        let written = |asked: Asked| Some(Asked { what: self.written(&asked.what)?, ..asked });
+        spelt.asked = spelt.asked.and_then(|asked| asked.into_iter().map(written).collect());
+        let sprung = &recorder.borrow().sprung;
+        spelt.sprung = sim_scenario::spelt_faults(self.names(), simulation.world(), sprung);
+        spelt
+    }
+
+    fn retrace(&self, seed: u64, recording: &Recording) -> Result<Retraced, String> {
+        let _about = panics::about(seed);
+        let tape = Rc::new(RefCell::new(self.tape().imposing(&recording.decisions)));
+        let (outcome, recorder) = self.followed(
+            seed,
+            |runner| runner.begin_with(seed, Some(Rc::clone(&tape))),
+            self.trail_recorder(),
+        );
+        let departure = recording.departure(recorder.events())?;
+        let tape = tape.borrow();
+        let (changed, entries) = (tape.changed(), tape.entries().to_vec());
+        Ok(Retraced { outcome, departure, changed, entries })
+    }
+
+    fn replay(
+        &self,
+        seed: u64,
+        recording: Option<&Recording>,
+        options: &StoryOptions,
+        out: &mut dyn io::Write,
+    ) -> io::Result<Outcome> {
+        let _about = panics::about(seed);
+        let _notes = notes::listen(self.loudest(options.everything));
+        let recorder = Recorder::of_transcript(self.named_world(seed), options);
+        let (outcome, recorder) =
+            self.followed(seed, |runner| runner.begin_as(seed, recording), recorder);
+        let (transcript, named) = recorder.transcript();
+        let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
+        let story = Story {
+            transcript,
+            named,
+            options,
+            opening: opening(seed, named, &outline.world, (&constants, self.facts.operations)),
+            messages: self.facts.messages,
+            lessons: &outline.expect.violated,
+            scripted: self.scripted_clients(),
+        };
+        story.tell(&outcome, out)?;
+        Ok(outcome)
+    }
+
+    fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> Chronicle {
+        self.excerpt(seed, recording, &Excerpt::default()).expect("it has no limit")
+    }
+
+    fn excerpt(
+        &self,
+        seed: u64,
+        recording: Option<&Recording>,
+        excerpt: &Excerpt,
+    ) -> Option<Chronicle> {
+        let recorder = recorder(self, seed, excerpt);
+        let is_full = recorder.is_full();
+        let watch = move |_| match is_full.get() {
+            true => ControlFlow::Break(()),
+            false => ControlFlow::Continue(()),
+        };
+        let record =
+            || chronicle(self, seed, |runner| runner.begin_as(seed, recording), recorder).0;
+        watch::watched(watch, record)
+    }
+
+    fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> Chronicle {
+        self.chronicle_with_lines(seed, variation, true).0
+    }
+
+    fn chronicle_with_lines(
+        &self,
+        seed: u64,
+        variation: &Variation,
+        has_states: bool,
+    ) -> (Chronicle, Lines) {
+        let recorder = recorder(self, seed, &Excerpt { has_states, ..Excerpt::default() });
+        chronicle(self, seed, |runner| runner.begin_otherwise(seed, variation), recorder)
+    }
+
+    fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation> {
+        let _about = panics::about(seed);
+        let mut runner = SeedRunner::new(self);
+        let simulation = runner.begin_as(seed, recording);
+        watch::run(simulation);
+        history::told(simulation, self.names())
+    }
+
+    fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
+        let _about = panics::about(seed);
+        let recorder = TraceRecorder::new(self.facts.tracer?(), self.names());
+        let recorder = Rc::new(RefCell::new(recorder));
+        let mut runner = SeedRunner::new(self);
+        let simulation = runner.begin_as(seed, recording);
+        simulation.follow(Box::new(Rc::clone(&recorder)));
+        watch::run(simulation);
+        drop(runner);
+        Some(Rc::into_inner(recorder).expect("the only reference").into_inner().finish())
+    }
+
+    fn decisions(&self, seed: u64, variation: &Variation) -> Vec<Decision> {
+        let _about = panics::about(seed);
+        let mut plan = self.plan_otherwise(seed, variation);
+        let schedule = self.schedule_and(&variation.chosen).map(|it| it as SharedDecider);
+        let recorder = Rc::new(RefCell::new(DecisionRecorder::default()));
+        plan.decider = in_turn(schedule, Some(Rc::clone(&recorder) as SharedDecider));
+        self.unjudged(plan, Box::new(Rc::clone(&recorder)));
+        recorder.borrow_mut().noted()
+    }
+
+    fn entry(&self, chosen: &Chosen) -> Vec<(&'static str, String)> {
+        schedule_entry::entry_of(chosen, self.names(), self.facts.messages)
+    }
+
+    fn exploration(&self) -> Result<(Exploration, u32), String> {
+        exploration(&self.scenario, &self.facts, &*self.terms)
+    }
+
+    fn retell(&self, text: &str, found: &Counterexample) -> String {
+        sim_scenario::retell(text, self.names(), self.facts.messages, found)
+    }
+
+    fn fingerprints(&self, seed: u64) -> Vec<(u64, String)> {
+        let mut plan = self.plan(seed);
+        plan.decider = self.schedule().map(|schedule| schedule as SharedDecider);
+        let recorder = Rc::new(RefCell::new(FingerprintRecorder::default()));
+        self.unjudged(plan, Box::new(Rc::clone(&recorder)));
+        recorder.take().into_entries()
+    }
+}
+
+/// The chronicle of a run that `begin` starts.
+fn chronicle(
+    runs: &Runs,
+    seed: u64,
+    begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
+    recorder: Recorder,
+) -> (Chronicle, Lines) {
+    let _about = panics::about(seed);
+    let _notes = notes::listen(runs.loudest(false));
+    let (outcome, recorder) = runs.followed(seed, begin, recorder);
+    recorder.chronicle(outcome)
+}
+
+fn recorder(runs: &Runs, seed: u64, excerpt: &Excerpt) -> Recorder {
+    Recorder::of_chronicle(runs.named_world(seed), runs.facts.messages, excerpt)
+}

@@ -1,0 +1,377 @@
+//! Runs and judges seeds, one after another in the same buffers.
+
+use std::cell::RefCell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::rc::Rc;
+
+use sim_core::check::{Judgement, Violation, builtin};
+use sim_core::decide::SharedDecider;
+use sim_core::engine::{Plan, Simulator};
+use sim_core::events::Follower;
+use sim_core::history::Outcome as Ending;
+use sim_core::id::Seat;
+use sim_core::schedule::Schedule;
+
+use super::answers;
+use super::runs::Runs;
+use crate::coverage::CoverageRecorder;
+use crate::in_turn::in_turn;
+use crate::outcome::{Operations, Outcome, Served, Verdict};
+use crate::recording::{Recording, Tape};
+use crate::round_trips::RoundTripRecorder;
+use crate::run::meter::{Known, Meter};
+use crate::run::prepared::{Notes, Worker};
+use crate::run::{panics, watch};
+use crate::signature::{Signature, SignatureRecorder};
+use crate::variation::Variation;
+
+/// Runs seeds one after another in the same buffers.
+pub(crate) struct SeedRunner<'a> {
+    runs: &'a Runs,
+    simulation: Box<dyn Simulator + 'a>,
+    /// The schedule of the current run.
+    schedule: Option<Rc<RefCell<Schedule>>>,
+    /// The place of the run's panic, if it panicked.
+    place: Option<String>,
+    /// The properties that are judged by the history.
+    judged: Vec<&'static str>,
+    /// The measured quantities.
+    meters: Vec<Meter>,
+    /// The recorder of round trips, if they are measured.
+    round_trips: Rc<RefCell<RoundTripRecorder>>,
+    /// The properties that hold in a run that reaches its end.
+    kept: Vec<&'static str>,
+    /// Further data to record about each run.
+    notes: Notes,
+}
+
+impl Worker for SeedRunner<'_> {
+    fn run(&mut self, seed: u64) -> Outcome {
+        let _about = panics::about(seed);
+        let recorder = || Rc::new(RefCell::new(CoverageRecorder::new(self.runs.facts.messages)));
+        let coverage = self.notes.coverage.then(recorder);
+        let round_trips = Rc::clone(&self.round_trips);
+        let mut followers: Vec<Box<dyn Follower>> = Vec::new();
+        if let Some(coverage) = &coverage {
+            followers.push(Box::new(Rc::clone(coverage)));
+        }
+        if self.meters.iter().any(|meter| matches!(meter, Meter::RoundTrips)) {
+            round_trips.take();
+            followers.push(Box::new(round_trips));
+        }
+        let simulation = self.begin(seed);
+        if !followers.is_empty() {
+            simulation.follow(Box::new(followers));
+        }
+        let mut outcome = self.finish(seed);
+        outcome.coverage = coverage.map(|coverage| coverage.borrow_mut().coverage());
+        if let (true, Verdict::Violated(violation)) = (self.notes.signatures, &outcome.verdict) {
+            outcome.signature = Some(self.signature(seed, violation));
+        }
+        outcome
+    }
+
+    fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome {
+        let _about = panics::about(seed);
+        self.begin_otherwise(seed, variation);
+        self.finish(seed)
+    }
+
+    fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
+        let _about = panics::about(seed);
+        let mut plan = self.runs.plan(seed);
+        plan.swaps_a_reply = true;
+        let schedule = self.runs.schedule();
+        self.begin_plan(plan, schedule, None);
+        let outcome = self.finish(seed);
+        (outcome, self.simulation.swapped().map(str::to_owned))
+    }
+}
+
+impl<'a> SeedRunner<'a> {
+    pub(crate) fn new(runs: &'a Runs) -> Self {
+        let simulation = runs.simulator();
+        let (judged, kept) = (runs.judged_at_the_end(), runs.judged_on_the_way());
+        let measure = runs.outline().measure.iter();
+        let meters = measure.map(|name| Meter::of(name, &runs.facts)).collect();
+        let (place, notes, round_trips) = (None, Notes::default(), Rc::default());
+        Self { runs, simulation, schedule: None, judged, meters, round_trips, kept, place, notes }
+    }
+
+    /// The same runner with further data to record.
+    pub(crate) fn noting(self, notes: Notes) -> Self {
+        Self { notes, ..self }
+    }
+
+    /// Prepares a run; returns it before its first event.
+    pub(crate) fn begin(&mut self, seed: u64) -> &mut dyn Simulator {
+        self.begin_with(seed, None)
+    }
+
+    /// The same with the decisions of a recording, if there is one.
+    pub(crate) fn begin_as(
+        &mut self,
+        seed: u64,
+        recording: Option<&Recording>,
+    ) -> &mut dyn Simulator {
+        let tape = recording.map(|recording| self.runs.tape().imposing(&recording.decisions));
+        self.begin_with(seed, tape.map(|tape| Rc::new(RefCell::new(tape))))
+    }
+
+    /// The same with a tape that records or imposes decisions.
+    pub(crate) fn begin_with(
+        &mut self,
+        seed: u64,
+        tape: Option<Rc<RefCell<Tape>>>,
+    ) -> &mut dyn Simulator {
+        let tape = tape.map(|tape| tape as SharedDecider);
+        self.begin_plan(self.runs.plan(seed), self.runs.schedule(), tape)
+    }
+
+    /// Prepares a run with a variation.
+    pub(crate) fn begin_otherwise(
+        &mut self,
+        seed: u64,
+        variation: &Variation,
+    ) -> &mut dyn Simulator {
+        let schedule = self.runs.schedule_and(&variation.chosen);
+        self.begin_plan(self.runs.plan_otherwise(seed, variation), schedule, None)
+    }
+
+    /// Prepares the run of a plan. The schedule decides first, then the decider.
+    fn begin_plan(
+        &mut self,
+        mut plan: Plan,
+        schedule: Option<Rc<RefCell<Schedule>>>,
+        decider: Option<SharedDecider>,
+    ) -> &mut dyn Simulator {
+        plan.decider = in_turn(schedule.clone().map(|schedule| schedule as SharedDecider), decider);
+        self.schedule = schedule;
+        self.simulation.begin(plan);
+        &mut *self.simulation
+    }
+
+    pub(crate) fn finish(&mut self, seed: u64) -> Outcome {
+        let simulation = &mut *self.simulation;
+        let place = watch::run(simulation);
+        // A run that ended early does not show what would have followed. A run that misses a goal did not end early:
+        // that is known only at its end.
+        let goals = &self.runs.outline().expect.eventually;
+        let mut judged = Vec::new();
+        match simulation.violation() {
+            None => {
+                judged.extend_from_slice(&self.kept);
+                judged.extend(simulation.judged_goals());
+            }
+            Some(Violation { property, time, .. })
+                if *time == simulation.world().end
+                    && goals.iter().any(|(goal, _)| goal == property) =>
+            {
+                let steps = self.kept.iter().filter(|property| **property != builtin::SCRIPT);
+                judged.extend(steps);
+            }
+            Some(_) => {}
+        }
+        let operations = operations(simulation);
+        let was_asked = operations.count() > 0;
+        let (mut verdict, mut place) = match simulation.violation() {
+            Some(violation) => (Verdict::Violated(violation.clone()), place),
+            None => panics::quietly(|| {
+                judge(self.runs, simulation, &self.judged, &mut judged, was_asked)
+            }),
+        };
+        let names = &self.runs.outline().names;
+        let mut culprit = None;
+        if let Verdict::Violated(violation) = &mut verdict {
+            violation.message = names.rename(&violation.message);
+            place = place.filter(|_| violation.property == builtin::NO_PANIC);
+            if let Some(place) = &place {
+                violation.message.push_str(&format!(", at {place}"));
+            }
+            culprit = violation.seat.map(|seat| names.seat(seat, simulation.world()));
+        }
+        self.place = place;
+        let meters = self.meters.iter();
+        let round_trips = self.round_trips.borrow().round_trips();
+        let known = Known { asked: &operations, round_trips };
+        let readings = meters.map(|meter| meter.read(simulation, &known)).collect();
+        Outcome {
+            seed,
+            fingerprint: simulation.fingerprint(),
+            verdict,
+            culprit,
+            signature: None,
+            coverage: None,
+            ended: simulation.now(),
+            counters: simulation.counters().clone(),
+            operations,
+            readings,
+            taken: self.schedule.as_ref().map_or_else(Vec::new, |it| it.borrow().taken().to_vec()),
+            judged,
+        }
+    }
+
+    /// The signature of the run that just ended.
+    fn signature(&mut self, seed: u64, violation: &Violation) -> Signature {
+        if let Some(place) = self.place.take() {
+            return Signature::Panic(place);
+        }
+        if violation.seat.is_none() {
+            let simulation = &*self.simulation;
+            let seats = (0..simulation.world().seats()).map(Seat);
+            let seats = seats.map(|seat| (simulation.status(seat), simulation.role(seat)));
+            return Signature::of_the_end(seats);
+        }
+        let recorder = Rc::new(RefCell::new(SignatureRecorder::new(self.runs.facts.messages)));
+        let simulation = self.begin(seed);
+        simulation.follow(Box::new(Rc::clone(&recorder)));
+        watch::run(simulation);
+        recorder.borrow().signature()
+    }
+}
+
+/// Judges the history of a run whose steps violated nothing; adds the properties that hold to `judged`.
+fn judge(
+    runs: &Runs,
+    simulation: &mut dyn Simulator,
+    properties: &[&'static str],
+    judged: &mut Vec<&'static str>,
+    was_asked: bool,
+) -> Verdict {
+    let mut verdict = Verdict::Passed;
+    for &property in properties {
+        let said = catch_unwind(AssertUnwindSafe(|| match runs.scenario.answered_within {
+            Some(within) if property == builtin::ANSWERED_WITHIN => {
+                answers::judge(runs, simulation, within)
+            }
+            _ => simulation.judge(property),
+        }));
+        let judgement = match said {
+            Ok(judgement) => judgement,
+            Err(panic) => {
+                let message =
+                    format!("the judge of {property} panicked: {}", panics::said_by(&*panic));
+                let violation = simulation.violation_at_end(builtin::NO_PANIC, message);
+                return Verdict::Violated(violation);
+            }
+        };
+        match judgement {
+            // A history without requests proves nothing.
+            Judgement::Holds if !was_asked => {}
+            Judgement::Holds => judged.push(property),
+            Judgement::Violated(message) => {
+                let violation = simulation.violation_at_end(property, message);
+                return Verdict::Violated(violation);
+            }
+            Judgement::Unknown(why) => verdict = Verdict::Inconclusive { property, why },
+        }
+    }
+    verdict
+}
+
+/// The results of the clients' operations, in the order of the requests.
+fn operations(simulation: &dyn Simulator) -> Operations {
+    const TENTH: u64 = 100_000_000;
+    let mut operations = Operations::default();
+    let (mut first, mut last) = (None, 0);
+    // The tenths of a second with an answer, counted from the first request. Most are that of the answer before.
+    let (mut served, mut before) = (Vec::new(), u64::MAX);
+    simulation.operations(&mut |operation| {
+        let invoked = operation.invoked.time.as_nanos() / TENTH;
+        let first = *first.get_or_insert(invoked);
+        last = invoked;
+        match (&operation.outcome, operation.ended) {
+            (Ending::Ok(_), Some(ended)) => {
+                operations.latencies.push(ended.time.since(operation.arrived));
+                let answered = ended.time.as_nanos() / TENTH - first;
+                if answered != before {
+                    served.push(answered);
+                    before = answered;
+                }
+            }
+            (Ending::Refused, _) => operations.refused += 1,
+            _ => operations.unknown += 1,
+        }
+    });
+    served.sort_unstable();
+    served.dedup();
+    let of = last - first.unwrap_or(0) + 1;
+    let tenths = served.iter().filter(|tenth| **tenth < of).count() as u64;
+    operations.served = Served { of, tenths };
+    operations
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicBool, Ordering};
+
+    use super::*;
+    use sim_core::check::Judge;
+    use sim_core::engine::{self, Runnable};
+    use sim_core::history::History;
+    use sim_core::subject::{OperationsOf, Property, Subject};
+    use sim_protocols::raft::RaftKv;
+    use sim_scenario::{Parsed, Source};
+
+    const SCENARIO: &str = "\
+        { protocol: raft, nodes: [A, B, C], run: { for: 2s, seeds: 0..2 }, \
+        clients: { count: 1, rate: 20/s, timeout: 1s, mix: { put: 1, get: 1 } }, \
+        expect: { always: [linearizable] } }";
+
+    fn runs<S: Runnable>(scenario: &str) -> Runs {
+        let engine = engine::of::<S>();
+        let (facts, mut terms) = (engine.facts(), engine.terms());
+        let source = Source::new("x.yaml", scenario);
+        let scenario = Parsed::new(&source)
+            .and_then(|parsed| sim_scenario::compile(&parsed, &facts, &mut *terms));
+        Runs::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
+    }
+
+    /// Raft, with a judge that panics on its first history.
+    struct Judged;
+
+    impl Subject for Judged {
+        type Protocol = <RaftKv as Subject>::Protocol;
+        type Client = <RaftKv as Subject>::Client;
+        const NAME: &'static str = RaftKv::NAME;
+        const PROMISE: &'static str = RaftKv::PROMISE;
+        const OPERATIONS: OperationsOf<Self> = RaftKv::OPERATIONS;
+        const PROPERTIES: &'static [Property<Self>] =
+            &[Property::of_the_history("linearizable", "panics once", || Box::new(PanicsOnce))];
+    }
+
+    struct PanicsOnce;
+
+    impl<O, R> Judge<O, R> for PanicsOnce {
+        fn judge(&mut self, _: &History<O, R>) -> Judgement {
+            static HAS_PANICKED: AtomicBool = AtomicBool::new(false);
+            assert!(HAS_PANICKED.swap(true, Ordering::Relaxed), "I give up");
+            Judgement::Holds
+        }
+    }
+
+    #[test]
+    fn a_judge_that_panics_breaks_its_seed_and_no_other() {
+        let runs = runs::<Judged>(SCENARIO);
+        let mut runner = SeedRunner::new(&runs);
+        let broken = runner.run(0);
+        let Verdict::Violated(violation) = broken.verdict else { panic!("{broken:?}") };
+        assert_eq!(violation.property, builtin::NO_PANIC);
+        let message = violation.message;
+        assert!(message.starts_with("the judge of linearizable panicked: I give up"), "{message}");
+        let next = runner.run(1);
+        assert!(matches!(next.verdict, Verdict::Passed), "{next:?}");
+        assert_eq!(next.judged, ["linearizable"]);
+    }
+
+    #[test]
+    fn a_history_in_which_nobody_asks_proves_nothing() {
+        let clients = SCENARIO.find("clients:").unwrap()..SCENARIO.find("expect:").unwrap();
+        let mut scenario = SCENARIO.to_owned();
+        scenario.replace_range(clients, "");
+        let runs = runs::<RaftKv>(&scenario);
+        let outcome = SeedRunner::new(&runs).run(0);
+        assert!(matches!(outcome.verdict, Verdict::Passed), "{outcome:?}");
+        assert_eq!(outcome.judged, [""; 0]);
+    }
+}

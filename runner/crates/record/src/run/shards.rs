@@ -1,0 +1,373 @@
+//! A shard: a part of a sweep that runs on a machine of its own, and its file, of which `sim merge` makes the result of
+//! the whole sweep. `results/README.md` describes the file.
+
+use std::fmt;
+use std::fs::{self, File};
+use std::io::{self, BufRead as _, BufReader, BufWriter, Read as _, Seek as _, Write as _};
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+
+use anyhow::{Context as _, bail};
+use serde::{Deserialize, Serialize};
+use sim_core::hash::content;
+
+use crate::file_parts::{Build, ScenarioOf};
+use crate::outcome::Outcome;
+use crate::summary::part::{InOrder, Part};
+use sim_scenario::seeds;
+use sim_text::files::place_with;
+use sim_text::paths::shown;
+use sim_text::words::hex;
+
+/// The version of the file format. Schema 1 had no checksum.
+const SCHEMA: u32 = 2;
+
+/// The size of a number in the file, of which the checksum is the last.
+const WORD: u64 = size_of::<u64>() as u64;
+
+/// A longer first line is not that of a shard.
+const LONGEST: u64 = 1 << 30;
+
+/// The ending of a shard's file.
+const ENDING: &str = "shard";
+
+/// A shard of a sweep: `3/100` is the third of a hundred.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Shard {
+    pub number: u64,
+    pub of: u64,
+}
+
+impl Shard {
+    /// The largest number of shards: each has a file.
+    const MOST: u64 = 1_000_000;
+
+    /// The seeds of this shard. Shards differ by at most one seed.
+    pub fn seeds(self, all: &Range<u64>) -> Range<u64> {
+        let length = u128::from(all.end - all.start);
+        let cut = |shards: u64| {
+            let before = length * u128::from(shards) / u128::from(self.of);
+            all.start + u64::try_from(before).expect("at most the length")
+        };
+        cut(self.number - 1)..cut(self.number)
+    }
+
+    /// The name of its file.
+    pub(crate) fn file(self) -> String {
+        format!("{}-of-{}.{ENDING}", self.number, self.of)
+    }
+}
+
+impl fmt::Display for Shard {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.number, self.of)
+    }
+}
+
+impl FromStr for Shard {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let form = || String::from("write the shard and the number of shards: 3/100");
+        let (number, of) = text.split_once('/').ok_or_else(form)?;
+        let [number, of] = [number, of].map(|text| seeds::number(text).map_err(|_| form()));
+        match (number?, of?) {
+            (_, of) if of > Self::MOST => Err(format!("the limit is {} shards", Self::MOST)),
+            (_, 0) => Err(form()),
+            (0, of) => Err(format!("the first shard is 1/{of}")),
+            (number, of) if number > of => Err(format!("the last shard is {of}/{of}")),
+            (number, of) => Ok(Self { number, of }),
+        }
+    }
+}
+
+/// The sweep of which a shard is a part. It is the same in all of its shards.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Whole {
+    pub build: Build,
+    /// A hash of the program's file, because builds of one version can differ.
+    pub program: String,
+    pub scenario: ScenarioOf,
+    /// The scenario with every override in place.
+    pub text: String,
+    pub seeds: Range<u64>,
+    /// The number of shards.
+    pub of: u64,
+    pub max_failures: usize,
+    pub remembered: usize,
+    pub coverage: bool,
+}
+
+impl Whole {
+    /// Why a shard of another sweep cannot be added to those of this one.
+    pub fn difference(&self, other: &Self, any_build: bool) -> Option<String> {
+        let (one, two) = (&self.scenario, &other.scenario);
+        let set = |overrides: &[String]| match overrides {
+            [] => String::from("no --set"),
+            _ => format!("--set {}", overrides.join(" --set ")),
+        };
+        let range = |seeds: &Range<u64>| format!("{}..{}", seeds.start, seeds.end);
+        let differ =
+            |what: &str, one: String, two: String| Some(format!("{what}: {one} and {two}"));
+        if (&one.name, &one.path) != (&two.name, &two.path) {
+            differ("their scenarios differ", one.path.clone(), two.path.clone())
+        } else if one.overrides != two.overrides {
+            differ("their scenarios differ", set(&one.overrides), set(&two.overrides))
+        } else if self.text != other.text {
+            Some(format!("{} was changed between them", one.path))
+        } else if self.seeds != other.seeds {
+            differ("their seeds differ", range(&self.seeds), range(&other.seeds))
+        } else if self.of != other.of {
+            differ("their sweeps have other shards", self.of.to_string(), other.of.to_string())
+        } else if self.build != other.build {
+            differ("their builds differ", self.build.to_string(), other.build.to_string())
+        } else if self.program != other.program && !any_build {
+            Some(format!(
+                "their builds differ: two programs call themselves {}. If both are built from the same source, \
+                 add --any-build",
+                self.build
+            ))
+        } else if (self.max_failures, self.coverage) != (other.max_failures, other.coverage) {
+            Some(String::from("they differ in --max-failures or --coverage"))
+        } else {
+            None
+        }
+    }
+}
+
+/// A hash of the file of this program; empty if it cannot be read.
+pub fn program() -> String {
+    let file = std::env::current_exe().and_then(fs::read);
+    file.map_or_else(|_| String::new(), |file| hex(content(&file)))
+}
+
+/// The first line of the file. The data of each run follows: see [`Runs`].
+#[derive(Serialize, Deserialize)]
+pub struct Header {
+    schema: u32,
+    pub shard: u64,
+    pub sweep: Whole,
+    /// The real time that it took, in milliseconds, and the number of threads.
+    pub elapsed_ms: u64,
+    pub jobs: usize,
+    pub sums: Part,
+}
+
+/// Writes the file of a shard. The data of its runs goes to a temporary file first, so that it takes no memory.
+pub struct Writer {
+    path: PathBuf,
+    runs: BufWriter<File>,
+    failed: io::Result<()>,
+}
+
+impl Writer {
+    pub fn new(folder: &Path, shard: Shard) -> anyhow::Result<Self> {
+        let create = || {
+            fs::create_dir_all(folder)?;
+            tempfile::tempfile_in(folder)
+        };
+        let runs = create().with_context(|| format!("cannot write to {}", folder.display()))?;
+        let runs = BufWriter::new(runs);
+        Ok(Self { path: folder.join(shard.file()), runs, failed: Ok(()) })
+    }
+
+    /// Adds a run; returns whether that worked. An error is returned at the end.
+    pub fn add(&mut self, outcome: &Outcome) -> bool {
+        let run = InOrder::of(outcome);
+        let terms = run.terms.iter().flatten().map(|term| term.to_bits());
+        let mut words = std::iter::once(run.fingerprint).chain(terms);
+        if self.failed.is_ok() {
+            self.failed = words.try_for_each(|word| self.runs.write_all(&word.to_le_bytes()));
+        }
+        self.works()
+    }
+
+    /// Whether all runs so far were written.
+    pub const fn works(&self) -> bool {
+        self.failed.is_ok()
+    }
+
+    /// Writes the file; returns its path.
+    pub fn finish(
+        self,
+        (shard, sweep, sums): (Shard, Whole, Part),
+        (elapsed_ms, jobs): (u64, usize),
+    ) -> anyhow::Result<PathBuf> {
+        let Self { path, runs, failed } = self;
+        let shard = shard.number;
+        let header = Header { schema: SCHEMA, shard, sweep, elapsed_ms, jobs, sums };
+        let header = serde_json::to_string(&header)?;
+        let write = |file: &mut dyn io::Write| {
+            failed?;
+            let mut runs = runs.into_inner()?;
+            runs.rewind()?;
+            let mut file = Summed { file, sum: crc32fast::Hasher::new() };
+            writeln!(file, "{header}")?;
+            io::copy(&mut runs, &mut file)?;
+            let Summed { file, sum } = file;
+            file.write_all(&u64::from(sum.finalize()).to_le_bytes())
+        };
+        place_with(&path, write).with_context(|| format!("cannot write {}", path.display()))?;
+        Ok(path)
+    }
+}
+
+/// Writes to a file, and adds up its checksum.
+struct Summed<'a> {
+    file: &'a mut dyn io::Write,
+    sum: crc32fast::Hasher,
+}
+
+impl io::Write for Summed<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        let written = self.file.write(bytes)?;
+        self.sum.update(&bytes[..written]);
+        Ok(written)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.file.flush()
+    }
+}
+
+/// All files of shards in a folder and below, in order; a file is taken as it is.
+pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
+    if !path.is_dir() {
+        return fs::metadata(path).map(|_| vec![path.into()]);
+    }
+    let mut found = Vec::new();
+    for entry in fs::read_dir(path)? {
+        let path = entry?.path();
+        // A link to a folder above would never end.
+        if path.is_dir() && !path.is_symlink() {
+            found.extend(find(&path)?);
+        } else if path.extension().is_some_and(|ending| ending == ENDING) {
+            found.push(path);
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+/// Opens the file of a shard.
+pub fn open(path: &Path) -> anyhow::Result<(Header, Runs)> {
+    let open = || {
+        let file = File::open(path)?;
+        let length = file.metadata()?.len();
+        read(file, length)
+    };
+    open().with_context(|| format!("{} is not a whole shard", shown(path)))
+}
+
+/// Whether the last number of a file is the checksum of all that is before it.
+fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
+    let Some(length) = length.checked_sub(WORD) else { return Ok(false) };
+    let mut sum = Summed { file: &mut io::sink(), sum: crc32fast::Hasher::new() };
+    io::copy(&mut (&mut *file).take(length), &mut sum)?;
+    let mut last = [0; size_of::<u64>()];
+    file.read_exact(&mut last)?;
+    file.rewind()?;
+    Ok(u64::from_le_bytes(last) == u64::from(sum.sum.finalize()))
+}
+
+fn read(mut file: File, length: u64) -> anyhow::Result<(Header, Runs)> {
+    #[derive(Deserialize)]
+    struct Version {
+        schema: u32,
+    }
+    let is_intact = has_checksum(&mut file, length)?;
+    let mut file = BufReader::new(file);
+    let mut line = Vec::new();
+    (&mut file).take(LONGEST).read_until(b'\n', &mut line)?;
+    let schema = serde_json::from_slice(&line).map(|Version { schema }| schema);
+    let checksum = match schema {
+        Ok(1) => 0,
+        _ if !is_intact => {
+            bail!("it has changed since it was written: copy it again, or run this shard again")
+        }
+        Ok(SCHEMA) => WORD,
+        Ok(schema) => bail!("it has schema {schema}, and this build reads 1 to {SCHEMA}"),
+        Err(error) => return Err(error.into()),
+    };
+    let header: Header = serde_json::from_slice(&line)?;
+    let Whole { seeds: all, of, .. } = &header.sweep;
+    let shard = format!("{}/{of}", header.shard).parse::<Shard>().map_err(anyhow::Error::msg)?;
+    if all.start > all.end {
+        bail!("its seeds are {}..{}", all.start, all.end);
+    }
+    let seeds = shard.seeds(all);
+    let (quantities, ran) = (header.sums.quantities(), header.sums.ran());
+    let words = ran.saturating_mul(1 + 2 * quantities as u64);
+    let whole = words.saturating_mul(WORD).saturating_add(line.len() as u64 + checksum);
+    if ran != seeds.end - seeds.start || length != whole {
+        bail!("a part of it is missing: copy it again");
+    }
+    Ok((header, Runs { file, quantities, left: ran }))
+}
+
+/// The data of each run, in the order of the seeds: its fingerprint, and two terms for each measured quantity, each a
+/// word of eight bytes, the lowest first.
+pub struct Runs {
+    file: BufReader<File>,
+    quantities: usize,
+    left: u64,
+}
+
+impl Runs {
+    fn word(&mut self) -> io::Result<u64> {
+        let mut word = [0; size_of::<u64>()];
+        self.file.read_exact(&mut word)?;
+        Ok(u64::from_le_bytes(word))
+    }
+
+    fn run(&mut self) -> io::Result<InOrder> {
+        let fingerprint = self.word()?;
+        let mut terms = Vec::with_capacity(self.quantities);
+        for _ in 0..self.quantities {
+            terms.push([f64::from_bits(self.word()?), f64::from_bits(self.word()?)]);
+        }
+        Ok(InOrder { fingerprint, terms })
+    }
+}
+
+impl Iterator for Runs {
+    type Item = anyhow::Result<InOrder>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        self.left = self.left.checked_sub(1)?;
+        Some(self.run().map_err(anyhow::Error::from))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn shards_cover_all_seeds_once() {
+        for (all, of) in [(7..107, 7), (0..3, 5), (5..5, 2), (0..u64::MAX, 1_000_000)] {
+            let parts = (1..=of).map(|number| Shard { number, of }.seeds(&all));
+            let end = parts.fold(all.start, |end, part| {
+                assert_eq!(part.start, end, "{all:?} in {of}");
+                part.end
+            });
+            assert_eq!(end, all.end);
+        }
+    }
+
+    #[test]
+    fn a_shard_is_written_as_a_fraction() {
+        assert_eq!("3/1_00".parse(), Ok(Shard { number: 3, of: 100 }));
+        for (wrong, why) in [
+            ("3", "write the shard and the number of shards: 3/100"),
+            ("3/", "write the shard and the number of shards: 3/100"),
+            ("0/0", "write the shard and the number of shards: 3/100"),
+            ("0/9", "the first shard is 1/9"),
+            ("10/9", "the last shard is 9/9"),
+            ("1/1000001", "the limit is 1000000 shards"),
+        ] {
+            assert_eq!(wrong.parse::<Shard>(), Err(why.into()));
+        }
+    }
+}

@@ -1,0 +1,286 @@
+//! Signals that end this process.
+//!
+//! The first one (Ctrl-C, SIGTERM, or SIGHUP when the terminal is closed) ends a sweep or a search with the results so
+//! far; the second one ends the process at once. Both name the running seeds, if these take long. Work without partial
+//! results, such as a replay, ends with the first signal. In any case the process ends within [`LAST`].
+
+use std::io::{self, Write as _};
+use std::panic::resume_unwind;
+use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Mutex, Once, OnceLock, PoisonError};
+use std::thread;
+
+use sim_core::Duration;
+
+use crate::run::stopwatch::{Stopwatch, in_seconds, real};
+use sim_text::files;
+
+/// Set when a signal asks the sweep to end.
+static STOP: AtomicBool = AtomicBool::new(false);
+
+/// The exit code that names the signal: 128 plus its number.
+static CODE: AtomicU8 = AtomicU8::new(INTERRUPTED);
+
+/// The seeds that take long, in words.
+static UNDER_WAY: Mutex<String> = Mutex::new(String::new());
+
+/// The work that the first signal ends at once, and its beginning.
+static WITHOUT_RESULT: Mutex<Option<(String, Stopwatch)>> = Mutex::new(None);
+
+/// Set when the command writes its results down.
+static CONCLUDES: AtomicBool = AtomicBool::new(false);
+
+/// How long an interrupted command waits for running seeds. Then it writes its results.
+pub const GRACE: Duration = Duration::from_secs(3);
+
+/// When the process has ended after a signal: before CI runners and containers kill it. Only the writing of results may
+/// last longer.
+const LAST: Duration = Duration::from_millis(4_500);
+
+/// A shorter wait after a signal needs no explanation.
+const SOON: Duration = Duration::from_secs(2);
+
+/// The exit code after Ctrl-C.
+pub(crate) const INTERRUPTED: u8 = 130;
+
+/// The exit code after SIGHUP.
+const HUNG_UP: u8 = 129;
+
+/// Makes signals set the returned flag instead of ending the process.
+pub fn heed() -> &'static AtomicBool {
+    static LISTENS: Once = Once::new();
+    // If another handler is installed already, it stays.
+    LISTENS.call_once(|| drop(system::listen()));
+    &STOP
+}
+
+/// Makes the first signal end the process at once, with a line that names this work: `replay of seed 3`. It has no
+/// partial result. This lasts until the returned value is dropped.
+pub fn without_result(work: String) -> WithoutResult {
+    *WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) =
+        Some((work, Stopwatch::start()));
+    heed();
+    WithoutResult
+}
+
+/// While this lives, the first signal ends the process.
+#[must_use = "the work lasts until it is dropped"]
+pub struct WithoutResult;
+
+impl Drop for WithoutResult {
+    fn drop(&mut self) {
+        *WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    }
+}
+
+/// Does a search, which heeds signals between two runs, in a thread of its own. If a run holds it up for [`GRACE`] after
+/// a signal, `leave` prints the result so far, if there is one, and the process ends.
+pub fn patiently<T: Send>(
+    search: &str,
+    work: impl FnOnce() -> T + Send,
+    leave: impl FnOnce() -> anyhow::Result<bool>,
+) -> T {
+    let (clock, mut leave) = (Stopwatch::start(), Some(leave));
+    let done = thread::scope(|threads| {
+        let (over, is_over) = mpsc::channel::<()>();
+        let work = thread::Builder::new().name("search".into()).spawn_scoped(threads, move || {
+            let _over = over;
+            work()
+        });
+        let work = work.expect("a sweep needs more threads");
+        let mut interrupted_at = None;
+        while is_over.recv_timeout(real(TICK)) == Err(RecvTimeoutError::Timeout) {
+            let now = clock.elapsed();
+            waits_for(format!("{search}, for {}", in_seconds(now)));
+            if !STOP.load(Ordering::Relaxed) {
+                continue;
+            }
+            let since: Duration = *interrupted_at.get_or_insert(now);
+            if now >= since.saturating_add(GRACE)
+                && let Some(leave) = leave.take()
+            {
+                let _writes = concludes();
+                match leave() {
+                    Ok(true) => {}
+                    Ok(false) => say_what_runs(search, clock),
+                    Err(error) => drop(writeln!(io::stderr(), "error: {error:#}")),
+                }
+                exit(exit_code());
+            }
+        }
+        work.join()
+    });
+    waits_for(String::new());
+    done.unwrap_or_else(|panic| resume_unwind(panic))
+}
+
+/// Prints what an interrupted process was doing, if it has no result.
+fn say_what_runs(work: &str, since: Stopwatch) {
+    let since = in_seconds(since.elapsed());
+    let _ =
+        writeln!(io::stderr(), "INTERRUPTED: without a result; still running: {work}, for {since}");
+}
+
+/// How often a search is looked after.
+const TICK: Duration = Duration::from_millis(100);
+
+/// Ends the process, and removes the file that another thread may be writing.
+pub fn exit(code: u8) -> ! {
+    files::remove_unfinished();
+    std::process::exit(i32::from(code))
+}
+
+/// Says that the command writes its results down, which only a second signal ends. This lasts until the returned value
+/// is dropped.
+pub fn concludes() -> Concludes {
+    CONCLUDES.store(true, Ordering::Relaxed);
+    Concludes
+}
+
+/// While this lives, the command writes its results down.
+#[must_use = "the results are written until it is dropped"]
+pub struct Concludes;
+
+impl Drop for Concludes {
+    fn drop(&mut self) {
+        CONCLUDES.store(false, Ordering::Relaxed);
+    }
+}
+
+/// Whether a signal came so long ago that no run can be waited for.
+pub(crate) fn is_late() -> bool {
+    STOP.load(Ordering::Relaxed) && FIRST.get().is_some_and(|first| first.elapsed() >= GRACE)
+}
+
+/// The exit code of a sweep that a signal ended.
+pub fn exit_code() -> u8 {
+    CODE.load(Ordering::Relaxed)
+}
+
+/// Sets the seeds that the process waits for, in words: `seed 3, for 24s`. Empty if none takes long.
+pub fn waits_for(seeds: String) {
+    *UNDER_WAY.lock().unwrap_or_else(PoisonError::into_inner) = seeds;
+}
+
+/// When the first signal came.
+static FIRST: OnceLock<Stopwatch> = OnceLock::new();
+
+/// Signals that follow each other faster are one request: `timeout` sends its signal to the process and to its group.
+const AT_ONCE: Duration = Duration::from_millis(200);
+
+/// Handles a signal that asks this process to end.
+fn asked_to_end(code: u8) {
+    let first = *FIRST.get_or_init(Stopwatch::start);
+    if STOP.swap(true, Ordering::Relaxed) {
+        // The shell and the system both say that a terminal is closed, and neither is impatient.
+        if code == HUNG_UP || first.elapsed() < AT_ONCE {
+            return;
+        }
+        let under_way = under_way(|seeds| format!("; {seeds}, was still running"));
+        let _ = writeln!(
+            io::stderr(),
+            "INTERRUPTED: twice, so it ended at once, without a result{under_way}"
+        );
+        exit(code);
+    }
+    CODE.store(code, Ordering::Relaxed);
+    if let Some((work, since)) = &*WITHOUT_RESULT.lock().unwrap_or_else(PoisonError::into_inner) {
+        say_what_runs(work, *since);
+        exit(code);
+    }
+    // Without this thread the first signal still works, but prints nothing.
+    let _ = thread::Builder::new().name("explain-wait".into()).spawn(see_it_end);
+}
+
+/// Prints what the process waits for, if it still runs after a while. If it does not end then, ends it.
+#[expect(clippy::disallowed_methods, reason = "it is about the real time that a user waits")]
+fn see_it_end() {
+    thread::sleep(real(SOON));
+    let waits_for = under_way(|seeds| format!(" ({seeds})"));
+    let _ = writeln!(
+        io::stderr(),
+        "INTERRUPTED: waiting for running seeds{waits_for}; a second signal ends it at once, without a \
+         result"
+    );
+    thread::sleep(real(Duration::from_nanos(LAST.as_nanos() - SOON.as_nanos())));
+    if !CONCLUDES.load(Ordering::Relaxed) {
+        let under_way = under_way(|seeds| format!("; still running: {seeds}"));
+        let _ = writeln!(io::stderr(), "INTERRUPTED: without a result{under_way}");
+        exit(exit_code());
+    }
+}
+
+/// A text about the seeds that take long; empty if there are none.
+fn under_way(said: impl FnOnce(&str) -> String) -> String {
+    let seeds = UNDER_WAY.lock().unwrap_or_else(PoisonError::into_inner);
+    if seeds.is_empty() { String::new() } else { said(&seeds) }
+}
+
+pub use system::a_file_too_large_is_an_error;
+
+#[cfg(unix)]
+mod system {
+    use std::io;
+    use std::sync::Arc;
+    use std::thread;
+
+    use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
+    use signal_hook::iterator::Signals;
+
+    pub(super) fn listen() -> io::Result<()> {
+        let mut signals = Signals::new([SIGINT, SIGTERM])?;
+        if !outlives_its_terminal() {
+            signals.add_signal(SIGHUP)?;
+        }
+        let wait = move || {
+            for signal in signals.forever() {
+                super::asked_to_end(128 + u8::try_from(signal).unwrap_or(0));
+            }
+        };
+        thread::Builder::new().name("signals".into()).spawn(wait).map(drop)
+    }
+
+    /// Whether the process was started to go on when its terminal is closed, with `nohup`: it ignores SIGHUP.
+    #[cfg(target_os = "linux")]
+    fn outlives_its_terminal() -> bool {
+        // proc_pid_status(5): a mask in hexadecimal, with a bit for each signal from 1 on.
+        let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+        let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+        let ignored = ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
+        ignored.is_some_and(|mask| mask >> (SIGHUP - 1) & 1 == 1)
+    }
+
+    /// The same where the process cannot see what it ignores: `nohup` leads standard error away from the terminal.
+    #[cfg(not(target_os = "linux"))]
+    fn outlives_its_terminal() -> bool {
+        !io::IsTerminal::is_terminal(&io::stderr())
+    }
+
+    /// Turns the signal for a file that is too large (`ulimit -f`) into an error of the write, which can be reported.
+    /// The signal would end the process in the middle of a file.
+    pub fn a_file_too_large_is_an_error() {
+        // `SIGXFSZ` on every Unix that Rust supports. If this fails, the signal keeps its effect.
+        const FILE_TOO_LARGE: i32 = 25;
+        let _ = signal_hook::flag::register(FILE_TOO_LARGE, Arc::default());
+    }
+}
+
+/// A browser sends no signals.
+#[cfg(target_family = "wasm")]
+mod system {
+    pub(super) fn listen() -> std::io::Result<()> {
+        Err(std::io::ErrorKind::Unsupported.into())
+    }
+
+    pub const fn a_file_too_large_is_an_error() {}
+}
+
+#[cfg(not(any(unix, target_family = "wasm")))]
+mod system {
+    pub(super) fn listen() -> Result<(), ctrlc::Error> {
+        ctrlc::set_handler(|| super::asked_to_end(super::INTERRUPTED))
+    }
+
+    pub const fn a_file_too_large_is_an_error() {}
+}

@@ -1,0 +1,64 @@
+//! Real time. Only this file reads a clock. It measures progress and speed, and never reaches a results file.
+
+use std::time::{Instant, SystemTime};
+
+use sim_core::Duration;
+
+use sim_text::durations::spent;
+use sim_text::words::grouped;
+
+/// Measures real time since its creation.
+#[derive(Clone, Copy)]
+pub struct Stopwatch(Instant);
+
+impl Stopwatch {
+    #[expect(clippy::disallowed_methods, reason = "how fast a sweep goes is about real time")]
+    pub fn start() -> Self {
+        Self(Instant::now())
+    }
+
+    pub fn elapsed(self) -> Duration {
+        Duration::from_nanos(u64::try_from(self.0.elapsed().as_nanos()).unwrap_or(u64::MAX))
+    }
+
+    /// The date and time of its creation, in UTC: `2026-01-31T23:59:59`.
+    #[expect(clippy::disallowed_methods, reason = "a report says when it was made")]
+    pub fn date(self) -> String {
+        let began =
+            SystemTime::now().checked_sub(self.0.elapsed()).unwrap_or(SystemTime::UNIX_EPOCH);
+        humantime::format_rfc3339_seconds(began).to_string().trim_end_matches('Z').into()
+    }
+}
+
+/// The simulated time per real time.
+pub fn speed_up(simulated_ns: u128, real: Duration) -> u64 {
+    u64::try_from(simulated_ns / u128::from(real.as_nanos().max(1))).unwrap_or(u64::MAX)
+}
+
+/// A count per second.
+pub fn per_second(count: u64, in_all: Duration) -> u64 {
+    let nanos = u128::from(in_all.as_nanos().max(1));
+    let rate = u128::from(count) * 1_000_000_000 / nanos;
+    u64::try_from(rate).unwrap_or(u64::MAX)
+}
+
+/// A speed for people: `120 seeds/s`, or `7 seeds/min` where a second is not enough for one.
+pub fn pace(count: u64, of: &str, in_all: Duration) -> String {
+    match per_second(count, in_all) {
+        0 => format!("{}{of}/min", grouped(per_second(count.saturating_mul(60), in_all))),
+        rate => format!("{}{of}/s", grouped(rate)),
+    }
+}
+
+/// A length of real time in whole seconds, because a digit that changes with every update cannot be read.
+pub fn in_seconds(length: Duration) -> String {
+    match length.as_nanos().div_ceil(1_000_000_000) {
+        seconds @ 0..60 => format!("{seconds}s"),
+        seconds => spent(Duration::from_nanos(seconds.saturating_mul(1_000_000_000))),
+    }
+}
+
+/// The same length as a type of the standard library.
+pub const fn real(length: Duration) -> std::time::Duration {
+    std::time::Duration::from_nanos(length.as_nanos())
+}

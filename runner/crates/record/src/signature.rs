@@ -1,0 +1,183 @@
+//! The signature of a failure: the shape of the last steps before a violation. The failures of one bug have it in
+//! common.
+//!
+//! Most of the last steps of a run have nothing to do with the violation. The signature has those that caused one
+//! another: the step that broke the property, the step that sent the message which that one handled, and so on. It
+//! consists of the kind of input of each step, and of the role of the last one. Times, names and unrelated events do
+//! not count, since they would give one bug many signatures.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use sim_core::events::{Effect, Event, Follower, Input};
+use sim_core::id::Seat;
+use sim_core::{Status, Time};
+
+use sim_text::names;
+use sim_text::words::listed;
+
+/// The common features of the failures of one bug, besides the property that they break.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Signature {
+    /// A step broke the property: the inputs of the steps that led to it, then the role and the input of that step.
+    Steps(Vec<String>),
+    /// No single step did: the roles at the end of the run, each once.
+    Roles(Vec<&'static str>),
+    /// A panic, at this place: `runner/examples/lock.rs:80`.
+    Panic(String),
+}
+
+impl fmt::Display for Signature {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Steps(steps) if steps.is_empty() => f.write_str("not reproduced by a second run"),
+            Self::Steps(steps) => write!(f, "by {}", steps.join(" > ")),
+            Self::Roles(roles) => write!(f, "with {} at the end", listed(roles)),
+            Self::Panic(place) => write!(f, "at {place}"),
+        }
+    }
+}
+
+impl Signature {
+    /// The same as part of a sentence: `caused by Election, then RequestVote, then Vote at the candidate`.
+    #[doc(hidden)]
+    pub fn in_words(&self) -> String {
+        match self {
+            Self::Steps(steps) if !steps.is_empty() => {
+                let mut steps = steps.clone();
+                if let Some((role, handled)) = self.last_step() {
+                    let last = format!("{handled} at the {role}");
+                    steps.pop();
+                    steps.push(last);
+                }
+                format!("caused by {}", steps.join(", then "))
+            }
+            other => other.to_string(),
+        }
+    }
+
+    /// The role and the input of the step that broke the property, if one did.
+    #[doc(hidden)]
+    pub fn last_step(&self) -> Option<(&str, &str)> {
+        let Self::Steps(steps) = self else { return None };
+        steps.last()?.rsplit_once(' ')
+    }
+
+    /// The roles at the end of a run, in the order of their names.
+    pub(crate) fn of_the_end(seats: impl Iterator<Item = (Status, Option<&'static str>)>) -> Self {
+        let role = |(status, role): (Status, Option<&'static str>)| match status {
+            Status::Paused => "paused",
+            _ => role.unwrap_or("down"),
+        };
+        let mut roles: Vec<&'static str> = seats.map(role).collect();
+        roles.sort_unstable();
+        roles.dedup();
+        Self::Roles(roles)
+    }
+}
+
+/// The greatest number of steps in a signature. More steps would tell more runs apart, but not more bugs.
+const STEPS: usize = 3;
+
+/// Records which step led to which.
+pub(crate) struct SignatureRecorder {
+    messages: &'static [&'static str],
+    steps: Vec<Step>,
+    /// The last step of each seat.
+    last: BTreeMap<Seat, usize>,
+    /// The step in which a seat sent a message, by the hash of its content.
+    sent: BTreeMap<(Seat, u64), usize>,
+    /// The seat whose step broke a property.
+    culprit: Option<Seat>,
+}
+
+struct Step {
+    role: &'static str,
+    handled: String,
+    led_by: Option<usize>,
+}
+
+impl SignatureRecorder {
+    pub(crate) const fn new(messages: &'static [&'static str]) -> Self {
+        Self {
+            messages,
+            steps: Vec::new(),
+            last: BTreeMap::new(),
+            sent: BTreeMap::new(),
+            culprit: None,
+        }
+    }
+
+    /// The last steps before the violation; none if the run that was followed had no violation.
+    pub(crate) fn signature(&self) -> Signature {
+        let last = self.culprit.and_then(|seat| self.last.get(&seat).copied());
+        let back = std::iter::successors(last, |step| self.steps[*step].led_by);
+        let mut steps: Vec<String> =
+            back.take(STEPS).map(|step| self.steps[step].handled.clone()).collect();
+        if let (Some(step), Some(last)) = (steps.first_mut(), last) {
+            *step = format!("{} {step}", self.steps[last].role);
+        }
+        steps.reverse();
+        Signature::Steps(steps)
+    }
+
+    fn begin(&mut self, seat: Seat, role: &'static str, input: &Input<'_>) {
+        let handled = handled(self.messages, input);
+        let led_by = match input {
+            Input::Message { from, message } => {
+                self.sent.get(&(*from, message.payload.content())).copied()
+            }
+            Input::Disk { .. } => self.last.get(&seat).copied(),
+            _ => None,
+        };
+        self.last.insert(seat, self.steps.len());
+        self.steps.push(Step { role, handled, led_by });
+    }
+}
+
+impl Follower for SignatureRecorder {
+    fn happened(&mut self, _: Time, event: &Event<'_>) {
+        match event {
+            Event::Input { seat, input, process } => self.begin(*seat, process.role, input),
+            Event::Effect { seat, effect: Effect::Send { message, .. } } => {
+                if let Some(&step) = self.last.get(seat) {
+                    self.sent.insert((*seat, message.payload.content()), step);
+                }
+            }
+            Event::Violated { violation } => self.culprit = violation.seat,
+            _ => {}
+        }
+    }
+}
+
+/// The input of a handler, in a word: a kind of message, a timer, `start`, `restart`, `request` or `sync`.
+pub(crate) fn handled(messages: &'static [&'static str], input: &Input<'_>) -> String {
+    match input {
+        Input::Start { found: None } => "start".into(),
+        Input::Start { found: Some(_) } => "restart".into(),
+        Input::Message { message, .. } => names::message(messages, message.kind).into(),
+        Input::Timer { timer } => names::timer(timer),
+        Input::Request { .. } => "request".into(),
+        Input::Disk { .. } => "sync".into(),
+        _ => unreachable!("a handler has no other input"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_signature_names_roles_and_inputs() {
+        let steps = ["Election", "follower RequestVote"].map(String::from).to_vec();
+        let shown = |signature: Signature| signature.to_string();
+        let steps = Signature::Steps(steps);
+        assert_eq!(steps.in_words(), "caused by Election, then RequestVote at the follower");
+        assert_eq!(shown(steps), "by Election > follower RequestVote");
+        assert_eq!(shown(Signature::Steps(Vec::new())), "not reproduced by a second run");
+        let (up, down) = (Status::Up, Status::Down);
+        let seats = [(up, Some("leader")), (up, Some("follower")), (down, None), (down, None)];
+        let end = Signature::of_the_end(seats.into_iter());
+        assert_eq!(shown(end), "with down, follower and leader at the end");
+    }
+}

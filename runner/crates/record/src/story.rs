@@ -1,0 +1,83 @@
+//! The story of one run: the output of `sim replay`.
+//!
+//! A story is a list of causes, each with its effects below it: a selection of the run's transcript, between an opening
+//! and the verdict. It is written after the run, because the selection depends on the end of the run.
+
+mod ending;
+mod labels;
+mod opening;
+pub(crate) mod paint;
+mod select;
+
+#[cfg(test)]
+mod tests;
+
+use std::io;
+use std::ops::Range;
+
+use crate::line::Tone;
+use crate::named_world::NamedWorld;
+use crate::outcome::{Outcome, Verdict};
+use crate::story_options::StoryOptions;
+use crate::transcript::Transcript;
+
+pub(crate) use opening::{Opening, opening};
+use paint::{Columns, Printer};
+
+/// The story of one run.
+pub(crate) struct Story<'a> {
+    pub(crate) transcript: &'a Transcript,
+    pub(crate) named: &'a NamedWorld,
+    pub(crate) options: &'a StoryOptions,
+    pub(crate) opening: Opening,
+    /// The protocol's names for its kinds of messages, in the order of their numbers. Without them, a message is of the
+    /// kind that its printed form begins with.
+    pub(crate) messages: &'static [&'static str],
+    /// The properties that the scenario expects to be violated.
+    pub(crate) lessons: &'a [&'static str],
+    /// The clients whose operations stand in the script, by their numbers. The plot shows these.
+    pub(crate) scripted: Range<u32>,
+}
+
+impl Story<'_> {
+    /// Writes the story: its opening, the selected lines, and its ending.
+    pub(crate) fn tell(&self, outcome: &Outcome, out: &mut dyn io::Write) -> io::Result<()> {
+        let printer = Printer { color: self.options.color, width: self.options.width.max(40) };
+        let violation = match &outcome.verdict {
+            Verdict::Violated(violation) => Some(violation),
+            Verdict::Passed | Verdict::Inconclusive { .. } => None,
+        };
+        if violation.is_none() && self.options.around_violation.is_some() {
+            printer.paragraph(out, "(no violation in this run)", Tone::Dim)?;
+            return ending::write(self, outcome, &printer, out);
+        }
+        let mut opening = self.opening.told(self.transcript.ended, violation.is_some());
+        if self.has_further_clients() {
+            opening.insert(
+                1,
+                "further clients send the requests that arrive while these are busy".into(),
+            );
+        }
+        for line in opening {
+            printer.paragraph(out, &line, Tone::Plain)?;
+        }
+        let columns = Columns::of(&self.transcript.blocks, self.named, printer.width);
+        printer.legend(out, &columns)?;
+        if self.transcript.forgotten > 0 {
+            let gone = format!(
+                "(the first {} lines are not kept: select a part with --from and --until)",
+                self.transcript.forgotten
+            );
+            printer.paragraph(out, &gone, Tone::Dim)?;
+        }
+        select::selection(self, violation).write(self, &printer, &columns, out)?;
+        ending::write(self, outcome, &printer, out)
+    }
+
+    /// Whether an open load needed more clients than the scenario has.
+    fn has_further_clients(&self) -> bool {
+        let known = self.named.world.clients.count.max(self.scripted.end);
+        let lines = self.transcript.blocks.iter().flat_map(|block| &block.lines);
+        known > 0 && lines.filter_map(|line| line.request).any(|request| request.client.0 >= known)
+    }
+}

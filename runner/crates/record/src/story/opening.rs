@@ -1,0 +1,184 @@
+//! The opening of a story: the nodes and clients, and the world that the seed drew.
+
+use sim_core::chance::Chance;
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::trap::{Blow, Trigger};
+use sim_core::world::{Pace, World};
+use sim_core::{Duration, Seat, Time};
+
+use crate::named_world::NamedWorld;
+use crate::words;
+use sim_text::words::{many, share};
+use sim_text::{durations, suggest};
+
+/// The beginning of a story, with the facts that are known before the first event.
+pub(crate) struct Opening {
+    lines: Vec<String>,
+    /// The faults that the seed planned, in order of time.
+    faults: Vec<(Time, String)>,
+}
+
+/// More faults are only counted: the story tells each when it begins.
+const SHOWN: usize = 12;
+
+impl Opening {
+    /// The opening of a run that ended at this time. A fault after that time never began.
+    pub(super) fn told(&self, ended: Time, is_violated: bool) -> Vec<String> {
+        let begun = self.faults.iter().take_while(|(at, _)| *at <= ended).count();
+        let mut lines = self.lines.clone();
+        lines.extend(self.faults[..begun.min(SHOWN)].iter().map(|(_, line)| line.clone()));
+        let count = |faults: usize, of: &str| {
+            (faults > 0).then(|| format!("  {}", many(faults as u64, of)))
+        };
+        let rest = count(begun.saturating_sub(SHOWN), "more fault");
+        lines.extend(rest.map(|rest| format!("{rest} in this run, told below")));
+        let after = if is_violated { "the violation" } else { "the end of the run" };
+        let never = count(self.faults.len() - begun, "more fault");
+        lines.extend(never.map(|never| format!("{never} planned after {after}")));
+        lines.push(String::new());
+        lines
+    }
+}
+
+/// The seed, the nodes and the clients; and the world, if the seed drew its own.
+pub(crate) fn opening(
+    seed: u64,
+    named: &NamedWorld,
+    base: &World,
+    (constants, operations): (&str, &[&str]),
+) -> Opening {
+    let world = &named.world;
+    let clients = match world.clients.count {
+        0 => String::new(),
+        1 => " and 1 client".into(),
+        count => format!(" and {count} clients"),
+    };
+    let lasting = durations::length(world.end.since(Time::ZERO));
+    let lines = vec![format!("seed {seed}: {}{clients}, for {lasting}", named.introduction())];
+    let mut opening = Opening { lines, faults: Vec::new() };
+    if differs(world, base) || !constants.is_empty() {
+        let asked = operations.iter().zip(&world.clients.mix).filter(|(_, weight)| **weight > 0);
+        let asked = (world.clients.mix != base.clients.mix)
+            .then(|| suggest::list(asked.map(|(name, _)| *name), "and"));
+        opening.lines.extend(drawn(named, constants, asked.as_deref()));
+        opening.faults = faults(named);
+    }
+    opening
+}
+
+fn differs(world: &World, base: &World) -> bool {
+    let clocks = |world: &World| (world.clocks.skew, world.clocks.drift_ppm);
+    world.nodes != base.nodes
+        || world.network.link != base.network.link
+        || world.disk != base.disk
+        || clocks(world) != clocks(base)
+        || world.faults != base.faults
+        || world.traps != base.traps
+        || (world.core != base.core || world.safety_only)
+        || (world.clients.keys, world.clients.pace) != (base.clients.keys, base.clients.pace)
+        || world.clients.mix != base.clients.mix
+}
+
+/// The world that the seed drew. `asked` has the operations of the clients, unless they have all of them.
+fn drawn(named: &NamedWorld, constants: &str, asked: Option<&str>) -> Vec<String> {
+    let world = &named.world;
+    let mut lines = vec![
+        String::new(),
+        "this seed drew".into(),
+        format!("  nodes   {}", world.nodes),
+        format!("  links   {}", words::travel(&world.network.link)),
+        format!("  disks   {}", disks(world)),
+    ];
+    lines.extend((!constants.is_empty()).then(|| format!("  config  {constants}")));
+    lines.extend(clocks(world).map(|clocks| format!("  clocks  {clocks}")));
+    lines.extend(clients(world, asked).map(|clients| format!("  clients {clients}")));
+    lines.extend(traps(named));
+    lines.extend(calm(named));
+    lines.extend(world.faults.is_empty().then(|| "  no faults".into()));
+    lines
+}
+
+/// The planned faults, each with the time at which it begins.
+fn faults(named: &NamedWorld) -> Vec<(Time, String)> {
+    let world = &named.world;
+    let times = world.faults.iter().map(|fault| (fault, fault.at.to_string()));
+    let times: Vec<(&Fault, String)> = times.collect();
+    let column = times.iter().map(|(_, at)| at.len()).max().unwrap_or(0);
+    let told = times.into_iter().map(|(fault, at)| {
+        let what = words::fault_begins(named, &fault.kind);
+        let until = match fault.until {
+            Some(until) => format!(", until {until}"),
+            None if matches!(fault.kind, FaultKind::Heal) => String::new(),
+            None if fault.kind.has_an_end() => ", for ever".into(),
+            None => String::new(),
+        };
+        (fault.at, format!("  {at:>column$}  {what}{until}"))
+    });
+    let mut told: Vec<(Time, String)> = told.collect();
+    told.sort_by_key(|(at, _)| *at);
+    told
+}
+
+fn clients(world: &World, asked: Option<&str>) -> Option<String> {
+    let Pace::Closed { think } = world.clients.pace else { return None };
+    let keys = world.clients.keys;
+    (world.clients.count > 0).then(|| {
+        let asked = asked.map_or_else(String::new, |asked| format!(", {asked}"));
+        format!("think time {}{asked}, {}", durations::delay(think), many(keys.into(), "key"))
+    })
+}
+
+/// The traps that wait for a role or a point.
+fn traps(named: &NamedWorld) -> impl Iterator<Item = String> + '_ {
+    named.world.traps.iter().filter_map(|trap| {
+        let moment = match &trap.when {
+            Trigger::Role(role) => format!("becomes {role}"),
+            Trigger::Reached(point) => format!("reaches {point}"),
+            _ => return None,
+        };
+        let blow = match &trap.blow {
+            Blow::Fault(kind) => {
+                format!(
+                    "{} after {}",
+                    words::fault_begins(named, kind),
+                    durations::delay(trap.after)
+                )
+            }
+            _ => "crash it within that step".into(),
+        };
+        let share = (trap.chance != Chance::ALWAYS)
+            .then(|| format!(", in {} of the cases", share(trap.chance)));
+        Some(format!("  trap    when a node {moment}: {blow}{}", share.unwrap_or_default()))
+    })
+}
+
+fn calm(named: &NamedWorld) -> Option<String> {
+    let world = &named.world;
+    if world.safety_only {
+        return Some(
+            "  calm    only safety is judged: more faults than the protocol tolerates".into(),
+        );
+    }
+    let seats: Vec<Seat> = world.core.iter().map(|node| Seat(node.0)).collect();
+    (!seats.is_empty())
+        .then(|| format!("  calm    {} must make progress alone", named.seats(&seats)))
+}
+
+fn disks(world: &World) -> String {
+    let disk = &world.disk;
+    let torn =
+        (!disk.torn_write.is_never()).then(|| format!(", torn writes {}", share(disk.torn_write)));
+    let kept = (disk.lose_unsynced != Chance::ALWAYS)
+        .then(|| format!(", unsynced lost {}", share(disk.lose_unsynced)));
+    let fsync = durations::delay(disk.fsync);
+    format!("fsync {fsync}{}{}", kept.unwrap_or_default(), torn.unwrap_or_default())
+}
+
+fn clocks(world: &World) -> Option<String> {
+    let (_, skew) = world.clocks.skew;
+    let (_, drift) = world.clocks.drift_ppm;
+    let skew = (skew != Duration::ZERO).then(|| format!("up to {} off", durations::length(skew)));
+    let drift = (drift > 0).then(|| format!("drifting up to {drift}ppm"));
+    let both: Vec<String> = [skew, drift].into_iter().flatten().collect();
+    (!both.is_empty()).then(|| both.join(", "))
+}

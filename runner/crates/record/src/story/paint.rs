@@ -1,0 +1,404 @@
+//! The look of a story: fixed columns, wrapped lines, and a meaning for each colour.
+
+use std::collections::{BTreeSet, VecDeque};
+use std::io;
+
+use anstyle::{AnsiColor, Style};
+use sim_core::world::Endpoint;
+use sim_core::{Seat, Time};
+
+use super::labels::Labels;
+use crate::line::{Line, NetworkFault, Sort, Tone};
+use crate::named_world::NamedWorld;
+use crate::transcript::Block;
+
+/// The colour of a tone.
+const fn style(tone: Tone) -> Style {
+    match tone {
+        Tone::Plain => Style::new(),
+        Tone::Dim => Style::new().dimmed(),
+        Tone::Strong => Style::new().bold(),
+        Tone::Milestone => AnsiColor::Cyan.on_default(),
+        Tone::Fault => AnsiColor::Yellow.on_default(),
+        Tone::Good => AnsiColor::Green.on_default(),
+        Tone::Doubt => AnsiColor::Magenta.on_default(),
+        Tone::Violation => AnsiColor::Red.on_default().bold(),
+    }
+}
+
+/// Where the columns are: time, who, what, and the text.
+pub(super) struct Columns {
+    time: usize,
+    who: usize,
+    op: usize,
+    labels: Labels,
+}
+
+impl Columns {
+    /// Columns that are wide enough for the whole story, whichever part of it is told.
+    pub(super) fn of(blocks: &VecDeque<Block>, named: &NamedWorld, width: usize) -> Self {
+        let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
+        // The name of each, and the width of its role.
+        let actors = actors
+            .into_iter()
+            .map(|(actor, role)| (name(named, actor), usize::from(!role.is_empty()) + chars(role)));
+        let actors: Vec<(String, usize)> = actors.collect();
+        let (widest_who, widest_op) = (width / 4, width / 6);
+        let seats = (0..named.world.seats()).map(|seat| named.seat(Seat(seat)));
+        let names: BTreeSet<String> =
+            seats.chain(actors.iter().map(|(name, _)| name.clone())).collect();
+        let longest = names.iter().map(|name| chars(name)).max().unwrap_or(0);
+        let is_wide = actors.iter().any(|(name, role)| chars(name) + role > widest_who);
+        let labels = if is_wide || longest + SIGN > widest_op {
+            let roles = actors.iter().map(|(_, role)| *role).max().unwrap_or(0);
+            Labels::of(names, widest_who.saturating_sub(roles).min(widest_op - SIGN))
+        } else {
+            Labels::default()
+        };
+        let who = actors.iter().map(|(name, role)| chars(labels.get(name)) + role);
+        let who = who.max().unwrap_or(0).max(NARROWEST).min(widest_who);
+        let lines = blocks.iter().filter(|block| !block.is_banner()).flat_map(|block| &block.lines);
+        let op = lines.map(|line| chars(&labels.in_op(&line.op))).max().unwrap_or(0);
+        // A list of receivers may be cut, but a single name is shown as a whole.
+        let one = if longest > 0 { labels.longest().unwrap_or(longest) + SIGN } else { 0 };
+        Self {
+            time: chars(&named.world.end.to_string()).max("time".len()),
+            who,
+            op: op.max(NARROWEST).min(one.max(width / 8)),
+            labels,
+        }
+    }
+
+    const fn text(&self) -> usize {
+        self.time + self.who + self.op + 3 * GAP
+    }
+}
+
+/// The gap between two columns.
+const GAP: usize = 2;
+/// The length of an arrow before a name.
+const SIGN: usize = 3;
+/// The smallest width of a column, so that short stories look alike.
+const NARROWEST: usize = 8;
+/// The beginning of a line across the page.
+const RULE: &str = "─────";
+
+/// The title of the last column, which explains the arrows.
+const SIGNS: &str = "what (<- -> nodes, <= => clients, * others)";
+
+/// The meaning of the colours.
+const MEANINGS: [(Tone, &str); 6] = [
+    (Tone::Milestone, "milestone"),
+    (Tone::Fault, "fault"),
+    (Tone::Good, "answered"),
+    (Tone::Doubt, "not answered"),
+    (Tone::Violation, "violated"),
+    (Tone::Dim, "detail"),
+];
+
+/// Writes the lines of a story.
+pub(super) struct Printer {
+    pub(super) color: bool,
+    pub(super) width: usize,
+}
+
+/// Pieces of a line, each in its tone.
+type Pieces = Vec<(String, Tone)>;
+
+impl Printer {
+    /// The titles of the columns, and the meaning of the colours.
+    pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &Columns) -> io::Result<()> {
+        let Columns { time, who, op, .. } = *columns;
+        let title = format!("{:>time$}  {:who$}  {:op$}  {SIGNS}", "time", "who", "from/to");
+        self.pieces(out, vec![(fit(&title, self.width), Tone::Dim)])?;
+        if self.color {
+            let mut tones = vec![(" ".repeat(time + GAP), Tone::Plain)];
+            for (tone, meaning) in MEANINGS {
+                tones.push((meaning.into(), tone));
+                tones.push((" ".repeat(GAP), Tone::Plain));
+            }
+            self.pieces(out, tones)?;
+        }
+        writeln!(out)
+    }
+
+    /// A cause, with those of its effects that are selected.
+    pub(super) fn block(
+        &self,
+        out: &mut dyn io::Write,
+        named: &NamedWorld,
+        columns: &Columns,
+        block: &Block,
+        wanted: impl Fn(usize) -> bool,
+    ) -> io::Result<()> {
+        let mut lines = block.lines.iter().enumerate();
+        if block.is_banner()
+            && let Some((_, line)) = lines.next()
+        {
+            self.banner(out, block.time, line)?;
+        }
+        let lines = lines.filter(|(place, _)| wanted(*place)).map(|(_, line)| line);
+        for (told, line) in lines.enumerate() {
+            let is_first = told == 0 && !block.is_banner();
+            let head = if is_first { self.head(named, columns, block, line) } else { Vec::new() };
+            self.line(out, named, columns, head, line)?;
+        }
+        Ok(())
+    }
+
+    /// The state of a process, and its changes.
+    pub(super) fn state(
+        &self,
+        out: &mut dyn io::Write,
+        named: &NamedWorld,
+        columns: &Columns,
+        before: &[String],
+        changes: &[String],
+    ) -> io::Result<()> {
+        for (op, lines) in [("state", before), ("changed", changes)] {
+            for (place, text) in lines.iter().enumerate() {
+                let op = if place == 0 { op } else { "" };
+                let line = Line::new(op, named.names.rename(text), Sort::State, Tone::Plain);
+                self.line(out, named, columns, Vec::new(), &line)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// A line that stands for omitted events.
+    pub(super) fn gap(
+        &self,
+        out: &mut dyn io::Write,
+        columns: &Columns,
+        left_out: &str,
+    ) -> io::Result<()> {
+        let text = format!("{:>time$}  {left_out}", "⋮", time = columns.time);
+        self.pieces(out, vec![(text, Tone::Dim)])
+    }
+
+    /// A paragraph as wide as the page.
+    pub(super) fn paragraph(
+        &self,
+        out: &mut dyn io::Write,
+        text: &str,
+        tone: Tone,
+    ) -> io::Result<()> {
+        if chars(text) <= self.width {
+            return self.pieces(out, vec![(text.into(), tone)]);
+        }
+        let indent = text.chars().take_while(|letter| *letter == ' ').count().min(self.width / 2);
+        let hang = if indent == 0 { 0 } else { GAP };
+        for row in wrap(&[(text.into(), tone)], self.width - indent, hang) {
+            self.indented(out, indent, row)?;
+        }
+        Ok(())
+    }
+
+    /// A heavy line across the page, with a title if there is one.
+    pub(super) fn heavy(&self, out: &mut dyn io::Write, title: &str) -> io::Result<()> {
+        let text = if title.is_empty() { String::new() } else { format!("━━ {title} ") };
+        let fill = "━".repeat(self.width.saturating_sub(chars(&text)));
+        self.pieces(out, vec![(text + &fill, Tone::Violation)])
+    }
+
+    fn banner(&self, out: &mut dyn io::Write, time: Time, line: &Line) -> io::Result<()> {
+        let mut text = vec![(format!("{time} "), line.tone)];
+        if !line.op.is_empty() {
+            text.push((line.op.clone(), line.tone));
+        }
+        text.push((line.text.clone(), line.tone));
+        let room = self.width - 2 * (chars(RULE) + 1);
+        for (place, mut row) in wrap(&text, room, 0).into_iter().enumerate() {
+            let rule = if place == 0 { format!("{RULE} ") } else { " ".repeat(chars(RULE) + 1) };
+            row.insert(0, (rule, line.tone));
+            if place == 0 {
+                let used: usize = row.iter().map(|(piece, _)| chars(piece)).sum();
+                let fill = "─".repeat(self.width.saturating_sub(used + 1));
+                row.push((format!(" {fill}"), line.tone));
+            }
+            self.pieces(out, row)?;
+        }
+        Ok(())
+    }
+
+    /// The time, and the node or client with its role.
+    fn head(&self, named: &NamedWorld, columns: &Columns, block: &Block, line: &Line) -> Pieces {
+        let time = format!("{:>width$}  ", block.time.to_string(), width = columns.time);
+        let role = match block.role {
+            "" => String::new(),
+            role => format!(" {role}"),
+        };
+        let who =
+            fit(&format!("{}{role}", columns.labels.get(&name(named, block.actor))), columns.who);
+        let pad = " ".repeat(columns.who - chars(&who) + GAP);
+        let tone = if line.tone == Tone::Dim { Tone::Dim } else { Tone::Strong };
+        vec![(time, Tone::Dim), (who, tone), (pad, Tone::Plain)]
+    }
+
+    fn line(
+        &self,
+        out: &mut dyn io::Write,
+        named: &NamedWorld,
+        columns: &Columns,
+        head: Pieces,
+        line: &Line,
+    ) -> io::Result<()> {
+        let mut first = head;
+        if first.is_empty() {
+            first.push((" ".repeat(columns.time + columns.who + 2 * GAP), Tone::Plain));
+        }
+        let (op, receivers) = columns.labels.in_column(&line.op, columns.op);
+        let op = fit(&op, columns.op);
+        let pad = " ".repeat(columns.op - chars(&op) + GAP);
+        first.extend([(op, line.tone), (pad, Tone::Plain)]);
+        let to = receivers.map(|names| format!("to {names}: ")).unwrap_or_default();
+        let mut text = vec![(to + &line.text, line.tone)];
+        text.extend(fates(named, line).map(|fates| (fates, Tone::Fault)));
+        let room = self.width.saturating_sub(columns.text()).max(16);
+        for (place, row) in wrap(&text, room, GAP).into_iter().enumerate() {
+            if place == 0 {
+                first.extend(row);
+                self.pieces(out, std::mem::take(&mut first))?;
+            } else {
+                self.indented(out, columns.text(), row)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn indented(&self, out: &mut dyn io::Write, by: usize, mut row: Pieces) -> io::Result<()> {
+        row.insert(0, (" ".repeat(by), Tone::Plain));
+        self.pieces(out, row)
+    }
+
+    /// One line, without blanks at its end.
+    fn pieces(&self, out: &mut dyn io::Write, mut row: Pieces) -> io::Result<()> {
+        while let Some((last, _)) = row.last_mut() {
+            last.truncate(last.trim_end().len());
+            if !last.is_empty() {
+                break;
+            }
+            row.pop();
+        }
+        for (text, tone) in row {
+            let style = style(tone);
+            if self.color && tone != Tone::Plain {
+                write!(out, "{}{text}{}", style.render(), style.render_reset())?;
+            } else {
+                write!(out, "{text}")?;
+            }
+        }
+        writeln!(out)
+    }
+}
+
+/// The name of the node or client that acts; empty for a fault.
+fn name(named: &NamedWorld, actor: Option<Endpoint>) -> String {
+    actor.map(|actor| named.endpoint(actor)).unwrap_or_default()
+}
+
+/// The faults that the network imposes on a message: `(lost)`, `(B,C cut, D lost)`.
+fn fates(named: &NamedWorld, line: &Line) -> Option<String> {
+    let (_, first) = line.fates.first()?;
+    let alike = line.fates.iter().all(|(_, fault)| fault == first);
+    let word = first.word();
+    Some(match (line.receivers, line.fates.len()) {
+        (1, _) => format!("({word})"),
+        (all, faulty) if all == faulty && alike => format!("(all {word})"),
+        _ => {
+            let with = |fault: NetworkFault| {
+                let ends = line.fates.iter().filter(|fate| fate.1 == fault).map(|fate| fate.0);
+                let ends: Vec<Endpoint> = ends.collect();
+                (!ends.is_empty()).then(|| format!("{} {}", named.group(&ends), fault.word()))
+            };
+            let each = [NetworkFault::Lost, NetworkFault::Cut, NetworkFault::Twice]
+                .into_iter()
+                .filter_map(with);
+            format!("({})", each.collect::<Vec<_>>().join(", "))
+        }
+    })
+}
+
+/// Breaks text between words into rows of a width; rows after the first are indented.
+fn wrap(text: &[(String, Tone)], width: usize, indent: usize) -> Vec<Pieces> {
+    let mut rows = Rows { rows: vec![Vec::new()], used: 0, fresh: true };
+    for (piece, tone) in text {
+        if rows.used + usize::from(!rows.fresh) + chars(piece) <= width {
+            // A piece that fits keeps its blanks.
+            rows.push(piece, *tone);
+            continue;
+        }
+        for mut word in piece.split(' ') {
+            if word.is_empty() {
+                rows.blank();
+                continue;
+            }
+            if !rows.fresh && rows.used + 1 + chars(word) > width {
+                rows.next(indent);
+            }
+            // A word that is longer than a row is broken at its end.
+            while chars(word) > width.saturating_sub(rows.used) {
+                let left = width.saturating_sub(rows.used).max(1);
+                let end = word.char_indices().nth(left).map_or(word.len(), |(end, _)| end);
+                rows.push(&word[..end], *tone);
+                word = &word[end..];
+                rows.next(indent);
+            }
+            rows.push(word, *tone);
+        }
+    }
+    rows.rows
+}
+
+struct Rows {
+    rows: Vec<Pieces>,
+    /// How much of the last row is used, and whether it has nothing but its indentation.
+    used: usize,
+    fresh: bool,
+}
+
+impl Rows {
+    fn next(&mut self, indent: usize) {
+        self.rows.push(vec![(" ".repeat(indent), Tone::Plain)]);
+        self.used = indent;
+        self.fresh = true;
+    }
+
+    /// One more blank between two words, if both are in the same row.
+    fn blank(&mut self) {
+        if !self.fresh
+            && let Some((piece, _)) = self.rows.last_mut().and_then(|row| row.last_mut())
+        {
+            piece.push(' ');
+            self.used += 1;
+        }
+    }
+
+    fn push(&mut self, text: &str, tone: Tone) {
+        if text.is_empty() {
+            return;
+        }
+        let text = if self.fresh { text.into() } else { format!(" {text}") };
+        self.used += chars(&text);
+        self.fresh = false;
+        match self.rows.last_mut() {
+            Some(row) => match row.last_mut() {
+                Some((piece, same)) if *same == tone => piece.push_str(&text),
+                _ => row.push((text, tone)),
+            },
+            None => self.rows.push(vec![(text, tone)]),
+        }
+    }
+}
+
+/// The text, cut to this width.
+fn fit(text: &str, width: usize) -> String {
+    if chars(text) <= width {
+        return text.into();
+    }
+    text.chars().take(width.saturating_sub(1)).chain(['…']).collect()
+}
+
+fn chars(text: &str) -> usize {
+    text.chars().count()
+}

@@ -1,0 +1,298 @@
+//! The selection: the part of a story that is told.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::io;
+
+use sim_core::check::Violation;
+use sim_core::world::Endpoint;
+use sim_core::{RequestId, Time};
+
+use super::Story;
+use super::paint::{Columns, Printer};
+use crate::blamed::operations_in;
+use crate::line::{Line, Sort, Tone};
+use crate::transcript::Block;
+use sim_text::words::{grouped, many};
+
+/// The number of blocks before a violation that are told if nothing is selected.
+const LAST_BLOCKS: usize = 60;
+/// The number of earlier faults that are told with them.
+const LAST_FAULTS: usize = 12;
+/// The number of blocks of a plot that are told if nothing is selected.
+const FIRST_OF_PLOT: usize = 80;
+/// A plot shows each time that a point was reached if there are at most this many, and otherwise only the first.
+const RARELY: u32 = 3;
+/// The smallest number of omitted events that a plot mentions.
+const MANY: u64 = 100;
+
+/// The part of a story that is told.
+pub(super) struct Selection {
+    /// By block.
+    parts: Vec<Part>,
+    gaps: Gaps,
+    /// Whether the end of a long plot is left out.
+    is_cut: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+enum Part {
+    Hidden,
+    /// These lines of the block.
+    Lines(Vec<usize>),
+    All,
+}
+
+/// Whether the story mentions omitted events.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Gaps {
+    /// It does not: the user selected a part.
+    Untold,
+    /// It mentions all of them.
+    Told,
+    /// It mentions them where they are many.
+    OfManyEvents,
+}
+
+/// The part of a story that the options select.
+pub(super) fn selection(story: &Story<'_>, violation: Option<&Violation>) -> Selection {
+    let options = story.options;
+    let mut parts = asked_for(story);
+    if options.plot || options.is_default() && violation.is_none() {
+        plot(story, &mut parts);
+        let most = if options.plot { usize::MAX } else { FIRST_OF_PLOT };
+        let cut = (0..parts.len()).filter(|place| parts[*place] != Part::Hidden).nth(most);
+        parts.iter_mut().skip(cut.unwrap_or(usize::MAX)).for_each(|part| *part = Part::Hidden);
+        return Selection { parts, gaps: Gaps::OfManyEvents, is_cut: cut.is_some() };
+    }
+    let Some(violation) = violation.filter(|_| !options.everything) else {
+        return Selection { parts, gaps: Gaps::Untold, is_cut: false };
+    };
+    let turn = turn(&story.transcript.blocks, violation);
+    if let Some(window) = options.around_violation {
+        let last =
+            story.transcript.blocks.get(turn.saturating_sub(1)).map_or(violation.time, |b| b.time);
+        let begins = Time::from_nanos(last.as_nanos().saturating_sub(window.as_nanos()));
+        let early = |block: &Block| block.time < begins;
+        let parts = parts.iter_mut().zip(&story.transcript.blocks);
+        parts.filter(|(_, block)| early(block)).for_each(|(part, _)| *part = Part::Hidden);
+    } else if options.is_default() {
+        parts = most_telling(&story.transcript.blocks, turn, &operations_in(&violation.message));
+    } else {
+        return Selection { parts, gaps: Gaps::Untold, is_cut: false };
+    }
+    Selection { parts, gaps: Gaps::Told, is_cut: false }
+}
+
+/// The blocks that involve the selected nodes and are of the selected kinds.
+fn asked_for(story: &Story<'_>) -> Vec<Part> {
+    let options = story.options;
+    let nodes = options.nodes.iter();
+    let nodes: Vec<Endpoint> = nodes.flat_map(|name| story.named.ends_called(name)).collect();
+    let part = |block: &Block| {
+        let involves = |end| block.involved.contains(end);
+        let by_node = options.nodes.is_empty() || block.is_banner() || nodes.iter().any(involves);
+        if !by_node {
+            return Part::Hidden;
+        }
+        if options.kinds.is_empty() || is_wanted(story, &block.lines[0]) {
+            return Part::All;
+        }
+        let mut lines = lines_of(block, |line| is_wanted(story, line) || line.always_stays());
+        if lines.is_empty() {
+            return Part::Hidden;
+        }
+        if lines[0] != 0 {
+            lines.insert(0, 0);
+        }
+        Part::Lines(lines)
+    };
+    story.transcript.blocks.iter().map(part).collect()
+}
+
+/// Reduces the selection to milestones.
+fn plot(story: &Story<'_>, parts: &mut [Part]) {
+    let mut times: BTreeMap<&str, u32> = BTreeMap::new();
+    let lines = story.transcript.blocks.iter().flat_map(|block| &block.lines);
+    for line in lines.filter(|line| line.sort == Sort::Reached) {
+        *times.entry(&line.text).or_default() += 1;
+    }
+    let mut known = BTreeSet::new();
+    let mut turns = |line: &Line| match line.sort {
+        Sort::Fault => line.tone != Tone::Dim,
+        Sort::Role | Sort::Violation => true,
+        Sort::Note => !line.is_detail,
+        Sort::Reached => known.insert(line.text.clone()) || times[line.text.as_str()] <= RARELY,
+        Sort::Operation => line.request.is_some_and(|id| story.scripted.contains(&id.client.0)),
+        Sort::Message(_) | Sort::Client | Sort::Timer | Sort::Disk | Sort::Start | Sort::State => {
+            false
+        }
+    };
+    for (part, block) in parts.iter_mut().zip(&story.transcript.blocks) {
+        let lines = lines_of(block, &mut turns);
+        *part = match part {
+            Part::All if !lines.is_empty() => Part::Lines(lines),
+            _ => Part::Hidden,
+        };
+    }
+}
+
+fn lines_of(block: &Block, mut wanted: impl FnMut(&Line) -> bool) -> Vec<usize> {
+    let lines = block.lines.iter().enumerate();
+    lines.filter(|(_, line)| wanted(line)).map(|(place, _)| place).collect()
+}
+
+impl Selection {
+    /// Writes the selected part, with the number of omitted events.
+    pub(super) fn write(
+        &self,
+        story: &Story<'_>,
+        printer: &Printer,
+        columns: &Columns,
+        out: &mut dyn io::Write,
+    ) -> io::Result<()> {
+        let mut hidden = Hidden::default();
+        let mut known = BTreeSet::new();
+        let mut told = false;
+        for (block, part) in story.transcript.blocks.iter().zip(&self.parts) {
+            let wanted = |place: usize| match part {
+                Part::Hidden => false,
+                Part::Lines(lines) => lines.contains(&place),
+                Part::All => true,
+            };
+            if *part == Part::Hidden {
+                hidden.add(block);
+                continue;
+            }
+            if hidden.is_worth_telling(self.gaps) {
+                printer.gap(out, columns, &hidden.words(self.gaps))?;
+            }
+            if self.gaps != Gaps::OfManyEvents || hidden.is_worth_telling(self.gaps) {
+                hidden = Hidden::default();
+            }
+            told = true;
+            printer.block(out, story.named, columns, block, wanted)?;
+            if let Some(change) = &block.state {
+                // At first the whole state, later only its changes.
+                let is_new = block.actor.is_some_and(|actor| known.insert(actor));
+                let before = if is_new { change.all_before() } else { Vec::new() };
+                printer.state(out, story.named, columns, &before, &change.lines())?;
+            }
+        }
+        if hidden.is_worth_telling(self.gaps) {
+            printer.gap(out, columns, &hidden.words(self.gaps))?;
+        }
+        if self.is_cut {
+            printer.paragraph(out, "(the plot goes on: --plot tells all of it)", Tone::Dim)?;
+        }
+        if !told {
+            printer.paragraph(out, "(no event of this run matches the selection)", Tone::Dim)?;
+        }
+        writeln!(out)
+    }
+}
+
+/// The omitted events between two that are told.
+#[derive(Default)]
+struct Hidden {
+    events: u64,
+    /// The number of the last of them, from one. An event may have several blocks.
+    last: u64,
+    /// Operations that ended in them.
+    answered: u64,
+    unanswered: u64,
+}
+
+impl Hidden {
+    fn add(&mut self, block: &Block) {
+        self.events += u64::from(block.event != self.last);
+        self.last = block.event;
+        for line in block.lines.iter().filter(|line| line.sort == Sort::Operation) {
+            self.answered += u64::from(line.tone == Tone::Good);
+            self.unanswered += u64::from(line.tone == Tone::Doubt);
+        }
+    }
+
+    fn is_worth_telling(&self, gaps: Gaps) -> bool {
+        match gaps {
+            Gaps::Untold => false,
+            Gaps::Told => self.events > 0,
+            Gaps::OfManyEvents => self.events >= MANY,
+        }
+    }
+
+    fn words(&self, gaps: Gaps) -> String {
+        let events = many(self.events, "event");
+        let (answered, unanswered) = (self.answered, self.unanswered);
+        match (gaps, answered, unanswered) {
+            (Gaps::Untold | Gaps::Told, ..) | (_, 0, 0) => events,
+            (_, answered, 0) => format!("{events}, {} answered", many(answered, "operation")),
+            (_, 0, not) => format!("{events}, {} not answered", many(not, "operation")),
+            (_, answered, not) => {
+                format!("{events}, {} answered, {} not", many(answered, "operation"), grouped(not))
+            }
+        }
+    }
+}
+
+fn is_wanted(story: &Story<'_>, line: &Line) -> bool {
+    let kinds = story.options.kinds.iter();
+    kinds.into_iter().any(|kind| line.is_of_kind(kind, story.messages))
+}
+
+/// The number of blocks up to the violation. A history is judged after the run, and is wrong from the moment when the
+/// last operation that the violation names ended.
+fn turn(blocks: &VecDeque<Block>, violation: &Violation) -> usize {
+    let seen = |line: &Line| line.sort == Sort::Violation;
+    if blocks.back().is_some_and(|block| block.lines.iter().any(seen)) {
+        return blocks.len();
+    }
+    let named = operations_in(&violation.message);
+    blocks.iter().rposition(|block| is_of(block, &named)).map_or(blocks.len(), |last| last + 1)
+}
+
+/// Whether one of these operations begins or ends.
+fn is_of(block: &Block, operations: &BTreeSet<RequestId>) -> bool {
+    block.lines.iter().any(|line| {
+        let named = line.request.is_some_and(|request| operations.contains(&request));
+        line.sort == Sort::Operation && named
+    })
+}
+
+/// The last blocks before the violation, the operations that it names, and the last faults before these blocks,
+/// with the writes that they lost.
+fn most_telling(blocks: &VecDeque<Block>, turn: usize, named: &BTreeSet<RequestId>) -> Vec<Part> {
+    let first = turn.saturating_sub(LAST_BLOCKS);
+    let mut faults_left = LAST_FAULTS;
+    let mut parts = vec![Part::Hidden; blocks.len()];
+    for (place, (part, block)) in parts.iter_mut().zip(blocks).enumerate().rev() {
+        let fault = (block.is_banner() || block.loses_writes()) && place < first && faults_left > 0;
+        faults_left -= usize::from(fault && block.is_banner());
+        if (first..turn).contains(&place) || fault || is_of(block, named) {
+            *part = Part::All;
+        }
+    }
+    parts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_left_out_is_counted() {
+        let hidden = |events, answered, unanswered| {
+            let hidden = Hidden { events, last: events, answered, unanswered };
+            hidden.is_worth_telling(Gaps::OfManyEvents).then(|| hidden.words(Gaps::OfManyEvents))
+        };
+        let told = [hidden(99, 9, 9), hidden(100, 0, 0), hidden(1_200, 1, 0), hidden(100, 0, 3)];
+        let expected = [
+            None,
+            Some("100 events"),
+            Some("1,200 events, 1 operation answered"),
+            Some("100 events, 3 operations not answered"),
+        ];
+        assert_eq!(told.each_ref().map(Option::as_deref), expected);
+        let both = hidden(100, 2_000, 3);
+        assert_eq!(both.as_deref(), Some("100 events, 2,000 operations answered, 3 not"));
+    }
+}

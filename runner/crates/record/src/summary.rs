@@ -1,0 +1,394 @@
+//! The sums of a sweep.
+
+pub mod part;
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::ops::Range;
+
+use sim_core::check::Violation;
+use sim_core::counters::Counters;
+use sim_core::fault::Family;
+use sim_core::hash::Fingerprint;
+use sim_core::time::Duration;
+
+use crate::anomaly;
+use crate::coverage::{Coverage, Reached};
+use crate::estimate::Estimate;
+use crate::histogram::Histogram;
+use crate::measure::Measure;
+use crate::outcome::{Outcome, Served, Verdict};
+use crate::signature::Signature;
+use sim_scenario::Least;
+use sim_scenario::quantity::Expected;
+use sim_scenario::vocabulary::Vocabulary;
+
+/// The expectations of a scenario, by name, and the words of its protocol.
+#[derive(Clone, Default, Debug)]
+pub struct Expectations {
+    /// Properties that must hold in every run.
+    pub always: Vec<&'static str>,
+    /// Goals that must be reached within this time after the last fault.
+    pub eventually: Vec<(&'static str, Duration)>,
+    /// Points that the sweep must reach.
+    pub sometimes: Vec<&'static str>,
+    /// Points that a minimum of runs must reach.
+    pub often: Vec<(&'static str, Least)>,
+    /// Properties that the sweep must violate: the scenario is a lesson.
+    pub violated: Vec<&'static str>,
+    /// The number of seeds from which on `sometimes` is judged.
+    pub enough_seeds: u64,
+    /// Whether the scenario has clients.
+    pub has_clients: bool,
+    /// The number of scripted operations, each of which must end as the script says.
+    pub scripted: u64,
+    /// The families of fault that the scenario plans or may draw.
+    pub planned: Vec<Family>,
+    /// The quantities to measure.
+    pub measures: Vec<Measure>,
+    /// The words of the protocol.
+    pub words: Vocabulary,
+    /// The decisions of the schedule: the line in the scenario, and the subject.
+    pub schedule: Vec<(usize, String)>,
+    /// The traps: the line in the scenario, and the trap in words.
+    pub traps: Vec<(usize, String)>,
+}
+
+/// The result of a sweep: its runs, added up.
+#[derive(Clone, Debug)]
+pub struct Summary {
+    /// The expectations of the scenario.
+    pub expectations: Expectations,
+    /// The seeds of the sweep.
+    pub seeds: Range<u64>,
+    /// The number of seeds that ran, from the first on.
+    pub ran: u64,
+    /// The simulated time of all runs, in nanoseconds. 64 bits hold 584 years, which a large sweep exceeds.
+    pub simulated_ns: u128,
+    /// A hash over every run's fingerprint, in the order of the seeds.
+    pub fingerprint: u64,
+    /// The counters of all runs, added up.
+    pub totals: Counters,
+    /// By point: how often it was reached, and in how many seeds.
+    pub reached: BTreeMap<&'static str, Reached>,
+    /// The number of runs in which each property was judged until the end, and held.
+    pub judged: BTreeMap<&'static str, u64>,
+    /// The coverage of the runs, if it was requested.
+    pub coverage: Option<Coverage>,
+    /// The number of runs that took each decision of the schedule.
+    pub taken: Vec<u64>,
+    /// The estimates of the measured quantities.
+    pub estimates: Vec<Estimate>,
+    /// The latencies of answered operations.
+    pub latencies: Histogram,
+    /// Operations that certainly had no effect.
+    pub refused: u64,
+    /// Operations that may have taken effect or not.
+    pub unknown: u64,
+    /// The availability of the service.
+    pub served: Served,
+    /// The seeds with a violation, by property, in the order of the seeds.
+    pub failures: BTreeMap<&'static str, Failures>,
+    /// The seeds that a checker could not decide, by property.
+    pub undecided: BTreeMap<&'static str, Undecided>,
+    /// The number of seeds of each property that are kept one by one.
+    remembered: usize,
+    /// The expected values of measured quantities.
+    expected: Vec<Expected>,
+    /// By property, the seeds of each anomaly of a violated history.
+    anomalies: BTreeMap<&'static str, BTreeMap<String, Way>>,
+}
+
+/// The seeds that broke one property.
+#[derive(Clone, Default, Debug)]
+pub struct Failures {
+    /// Their number.
+    pub count: u64,
+    /// The lowest of them.
+    pub lowest: Vec<Failure>,
+    /// Their signatures, with the seeds of each.
+    pub ways: BTreeMap<Signature, Way>,
+}
+
+/// The seeds that broke one property with the same signature: most likely one bug.
+#[derive(Clone, Debug)]
+pub struct Way {
+    /// Their number.
+    pub count: u64,
+    /// The run with the fewest events; of several, the one with the lowest seed.
+    pub cheapest: Failure,
+}
+
+impl Failures {
+    /// The signatures of the failures: the most common first, then by the cost of the cheapest run, then by the lowest
+    /// seed.
+    #[must_use]
+    pub fn ways(&self) -> Vec<(&Signature, &Way)> {
+        commonest_first(&self.ways)
+    }
+
+    /// At most this many failures: the cheapest one of each signature, the most common signature first, then the lowest
+    /// other seeds.
+    #[must_use]
+    pub fn to_keep(&self, most: usize) -> Vec<&Failure> {
+        self.cheapest_then_lowest(self.ways().into_iter().map(|(_, way)| way), most)
+    }
+
+    fn cheapest_then_lowest<'a>(
+        &'a self,
+        ways: impl Iterator<Item = &'a Way>,
+        most: usize,
+    ) -> Vec<&'a Failure> {
+        let mut kept: Vec<&Failure> = ways.map(|way| &way.cheapest).take(most).collect();
+        for failure in &self.lowest {
+            if kept.len() < most && kept.iter().all(|other| other.seed != failure.seed) {
+                kept.push(failure);
+            }
+        }
+        kept
+    }
+
+    /// The best example of a failure: the cheapest run of the most common signature.
+    #[must_use]
+    pub fn shown(&self) -> Option<&Failure> {
+        self.to_keep(1).pop()
+    }
+}
+
+fn commonest_first<K>(ways: &BTreeMap<K, Way>) -> Vec<(&K, &Way)> {
+    let mut ways: Vec<_> = ways.iter().collect();
+    ways.sort_by_key(|(_, way)| (Reverse(way.count), way.cheapest.cost()));
+    ways
+}
+
+/// Adds further failures with one signature or anomaly.
+fn add_way<K: Ord>(ways: &mut BTreeMap<K, Way>, key: K, more: Way) {
+    match ways.entry(key) {
+        Entry::Occupied(mut known) => {
+            let way = known.get_mut();
+            way.count += more.count;
+            if more.cheapest.cost() < way.cheapest.cost() {
+                way.cheapest = more.cheapest;
+            }
+        }
+        Entry::Vacant(none) => drop(none.insert(more)),
+    }
+}
+
+impl Failure {
+    /// The cost of following the run: fewer events are cheaper.
+    const fn cost(&self) -> (u64, u64) {
+        (self.violation.event, self.seed)
+    }
+}
+
+/// One run with a violation.
+#[derive(Clone, Debug)]
+pub struct Failure {
+    /// Its seed.
+    pub seed: u64,
+    /// The fingerprint of the run, to recognise it in a replay.
+    pub fingerprint: u64,
+    /// The node whose step broke the property, if a step did.
+    pub culprit: Option<String>,
+    /// The violation.
+    pub violation: Violation,
+}
+
+/// The seeds in which one property could not be decided.
+#[derive(Clone, Default, Debug)]
+pub struct Undecided {
+    /// Their number.
+    pub count: u64,
+    /// The lowest of them, each with the reason.
+    pub lowest: Vec<(u64, String)>,
+}
+
+impl Summary {
+    /// The summary before the first run. It will keep this many failing seeds of each property one by one.
+    #[must_use]
+    pub fn new(expectations: Expectations, seeds: Range<u64>, remembered: usize) -> Self {
+        let taken = vec![0; expectations.schedule.len()];
+        let estimates = expectations.measures.iter().cloned().map(Estimate::new).collect();
+        Self {
+            expectations,
+            taken,
+            estimates,
+            seeds,
+            ran: 0,
+            simulated_ns: 0,
+            fingerprint: Fingerprint::default().value(),
+            totals: Counters::default(),
+            reached: BTreeMap::new(),
+            judged: BTreeMap::new(),
+            coverage: None,
+            latencies: Histogram::default(),
+            refused: 0,
+            unknown: 0,
+            served: Served::default(),
+            failures: BTreeMap::new(),
+            undecided: BTreeMap::new(),
+            remembered,
+            expected: Vec::new(),
+            anomalies: BTreeMap::new(),
+        }
+    }
+
+    /// The same, with the expected values of measured quantities.
+    pub(crate) fn expecting(self, expected: Vec<Expected>) -> Self {
+        Self { expected, ..self }
+    }
+
+    /// The measured quantities of which the scenario expects values.
+    pub(crate) fn expected(&self) -> impl Iterator<Item = (&Expected, &Estimate)> {
+        let estimate = |name| self.estimates.iter().find(|it| it.measure.name == name);
+        self.expected.iter().filter_map(move |it| Some((it, estimate(it.name)?)))
+    }
+
+    /// Adds one run. Runs are added in the order of their seeds.
+    pub fn add(&mut self, outcome: &Outcome) {
+        self.ran += 1;
+        self.simulated_ns += u128::from(outcome.ended.as_nanos());
+        self.absorb(outcome.seed, outcome.fingerprint);
+        self.totals.add(&outcome.counters);
+        for (point, times) in &outcome.counters.reached {
+            let reached = self.reached.entry(point).or_default();
+            reached.times += times;
+            reached.seeds += 1;
+        }
+        if let Some(coverage) = &outcome.coverage {
+            self.coverage.get_or_insert_default().add(coverage);
+        }
+        for property in &outcome.judged {
+            *self.judged.entry(property).or_default() += 1;
+        }
+        for (runs, taken) in self.taken.iter_mut().zip(&outcome.taken) {
+            *runs += u64::from(*taken);
+        }
+        for (estimate, reading) in self.estimates.iter_mut().zip(&outcome.readings) {
+            estimate.add(reading);
+        }
+        outcome.operations.latencies.iter().for_each(|&latency| self.latencies.add(latency));
+        self.refused += outcome.operations.refused;
+        self.unknown += outcome.operations.unknown;
+        self.served.of += outcome.operations.served.of;
+        self.served.tenths += outcome.operations.served.tenths;
+        match &outcome.verdict {
+            Verdict::Passed => {}
+            Verdict::Violated(violation) => self.add_failure(outcome, violation),
+            Verdict::Inconclusive { property, why } => {
+                let undecided = self.undecided.entry(property).or_default();
+                undecided.count += 1;
+                if undecided.lowest.len() < self.remembered {
+                    undecided.lowest.push((outcome.seed, why.clone()));
+                }
+            }
+        }
+    }
+
+    /// Adds the fingerprint of a run.
+    fn absorb(&mut self, seed: u64, run: u64) {
+        let mut fingerprint = Fingerprint::from_value(self.fingerprint);
+        fingerprint.absorb(seed);
+        fingerprint.absorb(run);
+        self.fingerprint = fingerprint.value();
+    }
+
+    fn add_failure(&mut self, outcome: &Outcome, violation: &Violation) {
+        let failures = self.failures.entry(violation.property).or_default();
+        failures.count += 1;
+        let failure = || Failure {
+            seed: outcome.seed,
+            fingerprint: outcome.fingerprint,
+            culprit: outcome.culprit.clone(),
+            violation: violation.clone(),
+        };
+        if failures.lowest.len() < self.remembered {
+            failures.lowest.push(failure());
+        }
+        let Some(signature) = &outcome.signature else { return };
+        let way = || Way { count: 1, cheapest: failure() };
+        add_way(&mut failures.ways, signature.clone(), way());
+        let is_goal = self.expectations.eventually.iter().any(|it| it.0 == violation.property);
+        if let Some(anomaly) = anomaly::of(violation).filter(|_| !is_goal) {
+            add_way(self.anomalies.entry(violation.property).or_default(), anomaly.into(), way());
+        }
+    }
+
+    /// The anomalies of the histories that violated a property, the most common first. Empty if steps violated it, or if
+    /// the anomalies of some runs are unknown: shards of earlier releases have none.
+    #[doc(hidden)]
+    pub fn anomalies(&self, property: &str) -> Vec<(&String, &Way)> {
+        let runs = self.failures.get(property).map_or(0, |failures| failures.count);
+        let known = self.anomalies.get(property);
+        let known = known.filter(|ways| ways.values().map(|way| way.count).sum::<u64>() == runs);
+        known.map(commonest_first).unwrap_or_default()
+    }
+
+    /// At most this many failures of a property, as [`Failures::to_keep`] chooses them, but by anomaly where there is one.
+    #[doc(hidden)]
+    pub fn to_keep(&self, property: &str, most: usize) -> Vec<&Failure> {
+        let Some(failures) = self.failures.get(property) else { return Vec::new() };
+        match self.anomalies(property) {
+            none if none.is_empty() => failures.to_keep(most),
+            ways => failures.cheapest_then_lowest(ways.into_iter().map(|(_, way)| way), most),
+        }
+    }
+
+    /// The best example of a violation of a property.
+    #[doc(hidden)]
+    pub fn shown(&self, property: &str) -> Option<&Failure> {
+        self.to_keep(property, 1).pop()
+    }
+
+    /// The number of runs with a violation, expected or not.
+    #[must_use]
+    pub fn broken_runs(&self) -> u64 {
+        self.failures.values().map(|failures| failures.count).sum()
+    }
+
+    /// Whether the scenario expects this property to be violated.
+    #[must_use]
+    pub fn is_lesson(&self, property: &str) -> bool {
+        self.expectations.violated.contains(&property)
+    }
+
+    /// Whether a seed violated a property that must hold.
+    #[must_use]
+    pub fn has_failed(&self) -> bool {
+        self.failures.keys().any(|property| !self.is_lesson(property))
+    }
+
+    /// Whether all seeds of the sweep ran.
+    #[must_use]
+    pub const fn is_complete(&self) -> bool {
+        self.ran == self.seeds.end.saturating_sub(self.seeds.start)
+    }
+
+    /// Whether the sweep goes on until it is stopped.
+    #[doc(hidden)]
+    pub const fn is_endless(&self) -> bool {
+        self.seeds.end == u64::MAX
+    }
+
+    /// The minimum of runs that must reach a point, in words: `5% of the runs`.
+    #[doc(hidden)]
+    pub fn least(&self, point: &str) -> String {
+        let asked = self.expectations.often.iter().find(|(name, _)| *name == point);
+        asked.map_or_else(String::new, |(_, least)| least.to_string())
+    }
+
+    /// The values that the scenario expects of a quantity, and the measured one.
+    #[doc(hidden)]
+    pub fn compared(&self, quantity: &str) -> (&str, String) {
+        let row = self.expected().find(|(expected, _)| expected.name == quantity);
+        row.map_or(("", String::new()), |(expected, found)| (&expected.text, found.to_string()))
+    }
+
+    /// Whether enough seeds ran to say that something never happens.
+    #[must_use]
+    pub const fn judges_sometimes(&self) -> bool {
+        self.ran >= self.expectations.enough_seeds
+    }
+}

@@ -1,0 +1,457 @@
+//! The sums of a part of a sweep in the form of a file, and their addition to the parts before.
+//!
+//! Sums of whole numbers, the lowest seeds and the cheapest failures can be added part by part. The fingerprint of a
+//! sweep and its sums of fractions cannot: they depend on the order of all runs, so they are made of [`InOrder`].
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, PoisonError};
+
+use anyhow::Context as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use sim_core::check;
+use sim_core::counters::Counters;
+use sim_core::fault::Family;
+use sim_core::time::Time;
+
+use super::{Failure, Summary, Way, add_way};
+use crate::coverage::{Coverage, Reached};
+use crate::file_parts::Violation;
+use crate::histogram::Histogram;
+use crate::outcome::{Outcome, Served};
+use crate::signature::Signature;
+
+/// The sums of a part of a sweep.
+#[derive(Serialize, Deserialize)]
+pub struct Part {
+    ran: u64,
+    simulated_ns: u128,
+    #[serde(with = "Totals")]
+    totals: Counters,
+    reached: BTreeMap<Name, Reached>,
+    judged: BTreeMap<Name, u64>,
+    coverage: Option<Covered>,
+    taken: Vec<u64>,
+    lengths: Vec<Histogram>,
+    latencies: Histogram,
+    refused: u64,
+    unknown: u64,
+    served: Served,
+    failures: BTreeMap<Name, Failed>,
+    undecided: BTreeMap<Name, (u64, Vec<(u64, String)>)>,
+}
+
+/// The data of a run that must be added in the order of the seeds.
+#[derive(PartialEq, Debug)]
+pub struct InOrder {
+    /// The fingerprint of the run.
+    pub fingerprint: u64,
+    /// The terms of each measured quantity.
+    pub(crate) terms: Vec<[f64; 2]>,
+}
+
+/// A name of the protocol or of the engine, such as a property. A file has few, and each is kept once.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Name(&'static str);
+
+/// The same fields as [`Counters`].
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Counters")]
+struct Totals {
+    events: u64,
+    steps: u64,
+    sent: u64,
+    delivered: u64,
+    lost: u64,
+    cut: u64,
+    duplicated: u64,
+    held: u64,
+    to_the_down: u64,
+    timers: u64,
+    syncs: u64,
+    sprung: Vec<u64>,
+    faults: [u64; Family::ALL.len()],
+    cut_steps: u64,
+    kinds: Vec<u64>,
+    #[serde(with = "points")]
+    reached: Vec<(&'static str, u64)>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Covered {
+    handled: Vec<(Name, String, Reached)>,
+    turns: Vec<(Name, Name, String, Reached)>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Failed {
+    count: u64,
+    lowest: Vec<Violation>,
+    ways: Vec<(Shape, u64, Violation)>,
+    /// Shards of earlier releases lack it.
+    #[serde(default)]
+    anomalies: Vec<(String, u64, Violation)>,
+}
+
+/// The same as [`Signature`].
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Shape {
+    Steps(Vec<String>),
+    Roles(Vec<Name>),
+    Panic(String),
+}
+
+impl Part {
+    /// The sums of a summary.
+    pub fn of(summary: &Summary) -> Self {
+        let failures = summary.failures.iter().map(|(property, failures)| {
+            let way = |(signature, way): (&Signature, &Way)| {
+                (Shape::of(signature), way.count, Violation::new(&way.cheapest))
+            };
+            let lowest = failures.lowest.iter().map(Violation::new).collect();
+            let ways = failures.ways.iter().map(way).collect();
+            let anomalies = summary.anomalies.get(property).into_iter().flatten();
+            let anomalies = anomalies
+                .map(|(name, way)| (name.clone(), way.count, Violation::new(&way.cheapest)))
+                .collect();
+            (Name(property), Failed { count: failures.count, lowest, ways, anomalies })
+        });
+        let undecided = summary.undecided.iter();
+        Self {
+            ran: summary.ran,
+            simulated_ns: summary.simulated_ns,
+            totals: summary.totals.clone(),
+            reached: summary
+                .reached
+                .iter()
+                .map(|(&name, reached)| (Name(name), *reached))
+                .collect(),
+            judged: summary.judged.iter().map(|(&name, runs)| (Name(name), *runs)).collect(),
+            coverage: summary.coverage.as_ref().map(Covered::of),
+            taken: summary.taken.clone(),
+            lengths: summary.estimates.iter().map(|it| it.lengths.clone()).collect(),
+            latencies: summary.latencies.clone(),
+            refused: summary.refused,
+            unknown: summary.unknown,
+            served: summary.served,
+            failures: failures.collect(),
+            undecided: undecided
+                .map(|(&name, found)| (Name(name), (found.count, found.lowest.clone())))
+                .collect(),
+        }
+    }
+
+    /// The number of runs.
+    pub(crate) const fn ran(&self) -> u64 {
+        self.ran
+    }
+
+    /// The number of measured quantities.
+    pub(crate) const fn quantities(&self) -> usize {
+        self.lengths.len()
+    }
+
+    /// Adds the sums, and its runs in their order, to those of all seeds before.
+    pub fn add_to(
+        self,
+        summary: &mut Summary,
+        runs: impl Iterator<Item = anyhow::Result<InOrder>>,
+    ) -> anyhow::Result<()> {
+        for run in runs {
+            let InOrder { fingerprint, terms } = run?;
+            summary.absorb(summary.seeds.start + summary.ran, fingerprint);
+            summary.ran += 1;
+            for (estimate, terms) in summary.estimates.iter_mut().zip(terms) {
+                estimate.add_terms(terms);
+            }
+        }
+        summary.simulated_ns += self.simulated_ns;
+        summary.totals.add(&self.totals);
+        for (Name(point), reached) in self.reached {
+            summary.reached.entry(point).or_default().add(reached);
+        }
+        for (Name(property), runs) in self.judged {
+            *summary.judged.entry(property).or_default() += runs;
+        }
+        if let Some(covered) = self.coverage {
+            summary.coverage.get_or_insert_default().add(&covered.coverage());
+        }
+        summary.taken.iter_mut().zip(self.taken).for_each(|(runs, more)| *runs += more);
+        for (estimate, lengths) in summary.estimates.iter_mut().zip(&self.lengths) {
+            estimate.lengths.merge(lengths);
+        }
+        summary.latencies.merge(&self.latencies);
+        summary.refused += self.refused;
+        summary.unknown += self.unknown;
+        summary.served.of += self.served.of;
+        summary.served.tenths += self.served.tenths;
+        for (Name(property), (count, lowest)) in self.undecided {
+            let undecided = summary.undecided.entry(property).or_default();
+            undecided.count += count;
+            let room = summary.remembered.saturating_sub(undecided.lowest.len());
+            undecided.lowest.extend(lowest.into_iter().take(room));
+        }
+        for (Name(property), failed) in self.failures {
+            failed.add_to(summary, property)?;
+        }
+        Ok(())
+    }
+}
+
+impl Failed {
+    fn add_to(self, summary: &mut Summary, property: &'static str) -> anyhow::Result<()> {
+        let failures = summary.failures.entry(property).or_default();
+        failures.count += self.count;
+        let room = summary.remembered.saturating_sub(failures.lowest.len());
+        for violation in self.lowest.into_iter().take(room) {
+            failures.lowest.push(failure(property, violation)?);
+        }
+        for (shape, count, cheapest) in self.ways {
+            let cheapest = failure(property, cheapest)?;
+            add_way(&mut failures.ways, shape.signature(), Way { count, cheapest });
+        }
+        for (name, count, cheapest) in self.anomalies {
+            let cheapest = failure(property, cheapest)?;
+            add_way(summary.anomalies.entry(property).or_default(), name, Way { count, cheapest });
+        }
+        Ok(())
+    }
+}
+
+fn failure(property: &'static str, violation: Violation) -> anyhow::Result<Failure> {
+    let fingerprint = u64::from_str_radix(&violation.fingerprint, 16);
+    Ok(Failure {
+        seed: violation.seed()?,
+        fingerprint: fingerprint.context("its fingerprint is not a hexadecimal number")?,
+        culprit: violation.node,
+        violation: check::Violation {
+            property,
+            time: Time::from_nanos(violation.time_ns),
+            event: violation.event,
+            seat: None,
+            message: violation.message,
+        },
+    })
+}
+
+impl InOrder {
+    pub(crate) fn of(outcome: &Outcome) -> Self {
+        let terms = outcome.readings.iter().map(|reading| reading.terms()).collect();
+        Self { fingerprint: outcome.fingerprint, terms }
+    }
+}
+
+impl Covered {
+    fn of(coverage: &Coverage) -> Self {
+        let handled = coverage.handled.iter();
+        let turns = coverage.turns.iter();
+        Self {
+            handled: handled.map(|((by, it), seen)| (Name(by), it.clone(), *seen)).collect(),
+            turns: turns
+                .map(|((from, into, by), seen)| (Name(from), Name(into), by.clone(), *seen))
+                .collect(),
+        }
+    }
+
+    fn coverage(self) -> Coverage {
+        let (handled, turns) = (self.handled.into_iter(), self.turns.into_iter());
+        Coverage {
+            handled: handled.map(|(by, it, seen)| ((by.0, it), seen)).collect(),
+            turns: turns.map(|(from, into, by, seen)| ((from.0, into.0, by), seen)).collect(),
+        }
+    }
+}
+
+impl Shape {
+    fn of(signature: &Signature) -> Self {
+        match signature {
+            Signature::Steps(steps) => Self::Steps(steps.clone()),
+            Signature::Roles(roles) => Self::Roles(roles.iter().copied().map(Name).collect()),
+            Signature::Panic(place) => Self::Panic(place.clone()),
+        }
+    }
+
+    fn signature(self) -> Signature {
+        match self {
+            Self::Steps(steps) => Signature::Steps(steps),
+            Self::Roles(roles) => Signature::Roles(roles.into_iter().map(|role| role.0).collect()),
+            Self::Panic(place) => Signature::Panic(place),
+        }
+    }
+}
+
+impl Name {
+    fn new(text: &str) -> Self {
+        static KNOWN: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        Self(known.get(text).copied().unwrap_or_else(|| {
+            let name: &'static str = Box::leak(text.into());
+            known.insert(name);
+            name
+        }))
+    }
+}
+
+impl Serialize for Name {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.0)
+    }
+}
+
+impl<'de> Deserialize<'de> for Name {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        String::deserialize(deserializer).map(|text| Self::new(&text))
+    }
+}
+
+/// The points of [`Counters`].
+mod points {
+    use super::{Deserialize, Deserializer, Name, Serialize, Serializer};
+
+    pub(super) fn serialize<S: Serializer>(
+        points: &[(&'static str, u64)],
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        points.serialize(serializer)
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Vec<(&'static str, u64)>, D::Error> {
+        let points = Vec::<(Name, u64)>::deserialize(deserializer)?;
+        Ok(points.into_iter().map(|(point, times)| (point.0, times)).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::Duration;
+    use sim_core::rng::{Draw, Key};
+
+    use super::*;
+    use crate::measure::{Measure, Reading, Sort};
+    use crate::outcome::{Operations, Verdict};
+    use crate::summary::Expectations;
+
+    const POINTS: [&str; 3] = ["elected", "cut_off", "compacted"];
+
+    fn some(draw: &mut Draw) -> Vec<Duration> {
+        (0..draw.below(4)).map(|_| Duration::from_nanos(draw.below(1 << 40))).collect()
+    }
+
+    /// A run with a little of everything.
+    fn outcome(seed: u64) -> Outcome {
+        let mut draw = Key::new(seed).draw();
+        let property = ["agreement", "linearizable"][draw.below(2) as usize];
+        let role = ["leader", "follower"][draw.below(2) as usize];
+        let (verdict, signature) = match draw.below(4) {
+            0 => {
+                let (time, event) = (Time::from_nanos(draw.word()), draw.below(5));
+                let anomaly = ["lost element", "duplicate"][draw.below(2) as usize];
+                let message = format!("{anomaly}: of seed {seed}");
+                let broken = check::Violation { property, time, event, seat: None, message };
+                let signature = match draw.below(3) {
+                    0 => Signature::Steps(vec![format!("{role} Vote")]),
+                    1 => Signature::Roles(vec![role]),
+                    _ => Signature::Panic(String::from("lock.rs:80")),
+                };
+                (Verdict::Violated(broken), Some(signature))
+            }
+            1 => (Verdict::Inconclusive { property, why: format!("seed {seed}") }, None),
+            _ => (Verdict::Passed, None),
+        };
+        let mut coverage = Coverage::default();
+        let seen = Reached { times: draw.below(9), seeds: 1 };
+        coverage.handled.insert((role, String::from("Vote")), seen);
+        coverage.turns.insert((role, "candidate", String::from("Election")), seen);
+        let mut counters = Counters {
+            events: draw.below(1_000),
+            kinds: (0..draw.below(4)).collect(),
+            sprung: (0..draw.below(3)).collect(),
+            ..Counters::default()
+        };
+        counters.faults[draw.below(5) as usize] = 7;
+        for _ in 0..draw.below(3) {
+            let point = POINTS[draw.below(3) as usize];
+            counters.reached.retain(|(other, _)| *other != point);
+            counters.reached.push((point, 1 + draw.below(5)));
+        }
+        Outcome {
+            seed,
+            fingerprint: draw.word(),
+            verdict,
+            culprit: (draw.below(2) == 0).then(|| String::from("B")),
+            signature,
+            coverage: Some(coverage),
+            ended: Time::from_nanos(draw.word()),
+            counters,
+            operations: Operations {
+                latencies: some(&mut draw),
+                refused: draw.below(3),
+                unknown: draw.below(3),
+                served: Served { of: 9, tenths: draw.below(9) },
+            },
+            readings: vec![
+                Reading::Reached((draw.below(2) == 0).then(|| Time::from_nanos(draw.below(99)))),
+                Reading::Ratio(draw.word() >> 8, draw.word() >> 8),
+                Reading::Lengths(some(&mut draw)),
+            ],
+            taken: vec![draw.below(2) == 0, false],
+            judged: vec![property],
+        }
+    }
+
+    fn expectations() -> Expectations {
+        let measure = |sort| Measure { name: "it", sort, law: None };
+        Expectations {
+            measures: [Sort::Point, Sort::Share, Sort::Lengths].map(measure).into(),
+            schedule: vec![(1, String::new()), (2, String::new())],
+            ..Expectations::default()
+        }
+    }
+
+    fn sweep(seeds: std::ops::Range<u64>) -> Summary {
+        let mut summary = Summary::new(expectations(), seeds.clone(), 5);
+        seeds.for_each(|seed| summary.add(&outcome(seed)));
+        summary
+    }
+
+    #[test]
+    fn a_part_without_anomalies_is_grouped_by_its_signatures() {
+        let mut added = Summary::new(expectations(), 0..200, 5);
+        let mut add = |seeds: std::ops::Range<u64>, text: &str| {
+            let runs = seeds.map(|seed| Ok(InOrder::of(&outcome(seed))));
+            let part: Part = serde_json::from_str(text).expect("a part");
+            part.add_to(&mut added, runs).expect("it fits");
+        };
+        let text = |seeds| serde_json::to_string(&Part::of(&sweep(seeds))).expect("as JSON");
+        add(0..100, &text(0..100).replace("\"anomalies\"", "\"unknown\""));
+        add(100..200, &text(100..200));
+        let whole = sweep(0..200);
+        assert_eq!(whole.anomalies("linearizable").len(), 2);
+        assert!(added.anomalies("linearizable").is_empty());
+        let seeds = |kept: Vec<&Failure>| kept.iter().map(|it| it.seed).collect::<Vec<_>>();
+        let by_signature = whole.failures["linearizable"].to_keep(5);
+        assert_eq!(seeds(added.to_keep("linearizable", 5)), seeds(by_signature));
+    }
+
+    #[test]
+    fn any_parts_add_up_to_the_whole() {
+        for case in 0..50 {
+            let mut draw = Key::new(case).draw();
+            let seeds = 1_000 * case..1_000 * case + draw.below(200);
+            let whole = sweep(seeds.clone());
+            let mut added = Summary::new(expectations(), seeds.clone(), 5);
+            let mut from = seeds.start;
+            while from < seeds.end {
+                let to = from + draw.below(seeds.end - from + 1);
+                let text = serde_json::to_string(&Part::of(&sweep(from..to))).expect("as JSON");
+                let part: Part = serde_json::from_str(&text).expect("the same");
+                let runs = (from..to).map(|seed| Ok(InOrder::of(&outcome(seed))));
+                part.add_to(&mut added, runs).expect("it fits");
+                from = to;
+            }
+            assert_eq!(format!("{added:?}"), format!("{whole:?}"), "case {case}");
+        }
+    }
+}

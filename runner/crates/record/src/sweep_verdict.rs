@@ -1,0 +1,379 @@
+//! The verdict of a sweep: whether all expectations of the scenario are met, and whether enough ran to say so.
+
+use sim_core::Duration;
+use sim_core::check::builtin;
+use sim_core::fault::Family;
+
+use super::estimate::Estimate;
+use super::property_results::{PropertyResult, Standing, Tense, property_results};
+use super::summary::Summary;
+use sim_text::words::{grouped, listed, many};
+
+/// The verdict of a sweep.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum SweepVerdict {
+    /// All expectations are met.
+    Held,
+    /// A seed violated a property that must hold.
+    Failed,
+    /// No seed reached a point, or violated a property, as the scenario expects.
+    Unmet(Vec<String>),
+    /// No violation, but the runs prove too little.
+    Inconclusive(Vec<String>),
+}
+
+impl Summary {
+    /// The verdict of the sweep.
+    #[must_use]
+    pub fn verdict(&self) -> SweepVerdict {
+        if self.has_failed() {
+            return SweepVerdict::Failed;
+        }
+        if self.ran == 0 {
+            return SweepVerdict::Inconclusive(vec![String::from("no seed ran")]);
+        }
+        let rows = property_results(self);
+        let unmet = self.unmet(&rows);
+        if !unmet.is_empty() {
+            return SweepVerdict::Unmet(unmet.into_iter().map(|(_, why)| why).collect());
+        }
+        let mut doubts = self.nothing_exercised();
+        doubts.extend(self.idle());
+        doubts.extend(self.estimates.iter().filter_map(far_from_its_law));
+        doubts.extend(rows.iter().filter_map(|row| self.doubt(row)));
+        if doubts.is_empty() && rows.iter().all(|row| row.how == Standing::NotJudged) {
+            let enough = grouped(self.expectations.enough_seeds);
+            let names: Vec<&str> = rows.iter().map(|row| row.property).collect();
+            doubts.push(match &names[..] {
+                [] => String::from("nothing was judged"),
+                names => format!(
+                    "nothing was judged: {} not reached, which is judged only with {enough} or \
+                     more seeds",
+                    listed(names)
+                ),
+            });
+        }
+        if doubts.is_empty() { SweepVerdict::Held } else { SweepVerdict::Inconclusive(doubts) }
+    }
+
+    /// The points and violations that were expected and never came about, each with a sentence about it.
+    #[doc(hidden)]
+    pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
+        let why = |row: &PropertyResult| match row.tense {
+            Tense::Violated => {
+                format!("no run violated {}, which the scenario expects", row.property)
+            }
+            Tense::Often => format!(
+                "`often` point {} needs {}, but {} of {} reached it",
+                row.property,
+                self.least(row.property),
+                grouped(row.runs),
+                many(self.ran, "run")
+            ),
+            Tense::Measured => {
+                let (values, is) = self.compared(row.property);
+                format!("{} is {is}, and the scenario expects {values}", row.property)
+            }
+            _ => format!("`sometimes` point {} was never reached", row.property),
+        };
+        let unmet = rows.iter().filter(|row| row.how == Standing::Unmet);
+        unmet.map(|row| (row.property, why(row))).collect()
+    }
+
+    /// The decisions of the schedule that no run took, each with its line in the scenario.
+    pub fn idle(&self) -> impl Iterator<Item = String> + '_ {
+        let decisions = self.expectations.schedule.iter().zip(&self.taken);
+        let idle = decisions.filter(|(_, runs)| **runs == 0);
+        idle.map(|((line, anchor), _)| {
+            format!("the decision `{anchor}` (line {line} of the scenario) was never taken")
+        })
+    }
+
+    /// The traps that no run triggered.
+    fn unsprung(&self) -> impl Iterator<Item = String> + '_ {
+        let sprung = |trap: usize| self.totals.sprung.get(trap).is_some_and(|&times| times > 0);
+        let traps = self.expectations.traps.iter().enumerate();
+        traps.filter(move |(trap, _)| !sprung(*trap)).map(|(_, (line, what))| {
+            format!("the trap `{what}` (line {line} of the scenario) was never triggered")
+        })
+    }
+
+    /// Why the result of a property proves too little.
+    fn doubt(&self, row: &PropertyResult) -> Option<String> {
+        let property = row.property;
+        match (row.how, row.tense) {
+            (Standing::Undecided, _) => {
+                let first = self.undecided.get(property).and_then(|found| found.lowest.first());
+                let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
+                let runs = many(row.undecided, "run");
+                let first = first.unwrap_or_default();
+                Some(format!("{property} could not be decided in {runs}{first}"))
+            }
+            // The sweep is too small to judge this point, which casts no doubt on its runs.
+            (Standing::NotJudged, Tense::Sometimes | Tense::Often) => None,
+            (Standing::NotJudged, Tense::Measured) => {
+                let has_value = self
+                    .expected()
+                    .any(|(expected, found)| expected.name == property && found.value().is_some());
+                (!has_value).then(|| format!("{property} was never measured"))
+            }
+            (Standing::NotJudged, Tense::Eventually) => {
+                let within = row.within.unwrap_or(Duration::ZERO);
+                let why = format!("no run has more than {within} left after its last fault");
+                let remedy = if property == builtin::REPLY {
+                    ", or no request is answered in that time: extend the run, or let clients send requests until its end"
+                } else {
+                    ": extend the run"
+                };
+                Some(format!("{property} was never judged: {why}{remedy}"))
+            }
+            (Standing::NotJudged, _) if self.broken_runs() == self.ran => {
+                // The script is always judged. A run that shows the expected violation may end before the script does.
+                let asked = self.expectations.always.contains(&property);
+                let why = "every run ended earlier, with another violation; judge it in a scenario without that";
+                asked.then(|| format!("{property} was never judged: {why}"))
+            }
+            (Standing::NotJudged, _) => Some(format!("{property} was never judged")),
+            (Standing::Held | Standing::Broken | Standing::Unmet, _) => None,
+        }
+    }
+
+    /// Reasons why a sweep without violations would prove nothing.
+    fn nothing_exercised(&self) -> Vec<String> {
+        let mut reasons = Vec::new();
+        // An expected violation shows that the runs exercised something.
+        if self.broken_runs() > 0 {
+            return reasons;
+        }
+        if self.totals.steps == 0 {
+            reasons.push(String::from("no process took a step"));
+        }
+        if self.expectations.has_clients && self.latencies.count() == 0 {
+            reasons.push(String::from("no request was answered"));
+        }
+        let took_place = |family: &&Family| self.totals.faults[**family as usize] > 0;
+        let planned = &self.expectations.planned;
+        if !planned.is_empty() && !planned.iter().any(|family| took_place(&family)) {
+            reasons.push(String::from("no fault took place"));
+        }
+        if self.judges_sometimes() {
+            reasons.extend(self.unsprung());
+        }
+        reasons
+    }
+}
+
+/// Why a measured value contradicts its law.
+fn far_from_its_law(estimate: &Estimate) -> Option<String> {
+    let deviation = estimate.contradiction()?;
+    let (_, source) = estimate.measure.law?;
+    let side = if deviation < 0.0 { "below" } else { "above" };
+    let (name, far) = (estimate.measure.name, deviation.abs());
+    Some(format!(
+        "{name} lies {far:.1}σ {side} {source}: the runs may be too short for an asymptotic law, or the \
+         scenario breaks an assumption of the law"
+    ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::measure::{Measure, Reading, Sort};
+    use crate::outcome::{Operations, Outcome, Verdict};
+    use crate::property_results::groups;
+    use crate::summary::Expectations;
+    use sim_core::Time;
+    use sim_core::check::Violation;
+    use sim_core::counters::Counters;
+    use sim_scenario::quantity::Expected;
+
+    /// The outcome of a run with one step, in which these properties were judged.
+    fn outcome(judged: &[&'static str], verdict: Verdict) -> Outcome {
+        Outcome {
+            seed: 0,
+            fingerprint: 0,
+            verdict,
+            culprit: None,
+            signature: None,
+            coverage: None,
+            ended: Time::MAX,
+            counters: Counters { steps: 1, ..Counters::default() },
+            operations: Operations::default(),
+            readings: Vec::new(),
+            taken: Vec::new(),
+            judged: judged.to_vec(),
+        }
+    }
+
+    fn broken(property: &'static str) -> Verdict {
+        let (time, message) = (Time::ZERO, String::new());
+        Verdict::Violated(Violation { property, time, event: 1, seat: None, message })
+    }
+
+    fn says(expectations: Expectations, outcomes: &[Outcome]) -> SweepVerdict {
+        let mut summary = Summary::new(expectations, 0..outcomes.len() as u64, 3);
+        outcomes.iter().for_each(|outcome| summary.add(outcome));
+        summary.verdict()
+    }
+
+    fn reason(verdict: SweepVerdict) -> String {
+        match verdict {
+            SweepVerdict::Inconclusive(why) => why.join("; "),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn a_value_that_is_far_from_its_law_is_no_result() {
+        let measures =
+            |law| vec![Measure { name: "share", sort: Sort::Point, law: Some((law, "the law")) }];
+        let says = |law, runs| {
+            let reached = |seed| Outcome {
+                readings: vec![Reading::Reached((seed % 2 == 0).then_some(Time::ZERO))],
+                ..outcome(&["a"], Verdict::Passed)
+            };
+            let always = Expectations {
+                always: vec!["a"],
+                measures: measures(law),
+                ..Expectations::default()
+            };
+            says(always, &(0..runs).map(reached).collect::<Vec<_>>())
+        };
+        assert_eq!(says(0.45, 1_000), SweepVerdict::Held, "half of them, 3.2σ above");
+        assert_eq!(says(0.1, 20), SweepVerdict::Held, "too few to say so");
+        let why = reason(says(0.6, 1_000));
+        assert!(why.starts_with("share lies 6.5σ below the law: "), "{why}");
+    }
+
+    #[test]
+    fn a_value_that_the_scenario_does_not_expect_is_unmet() {
+        let measures = vec![Measure { name: "share", sort: Sort::Point, law: None }];
+        let says = |values: &str, runs: u64| {
+            let expectations = Expectations {
+                measures: measures.clone(),
+                enough_seeds: 10,
+                ..Expectations::default()
+            };
+            let expected = Expected::read("share", Sort::Point, values).expect("a range");
+            let mut summary = Summary::new(expectations, 0..runs, 3).expecting(vec![expected]);
+            for seed in 0..runs {
+                let reached = Reading::Reached((seed % 2 == 0).then_some(Time::ZERO));
+                summary.add(&Outcome { readings: vec![reached], ..outcome(&[], Verdict::Passed) });
+            }
+            summary.verdict()
+        };
+        assert_eq!(says("45%..55%", 10), SweepVerdict::Held);
+        let SweepVerdict::Unmet(why) = says("60%..70%", 10) else { panic!("it is 50 %") };
+        assert_eq!(why, ["share is 50%, and the scenario expects 60%..70%"]);
+        let few = says("60%..70%", 4);
+        assert!(matches!(few, SweepVerdict::Inconclusive(_)), "{few:?}");
+    }
+
+    #[test]
+    fn a_property_that_was_never_judged_prevents_a_pass() {
+        let always = |always: &[&'static str]| Expectations {
+            always: always.to_vec(),
+            ..Expectations::default()
+        };
+        let passed = || outcome(&["a"], Verdict::Passed);
+        assert_eq!(says(always(&["a"]), &[passed()]), SweepVerdict::Held);
+        assert_eq!(reason(says(always(&["a", "b"]), &[passed()])), "b was never judged");
+        assert_eq!(reason(says(always(&["a"]), &[])), "no seed ran");
+        assert_eq!(reason(says(Expectations::default(), &[passed()])), "nothing was judged");
+        let goal =
+            Expectations { eventually: vec![("g", Duration::from_secs(2))], ..always(&["a"]) };
+        let why = "g was never judged: no run has more than 2s left after its last fault: extend \
+                   the run";
+        assert_eq!(reason(says(goal, &[passed()])), why);
+    }
+
+    #[test]
+    fn a_point_alone_is_judged_when_enough_seeds_ran_or_it_was_reached() {
+        let expectations =
+            || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
+        let passed = || outcome(&[], Verdict::Passed);
+        let why = "nothing was judged: x not reached, which is judged only with 2 or more seeds";
+        assert_eq!(reason(says(expectations(), &[passed()])), why);
+        let unmet = says(expectations(), &[passed(), passed()]);
+        assert!(matches!(unmet, SweepVerdict::Unmet(_)), "{unmet:?}");
+        let mut reached = passed();
+        reached.counters.reached.push(("x", 1));
+        assert_eq!(says(expectations(), &[reached]), SweepVerdict::Held);
+    }
+
+    #[test]
+    fn a_lesson_needs_its_violation_and_a_goal_may_be_one() {
+        let lesson = || Expectations {
+            eventually: vec![("g", Duration::from_secs(2))],
+            violated: vec!["g"],
+            ..Expectations::default()
+        };
+        assert_eq!(says(lesson(), &[outcome(&[], broken("g"))]), SweepVerdict::Held);
+        let kept = says(lesson(), &[outcome(&["g"], Verdict::Passed)]);
+        assert!(matches!(kept, SweepVerdict::Unmet(_)), "{kept:?}");
+        let scripted = Expectations { scripted: 1, ..lesson() };
+        assert_eq!(says(scripted, &[outcome(&[], broken("g"))]), SweepVerdict::Held);
+        let more = Expectations { always: vec!["a"], ..lesson() };
+        let why = reason(says(more, &[outcome(&[], broken("g"))]));
+        assert!(
+            why.starts_with("a was never judged: every run ended earlier, with another"),
+            "{why}"
+        );
+    }
+
+    #[test]
+    fn every_property_has_one_row_in_the_order_of_the_scenario() {
+        let expectations = Expectations {
+            always: vec!["z", "script", "a"],
+            scripted: 2,
+            ..Expectations::default()
+        };
+        let mut summary = Summary::new(expectations, 0..3, 3);
+        for property in ["a", "no_panic", "z"] {
+            summary.add(&outcome(&["script"], broken(property)));
+        }
+        let rows: Vec<&str> = property_results(&summary).iter().map(|row| row.property).collect();
+        assert_eq!(rows, ["z", "script", "a", "no_panic"]);
+        let groups = groups(&summary);
+        let groups: Vec<&str> = groups.iter().map(|(property, _)| *property).collect();
+        assert_eq!(groups, ["z", "a", "no_panic"]);
+    }
+
+    #[test]
+    fn doubts_are_written_as_people_read_them() {
+        let why = String::from("too much");
+        let open = || {
+            let why = why.clone();
+            outcome(&[], Verdict::Inconclusive { property: "h", why })
+        };
+        let expectations = || Expectations { always: vec!["h"], ..Expectations::default() };
+        let one = reason(says(expectations(), &[open()]));
+        assert_eq!(one, "h could not be decided in 1 run; seed 0: too much");
+        let many = reason(says(expectations(), &vec![open(); 1_200]));
+        assert!(many.starts_with("h could not be decided in 1,200 runs"), "{many}");
+    }
+
+    #[test]
+    fn a_decision_that_no_run_took_prevents_a_pass() {
+        let expectations = || Expectations {
+            always: vec!["a"],
+            schedule: vec![(7, "choice: A#1".into()), (9, "choice: A#2".into())],
+            ..Expectations::default()
+        };
+        let took = |taken: [bool; 2]| Outcome {
+            taken: taken.to_vec(),
+            ..outcome(&["a"], Verdict::Passed)
+        };
+        let both = [took([true, false]), took([false, true])];
+        assert_eq!(says(expectations(), &both), SweepVerdict::Held, "each was taken once");
+        let why = reason(says(expectations(), &[took([true, false])]));
+        assert_eq!(why, "the decision `choice: A#2` (line 9 of the scenario) was never taken");
+    }
+
+    #[test]
+    fn simulated_time_adds_up_beyond_what_one_run_can_last() {
+        let mut summary = Summary::new(Expectations::default(), 0..2, 3);
+        (0..2).for_each(|_| summary.add(&outcome(&[], Verdict::Passed)));
+        assert_eq!(summary.simulated_ns, 2 * u128::from(u64::MAX));
+    }
+}

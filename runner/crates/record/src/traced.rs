@@ -1,0 +1,59 @@
+//! A run as a trace: what a node of another implementation would have logged.
+
+use std::collections::BTreeSet;
+
+use serde_json::json;
+use sim_core::engine::Tracer;
+use sim_core::events::{Event, Follower, Input};
+use sim_core::{NodeId, Seat, Time};
+
+use sim_text::names::Names;
+
+/// Writes the trace of a run, a line of JSON for each event.
+pub(crate) struct TraceRecorder {
+    tracer: Box<dyn Tracer>,
+    names: Names,
+    restarted: BTreeSet<Seat>,
+    text: String,
+}
+
+impl TraceRecorder {
+    pub(crate) fn new(tracer: Box<dyn Tracer>, names: &Names) -> Self {
+        let (restarted, text) = (BTreeSet::new(), String::new());
+        Self { tracer, names: names.clone(), restarted, text }
+    }
+
+    pub(crate) fn finish(self) -> String {
+        self.text
+    }
+}
+
+impl Follower for TraceRecorder {
+    fn happened(&mut self, time: Time, event: &Event<'_>) {
+        match event {
+            Event::Input { seat, input: Input::Start { found: Some(_) }, .. } => {
+                self.restarted.insert(*seat);
+            }
+            Event::Stepped { seat, process } => {
+                let node = NodeId(seat.0);
+                let (names, text) = (&self.names, &mut self.text);
+                let begins = json!(names.node(node));
+                let begins = format!("{{\"time_ns\":{},\"node\":{begins},", time.as_nanos());
+                let name = |node| names.node(node);
+                self.tracer.write(
+                    node,
+                    process,
+                    self.restarted.remove(seat),
+                    &name,
+                    &mut |event| {
+                        let event = serde_json::to_string(event).expect("an event can be written");
+                        text.push_str(&begins);
+                        text.push_str(event.strip_prefix('{').unwrap_or(&event));
+                        text.push('\n');
+                    },
+                );
+            }
+            _ => {}
+        }
+    }
+}

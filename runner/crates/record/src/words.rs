@@ -1,0 +1,292 @@
+//! Events in words.
+
+use std::fmt;
+
+use sim_core::Duration;
+use sim_core::adversary::{How, Lie};
+use sim_core::chance::Chance;
+use sim_core::client::Answer;
+use sim_core::context::Destination;
+use sim_core::events::{Effect, Event, Input, Records};
+use sim_core::fault::{Ailment, Fault, FaultKind, Targets};
+use sim_core::protocol::{DiskDone, Found};
+use sim_core::trace::Undelivered;
+use sim_core::world::LinkSettings;
+
+use super::line::{Line, Sort, Tone};
+use super::named_world::NamedWorld;
+use sim_scenario::Kind;
+use sim_text::durations::{delay, length};
+use sim_text::words::share;
+
+/// The cause of a step.
+pub(crate) fn cause(named: &NamedWorld, input: &Input<'_>) -> Line {
+    match input {
+        Input::Start { found: None } => Line::new("start", "", Sort::Start, Tone::Plain),
+        Input::Start { found: Some(found) } => {
+            Line::new("restart", finds(named, *found), Sort::Fault, Tone::Fault)
+        }
+        Input::Message { from, message } => {
+            let (op, sort) = (format!("<- {}", named.seat(*from)), Sort::Message(message.kind));
+            Line::new(op, named.print(&message.payload), sort, Tone::Plain)
+        }
+        Input::Timer { timer } => {
+            Line::new("timer", format!("{} fires", named.print(timer)), Sort::Timer, Tone::Plain)
+        }
+        Input::Request { id, request } => {
+            let (op, text) = (format!("<= {id}"), named.print(request));
+            Line::new(op, text, Sort::Client, Tone::Plain).about(*id)
+        }
+        Input::Disk { done: DiskDone::Synced(tag) } => {
+            Line::new("disk", format!("sync {} is done", tag.0), Sort::Disk, Tone::Plain)
+        }
+        Input::Disk { done: DiskDone::Failed(tag) } => {
+            let text = format!("sync {} failed", tag.0);
+            Line::new("disk", text, Sort::Disk, Tone::Fault)
+        }
+        _ => unreachable!("a handler has no other input"),
+    }
+}
+
+/// An effect that a handler recorded.
+pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
+    let disk = |text: String| Line::new("disk", text, Sort::Disk, Tone::Plain);
+    let timer = |text: String| Line::new("timer", text, Sort::Timer, Tone::Dim);
+    match effect {
+        Effect::Send { to, message } => {
+            let to = match to {
+                Destination::One(node) => named.node(*node),
+                Destination::Many(nodes) => named.set(nodes),
+                Destination::Others => "*".into(),
+            };
+            let sort = Sort::Message(message.kind);
+            Line::new(format!("-> {to}"), named.print(&message.payload), sort, Tone::Plain)
+        }
+        Effect::SetTimer { timer: name, delay: after } => {
+            timer(format!("{} in {}", named.print(name), delay(*after)))
+        }
+        Effect::CancelTimer { timer: name } => timer(format!("{} cancelled", named.print(name))),
+        Effect::Write { record } => disk(named.print(record)),
+        Effect::Checkpoint { records } => {
+            disk(format!("replaces all records before: {}", last_few(named, *records)))
+        }
+        Effect::Sync { tag } => disk(format!("sync {} begins", tag.0)),
+        Effect::Flush => Line::new("disk", "waits until that is durable", Sort::Disk, Tone::Dim),
+        Effect::Reply { request, reply } => {
+            let (op, text) = (format!("=> {request}"), named.print(reply));
+            Line::new(op, text, Sort::Client, Tone::Good).about(*request)
+        }
+        Effect::Redirect { request, to } => {
+            let whom = to.map_or_else(|| "another node".into(), |node| named.node(node));
+            let (op, text) = (format!("=> {request}"), format!("redirect to {whom}"));
+            Line::new(op, text, Sort::Client, Tone::Doubt).about(*request)
+        }
+        Effect::Reached { point } => Line::new("reached", *point, Sort::Reached, Tone::Milestone),
+        Effect::Halt => Line::new("halt", "it cannot continue", Sort::Note, Tone::Fault),
+        other => Line::new("", format!("{other:?}"), Sort::Note, Tone::Plain),
+    }
+}
+
+/// The effects of the honest process that a Byzantine node omits. The forged effects that replace them follow.
+pub(crate) fn deviation(
+    named: &NamedWorld,
+    honest: &[Effect<'_>],
+    forged: &[Effect<'_>],
+) -> Vec<Line> {
+    // Messages need not be comparable, but all can be printed.
+    let forged: Vec<String> = forged.iter().map(|effect| format!("{effect:?}")).collect();
+    let missing = honest.iter().filter(|effect| !forged.contains(&format!("{effect:?}")));
+    let instead = missing.map(|missing| {
+        let line = effect(named, missing);
+        let text = format!("omits {} {}", line.op, line.text);
+        Line::new("deviates", text, line.sort, Tone::Fault)
+    });
+    let lines: Vec<Line> = instead.collect();
+    if lines.is_empty() {
+        return vec![Line::new("deviates", "sends additional messages", Sort::Fault, Tone::Fault)];
+    }
+    lines
+}
+
+/// The answer to a client.
+pub(crate) fn answer<R: fmt::Debug>(named: &NamedWorld, answer: &Answer<R>) -> (String, Tone) {
+    match answer {
+        Answer::Reply(reply) => (named.print(reply), Tone::Plain),
+        Answer::Redirect(Some(node)) => (format!("redirect to {}", named.node(*node)), Tone::Doubt),
+        Answer::Redirect(None) => ("redirect to another node".into(), Tone::Doubt),
+    }
+}
+
+/// Why a message did not arrive.
+pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
+    match why {
+        Undelivered::Down => format!("{to} is down"),
+        Undelivered::Cut => "the link was cut meanwhile".into(),
+        Undelivered::Held => "held by the clogged link".into(),
+        Undelivered::PutOff { until } => format!("delayed until {until}"),
+    }
+}
+
+/// The beginning of a fault.
+pub(crate) fn fault_begins(named: &NamedWorld, kind: &FaultKind) -> String {
+    filled(named, kind, Kind::of(kind).beginning)
+}
+
+/// The end of a fault.
+pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
+    match Kind::of(&fault.kind).end {
+        Some(end) => filled(named, &fault.kind, end),
+        None => format!("{} is over", fault_begins(named, &fault.kind)),
+    }
+}
+
+/// Words from the table of kinds, with the targets and settings of this fault.
+fn filled(named: &NamedWorld, kind: &FaultKind, words: &str) -> String {
+    let targets = match kind.targets() {
+        Targets::Sides(sides) => {
+            sides.iter().map(|side| named.group(side)).collect::<Vec<_>>().join(" | ")
+        }
+        Targets::Link { from, to } if named.has_all_nodes(from) && named.has_all_nodes(to) => {
+            "every link".into()
+        }
+        Targets::Link { from, to } => format!("{} -> {}", named.group(from), named.group(to)),
+        Targets::Nodes(seats) => named.seats(seats),
+        Targets::Site(site) => site.into(),
+        Targets::All => "everything".into(),
+    };
+    let words = words.replace("{key}", kind.family().name());
+    words.replace("{settings}", &settings(named, kind)).replace("{targets}", &targets)
+}
+
+/// The settings of a fault, if it has any.
+fn settings(named: &NamedWorld, kind: &FaultKind) -> String {
+    match kind {
+        FaultKind::Link { link, .. } => travel(link),
+        FaultKind::Crash { mid_step: true, .. } => " within its next step".into(),
+        FaultKind::Jump { by_nanos, .. } => {
+            let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
+            format!("{far} {}", if *by_nanos < 0 { "back" } else { "ahead" })
+        }
+        FaultKind::Disk { ails: Ailment::Slow { fsync }, .. } => delay(*fsync),
+        FaultKind::Disk { ails: Ailment::Rots { place }, .. } => match *place {
+            Chance::NEVER => "the oldest".into(),
+            Chance::ALWAYS => "the newest".into(),
+            _ => "a".into(),
+        },
+        FaultKind::Corrupt { lie, .. } => behaviour(named, lie),
+        _ => String::new(),
+    }
+}
+
+/// A fault that a trap causes.
+pub(crate) fn sprung(named: &NamedWorld, fault: &Fault) -> String {
+    format!("{} at {}", fault_begins(named, &fault.kind), fault.at)
+}
+
+/// The behaviour of a Byzantine node, and the nodes towards which it deviates.
+fn behaviour(named: &NamedWorld, lie: &Lie) -> String {
+    let to = |preposition: &str| match &lie.towards {
+        Some(nodes) => format!(" {preposition} {}", named.set(nodes)),
+        None => String::new(),
+    };
+    match lie.how {
+        How::Mute => format!("sends nothing{}", to("to")),
+        How::Late(late) => format!("its messages{} arrive {} late", to("to"), length(late)),
+        How::Replay => format!("replays its old messages{}", to("to")),
+        How::Equivocate => format!("equivocates{}", to("towards")),
+        How::Parrot => format!("sends the messages of others as its own{}", to("to")),
+        How::Twins => "a second process runs under its name".into(),
+        How::Amnesia => "loses all its state, the disk included".into(),
+        How::Forge(name) => format!("{name}{}", to("towards")),
+    }
+}
+
+/// The settings of a link, without the probabilities that are zero.
+pub(crate) fn travel(link: &LinkSettings) -> String {
+    let chance = |name: &str, chance: Chance| {
+        (!chance.is_never()).then(|| format!("{name} {}", share(chance)))
+    };
+    let parts = [
+        Some(format!("latency {}", delay(link.latency))),
+        chance("loss", link.loss),
+        chance("duplicate", link.duplicate),
+        chance("reorder", link.reorder),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+/// The records that a process finds on its disk.
+fn finds(named: &NamedWorld, found: &dyn Records) -> String {
+    match found.count() {
+        0 => "finds nothing on its disk".into(),
+        _ => format!("finds on its disk {}", last_few(named, found)),
+    }
+}
+
+/// The writes that a disk lost, as they print themselves: the oldest ones.
+pub(crate) fn lost(named: &NamedWorld, writes: &[String]) -> String {
+    const SHOWN: usize = 5;
+    let shown = writes.iter().take(SHOWN).map(|write| named.names.rename(write));
+    let hidden = writes.len().saturating_sub(SHOWN);
+    let more = (hidden > 0).then(|| format!("{hidden} more"));
+    format!("loses {}", shown.chain(more).collect::<Vec<_>>().join("; "))
+}
+
+/// The last of several records, and the number of all.
+fn last_few(named: &NamedWorld, records: &dyn Records) -> String {
+    const SHOWN: usize = 3;
+    let hidden = records.count().saturating_sub(SHOWN);
+    let printed = |place| match records.record(place) {
+        Found::Record(record) => named.print(&record),
+        Found::Torn => "a torn record".into(),
+        Found::Corrupt => "a corrupt record".into(),
+    };
+    let shown: Vec<String> = (hidden..records.count()).map(printed).collect();
+    match (hidden, shown.is_empty()) {
+        (_, true) => "nothing".into(),
+        (0, _) => shown.join("; "),
+        _ => format!("{} records, at the end {}", records.count(), shown.join("; ")),
+    }
+}
+
+/// An event in a line, with nodes as protocols print them, and values in full.
+pub(crate) fn headline(event: &Event<'_>) -> String {
+    let named = NamedWorld::anonymous().in_full();
+    let line = |who: String, line: &Line| format!("{who} {} {}", line.op, line.text);
+    match event {
+        Event::Input { seat, input, .. } => line(named.seat(*seat), &cause(&named, input)),
+        Event::Effect { seat, effect: done } => line(named.seat(*seat), &effect(&named, done)),
+        Event::Fate { to, fate } => format!("to {}: {fate:?}", named.endpoint(*to)),
+        Event::Durable { seat } => format!("{} disk durable", named.seat(*seat)),
+        Event::Stepped { seat, process } => {
+            format!("{} is {}", named.seat(*seat), process.role)
+        }
+        Event::Undelivered { to, from, why } => {
+            let (to, from) = (named.endpoint(*to), named.endpoint(*from));
+            format!("{to} x  {from} {}", undelivered(&to, *why))
+        }
+        Event::FaultBegins { fault } => fault_begins(&named, &fault.kind),
+        Event::FaultEnds { fault } => fault_ends(&named, fault),
+        Event::Sprung { fault, .. } => sprung(&named, fault),
+        Event::Tampered => "a trap tampers with the message".into(),
+        Event::Lied { seat, .. } => format!("{} deviates", named.seat(*seat)),
+        Event::Crashed { seat, .. } => format!("{} crash", named.seat(*seat)),
+        Event::DiskLost { seat, writes } => {
+            format!("{} disk {}", named.seat(*seat), lost(&named, writes))
+        }
+        Event::Invoked { id, asked } => format!("{} invokes {id} {asked:?}", id.client),
+        Event::Asked { id, request, to } => {
+            format!("{} => {} {id} {request:?}", id.client, named.node(*to))
+        }
+        Event::Answered { client, from, id, answer: told } => {
+            format!("{client} <= {} {id} {}", named.node(*from), answer(&named, told).0)
+        }
+        Event::Completed { id, asked, outcome } => {
+            format!("{} {id} {asked:?} = {outcome}", id.client)
+        }
+        Event::Violated { violation } => {
+            format!("violated {}: {}", violation.property, violation.message)
+        }
+        other => format!("{other:?}"),
+    }
+}

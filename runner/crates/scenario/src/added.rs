@@ -1,0 +1,170 @@
+//! Entries that a user adds to a scenario while its run is open: a fault or a request at a time, or a decision that goes
+//! otherwise.
+
+use std::fmt;
+
+use sim_core::{Duration, Time};
+use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
+
+use super::error::Problem;
+use super::explicit::let_outages_meet;
+use super::schedule_entry::{Entry, as_node};
+use super::{ScenarioErrors, Source, place, tree_of, yaml};
+
+/// An entry, and the list to which it is added.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Added {
+    /// The key of the list: one of [`LISTS`].
+    pub to: &'static str,
+    /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out.
+    pub entry: String,
+}
+
+/// The lists that take entries.
+pub const LISTS: [&str; 3] = ["faults", "script", "schedule"];
+
+impl Added {
+    /// A decision that goes otherwise.
+    pub fn decision(entry: &Entry) -> Self {
+        Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
+    }
+
+    /// An entry as typed. It happens right after this time, unless it names a time or an event.
+    pub fn typed(to: &'static str, entry: &str, now: Time) -> Self {
+        let typed = Self { to, entry: entry.into() };
+        // An error in the entry is reported when it is added.
+        let Ok(mut node) = typed.read() else { return typed };
+        let has_time = ["at", "when"].iter().any(|key| node.get(key).is_some());
+        if to != "schedule" && !has_time {
+            let after = now.since(Time::ZERO) + Duration::from_nanos(1);
+            node.set("at", Some(scalar(after.to_string())));
+        }
+        Self { to, entry: in_brackets(&node) }
+    }
+
+    /// The entry as a map.
+    fn read(&self) -> Result<Node, Problem> {
+        let wrong = |what: &str| Err(Problem::new(what).help("write { crash: A, at: 2s }"));
+        let typed = self.entry.trim();
+        let bracketed =
+            if typed.starts_with('{') { typed.to_owned() } else { format!("{{ {typed} }}") };
+        match yaml::parse(&bracketed) {
+            Ok(node) if node.entries().is_empty() => wrong("the entry has no keys"),
+            Ok(node) => Ok(node),
+            Err(_) => wrong("the entry is not YAML"),
+        }
+    }
+}
+
+impl fmt::Display for Added {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let entry = self.entry.trim();
+        let inside = entry.strip_prefix('{').and_then(|entry| entry.strip_suffix('}'));
+        f.write_str(inside.unwrap_or(entry).trim())
+    }
+}
+
+impl Source {
+    /// The same scenario with these entries at the ends of their lists. A decision replaces an earlier one about the same
+    /// message, timer or choice, and outages of a node may overlap. The script expects no replies any more: its author
+    /// did not know of these entries. Comments go.
+    ///
+    /// # Errors
+    /// If an entry is not YAML.
+    ///
+    /// # Panics
+    /// If the text is not a scenario that was read before.
+    #[doc(hidden)]
+    pub fn with_added(&self, added: &[Added]) -> Result<Self, ScenarioErrors> {
+        let mut tree = tree_of(&self.text);
+        for one in added {
+            let entry = one.read().map_err(|problem| ScenarioErrors::file(&one.entry, problem))?;
+            let mut entries = tree.get(one.to).map_or(&[][..], Node::items).to_vec();
+            if one.to == "schedule" {
+                entries.retain(|known| !decides_the_same(known, &entry));
+            }
+            entries.push(entry);
+            if one.to == "faults" {
+                let_outages_meet(&mut entries);
+            }
+            tree.set(one.to, Some(list(entries)));
+        }
+        if let Some(Node { value: Value::List(lines), .. }) = tree.get_mut("script") {
+            lines.iter_mut().for_each(|line| line.set("expect", None));
+        }
+        Ok(self.written(&tree))
+    }
+
+    /// The same scenario without its goals.
+    #[doc(hidden)]
+    pub fn without_goals(&self) -> Self {
+        let mut tree = tree_of(&self.text);
+        if let Some(expect) = tree.get_mut("expect") {
+            expect.set("eventually", None);
+            if expect.entries().is_empty() {
+                *expect = yaml::parse("{ always: all }").expect("this is YAML");
+            }
+        }
+        self.written(&tree)
+    }
+
+    fn written(&self, tree: &Node) -> Self {
+        let mut entries = tree.entries().to_vec();
+        entries.sort_by_key(|(key, _)| place(key));
+        Self { text: document(&entries), ..self.clone() }
+    }
+}
+
+/// Whether two entries of a schedule are about the same decision, which their first keys name.
+fn decides_the_same(one: &Node, other: &Node) -> bool {
+    match (one.entries().first(), other.entries().first()) {
+        (Some((key, about)), Some((other_key, other_about))) => {
+            key.says_the_same_as(other_key) && about.says_the_same_as(other_about)
+        }
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with(text: &str, added: &[(&'static str, &str)]) -> Result<String, ScenarioErrors> {
+        let added = added.iter().map(|&(to, entry)| Added { to, entry: entry.into() });
+        let added: Vec<Added> = added.collect();
+        Ok(Source::new("ring.yaml", text).with_added(&added)?.text)
+    }
+
+    #[test]
+    fn entries_are_added_at_the_end_of_their_list() {
+        let text = "protocol: ring\nfaults:\n  - { cut: A -> B, at: 1s }\n";
+        let text = with(text, &[("faults", "crash: A, at: 2s"), ("script", "{ do: x, at: 3s }")]);
+        let text = text.expect("both are YAML");
+        let tree = tree_of(&text);
+        let faults = tree.get("faults").map_or(&[][..], Node::items);
+        assert_eq!(faults.len(), 2, "{text}");
+        assert_eq!(faults[1].get("crash").and_then(Node::text), Some("A"), "{text}");
+        assert_eq!(faults[1].get("regardless").and_then(Node::text), Some("true"), "{text}");
+        assert_eq!(tree.get("script").map_or(0, |script| script.items().len()), 1, "{text}");
+    }
+
+    #[test]
+    fn the_last_decision_about_a_message_counts() {
+        let lost = ("schedule", "message: A -> B Vote#1, drop: true");
+        let late = ("schedule", "message: A -> B Vote#1, delay: 5ms");
+        let other = ("schedule", "message: A -> B Vote#2, drop: true");
+        let text = with("protocol: raft\n", &[lost, other, late]).expect("all are YAML");
+        let tree = tree_of(&text);
+        let schedule = tree.get("schedule").map_or(&[][..], Node::items);
+        assert_eq!(schedule.len(), 2, "{text}");
+        assert_eq!(schedule[1].get("delay").and_then(Node::text), Some("5ms"), "{text}");
+    }
+
+    #[test]
+    fn an_entry_that_is_no_map_is_refused() {
+        for entry in ["", "{", "{}", "crash: [A"] {
+            let refused = with("protocol: raft\n", &[("faults", entry)]);
+            assert!(refused.is_err(), "`{entry}` was taken: {refused:?}");
+        }
+    }
+}

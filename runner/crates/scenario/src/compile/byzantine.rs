@@ -1,0 +1,177 @@
+//! Byzantine nodes: their behaviours by name, and how many of them a protocol tolerates.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use sim_core::adversary::How;
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::id::Seat;
+use sim_core::swarm::Liars;
+use sim_core::time::Duration;
+
+use super::checker::{Checker, given, section};
+use crate::Expect;
+use crate::remedy::{Remedy, meant, remove, remove_at, set, set_at, write};
+use crate::schema::{Document, FaultKeys};
+use crate::vocabulary::Vocabulary;
+use sim_text::suggest;
+
+/// The behaviour that a fault names.
+pub(super) fn how(
+    check: &mut Checker<'_>,
+    forgeries: &[&'static str],
+    at: &Range<usize>,
+    FaultKeys { how, late, .. }: &FaultKeys,
+) -> Option<How> {
+    let Some(written) = how else {
+        let first = How::PLAIN[0].name();
+        let help = set("how", first).because(format!("the choices are {}", known(forgeries)));
+        check.error(at, "`corrupt` lacks `how`", help);
+        return None;
+    };
+    let how = named(check, forgeries, written.value.as_deref()?, &written.span, given(late))?;
+    if let (Some(late), false) = (late, matches!(how, How::Late(_))) {
+        let help = remove("late").because("only `how: late` delays messages");
+        check.error(&late.span, format!("`{}` has no `late`", how.name()), help);
+    }
+    Some(how)
+}
+
+/// The behaviour of this name.
+pub(super) fn named(
+    check: &mut Checker<'_>,
+    forgeries: &[&'static str],
+    name: &str,
+    span: &Range<usize>,
+    late: Option<Duration>,
+) -> Option<How> {
+    let plain = How::PLAIN.into_iter().find(|how| how.name() == name);
+    let forged = || forgeries.iter().find(|known| **known == name).map(|name| How::Forge(name));
+    if let Some(how) = plain.or_else(forged) {
+        return Some(how);
+    }
+    if name == LATE {
+        if late.is_none() {
+            check.error(span, "`how: late` lacks the delay `late`", set("late", "500ms"));
+        }
+        return late.map(How::Late);
+    }
+    let all =
+        How::PLAIN.iter().map(|how| how.name()).chain([LATE]).chain(forgeries.iter().copied());
+    let help = meant(name, all, "The choices are");
+    check.error(span, format!("there is no Byzantine behaviour `{name}`"), help);
+    None
+}
+
+/// The Byzantine nodes that a swarm may draw. `tolerated` has their greatest number for each size of the cluster.
+pub(super) fn drawn(
+    check: &mut Checker<'_>,
+    document: &Document,
+    forgeries: &[&'static str],
+    tolerated: &[(u32, usize)],
+) -> Option<Liars> {
+    let faults = section(&section(&document.swarm)?.faults)?;
+    let at = faults.corrupt.as_ref()?;
+    let spec = at.value.as_ref()?;
+    let late = given(&spec.late).map(|range| (range.from, range.to));
+    let Some(list) = &spec.how else {
+        let help = set("how", format!("[{}]", How::PLAIN.map(How::name).join(", ")));
+        check.error(&at.span, "`corrupt` lacks `how`", help);
+        return None;
+    };
+    let mut how = Vec::new();
+    for name in list.value.as_ref().map_or(&[][..], |names| &names.0) {
+        let Some(text) = name.value.as_deref() else { continue };
+        how.extend(named(check, forgeries, text, &name.span, late.map(|late| late.1)));
+    }
+    if how.is_empty() {
+        return None;
+    }
+    let Some(field) = &spec.at_most else {
+        let help = set("at_most", "f").or(set("at_most", "one"));
+        check.error(&at.span, "`corrupt` lacks `at_most`", help);
+        return None;
+    };
+    let beyond = |more: u32| {
+        let most = |&(nodes, byzantine): &(u32, usize)| {
+            (nodes, u32::try_from(byzantine).unwrap_or(u32::MAX).saturating_add(more))
+        };
+        tolerated.iter().map(most).collect::<Vec<_>>()
+    };
+    let (at_most, at_least) = match field.value.as_deref()? {
+        "f" => (beyond(0), 1),
+        // Fewer are tolerated, and would violate nothing.
+        "f+1" => (beyond(1), u32::MAX),
+        "one" => (tolerated.iter().map(|&(nodes, _)| (nodes, 1)).collect(), 1),
+        other => {
+            let help = meant(other, ["f", "f+1", "one"], "The choices are");
+            check.error(&field.span, format!("`{other}` is not a choice here"), help);
+            return None;
+        }
+    };
+    Some(Liars { at_most, at_least, how, late: late.unwrap_or_default() })
+}
+
+fn known(forgeries: &[&'static str]) -> String {
+    let all =
+        How::PLAIN.iter().map(|how| how.name()).chain([LATE]).chain(forgeries.iter().copied());
+    suggest::list(all, "or")
+}
+
+/// Checks the number of Byzantine nodes. A protocol keeps its properties up to the number that it tolerates; a scenario
+/// with more must name the properties that they violate.
+pub(super) fn budget(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    document: &Document,
+    faults: &[Fault],
+    (expect, tolerated): (&Expect, usize),
+) {
+    let mut byzantine: BTreeSet<Seat> = BTreeSet::new();
+    for fault in faults {
+        if let FaultKind::Corrupt { seats, lie } = &fault.kind
+            && !lie.how.is_omission()
+        {
+            byzantine.extend(seats);
+        }
+    }
+    let swarm = section(&document.swarm).and_then(|swarm| section(&swarm.faults)?.corrupt.as_ref());
+    let field = swarm.and_then(|at| at.value.as_ref()?.at_most.as_ref());
+    if let Some(field) = field
+        && let Some(text) = field.value.as_deref()
+    {
+        if text == "f" && tolerated == 0 {
+            let what = format!("{} tolerates no Byzantine nodes: f is 0", words.protocol);
+            check.error(&field.span, what, write("one").and(violating(expect)));
+        } else if text != "f" && expect.violated.is_empty() && (text == "f+1" || tolerated == 0) {
+            let what = format!("there are more Byzantine nodes than {} tolerates", words.protocol);
+            check.error(&field.span, what, violating(expect));
+        }
+    }
+    let Some(at) = document.faults.as_ref().filter(|_| byzantine.len() > tolerated) else { return };
+    if expect.violated.is_empty() {
+        let many = if byzantine.len() == 1 {
+            "1 node is Byzantine".into()
+        } else {
+            format!("{} nodes are Byzantine", byzantine.len())
+        };
+        let most = match tolerated {
+            0 => format!("{} tolerates none", words.protocol),
+            1 => format!("{} tolerates 1 here", words.protocol),
+            more => format!("{} tolerates {more} here", words.protocol),
+        };
+        check.error(&at.span, format!("{many}, and {most}"), violating(expect));
+    }
+}
+
+/// The scenario shows a violation. Of several invariants, only the author knows which.
+fn violating(expect: &Expect) -> Remedy {
+    let [invariant] = expect.always[..] else {
+        return "name the violated properties: `expect: { violated: […] }`".into();
+    };
+    let violated = set_at(["expect", "violated"], format!("[{invariant}]"));
+    let words = violated.to_string();
+    violated.and(remove_at(["expect", "always"])).in_words(words)
+}
+
+const LATE: &str = "late";

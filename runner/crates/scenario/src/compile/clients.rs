@@ -1,0 +1,376 @@
+//! The clients: their workload, and the script.
+
+use std::ops::Range;
+
+use sim_core::client::{Expected, Scripted};
+use sim_core::engine::{ResultId, TaskId, Terms};
+use sim_core::id::{ClientId, NodeId};
+use sim_core::time::{Duration, Time};
+use sim_core::units::Rate;
+use sim_core::world::{ClientSettings, Pace};
+
+use super::checker::{COUNTS_FROM_THE_BEGINNING, Checker, given, section, span};
+use super::topology::{MOST_CLIENTS, Topology};
+use crate::Ask;
+use crate::de::{At, Entries};
+use crate::remedy::{Remedy, limit, meant, remove, set, write};
+use crate::schema::{ClientsSpec, Document, Maybe, ScriptLine, Share};
+use crate::vocabulary::Vocabulary;
+use sim_text::suggest;
+
+pub(super) fn clients(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    document: &Document,
+    end: Time,
+) -> ClientSettings {
+    let mut settings = ClientSettings { keys: DEFAULT_KEYS, ..ClientSettings::none() };
+    let Some(at) = &document.clients else { return settings };
+    let Some(spec) = &at.value else { return settings };
+    let only_scripted = asks_only_by_script(document, spec);
+    settings.count = if only_scripted { 0 } else { count(check, at, spec).unwrap_or(0) };
+    let mut positive = |field, what| check.positive(field, what, write("250ms"));
+    settings.timeout = positive(&spec.timeout, "`timeout`").unwrap_or(settings.timeout);
+    settings.retry = positive(&spec.retry, "`retry`").unwrap_or(settings.retry);
+    match &spec.keys {
+        Some(at) if at.value == Some(0) => {
+            check.error(&at.span, "there must be at least one key", write("5"));
+        }
+        keys => settings.keys = given(keys).unwrap_or(settings.keys),
+    }
+    settings.from = check.instant(&spec.from).unwrap_or(settings.from);
+    settings.until = check.instant(&spec.until).unwrap_or(settings.until);
+    if settings.until <= settings.from
+        && let Some(at) = spec.until.as_ref().or(spec.from.as_ref())
+    {
+        let from = settings.from.since(Time::ZERO);
+        let length = settings.until.since(Time::ZERO).max(Duration::from_secs(1));
+        let help = set("until", (from + length).to_string()).because(COUNTS_FROM_THE_BEGINNING);
+        check.error(&at.span, "the clients stop before they start", help);
+    }
+    if settings.from >= end
+        && let Some(at) = spec.from.as_ref()
+    {
+        let help = check.longer(settings.from + Duration::from_secs(10));
+        check.error(&at.span, format!("the clients start after the end, {end:?}"), help);
+    }
+    let pace = if only_scripted {
+        None
+    } else if has_asks(document) {
+        scripted_pace(check, spec)
+    } else {
+        pace(check, at, spec, settings.count)
+    };
+    settings.pace = pace.unwrap_or(settings.pace);
+    settings.mix = mix(check, words, &spec.mix);
+    if words.operations.is_empty() {
+        check.error(&at.span, "this protocol has no operations for clients", remove("clients"));
+    }
+    settings
+}
+
+fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> Option<u32> {
+    let Some(At { span, value }) = &spec.count else {
+        return check.reject(&at.span, "`clients` lacks `count`", set("count", "3"));
+    };
+    match (*value)? {
+        0 => check.reject(span, "there are no clients", set("count", "3").or(remove("clients"))),
+        count @ 1..=MOST_CLIENTS => Some(count),
+        many => check.reject(span, format!("{many} clients are too many"), limit("10_000")),
+    }
+}
+
+/// Whether `clients` has no workload, and only says how long the script's requests wait.
+fn asks_only_by_script(document: &Document, spec: &ClientsSpec) -> bool {
+    let waits = spec.timeout.is_some() || spec.retry.is_some();
+    let ClientsSpec { count, rate, think, mix, keys, from, until, .. } = spec;
+    let workload =
+        [span(count), span(rate), span(think), span(mix), span(keys), span(from), span(until)];
+    waits
+        && document.script.is_some()
+        && !has_asks(document)
+        && workload.iter().all(Option::is_none)
+}
+
+/// Whether the script contains requests of the workload's clients.
+fn has_asks(document: &Document) -> bool {
+    let lines = section(&document.script).map_or(&[][..], |lines| lines);
+    lines.iter().any(|line| line.value.as_ref().is_some_and(|line| line.by.is_some()))
+}
+
+/// Whether a request that arrives while its client is busy waits for it. A script that names the client means that one.
+pub(super) fn queue(document: &Document) -> bool {
+    let queue = section(&document.clients).and_then(|clients| given(&clients.queue));
+    queue.unwrap_or_else(|| has_asks(document))
+}
+
+/// The pace of scripted clients: open, because they send each request at its time, answered or not.
+fn scripted_pace(check: &mut Checker<'_>, spec: &ClientsSpec) -> Option<Pace> {
+    let others = [
+        ("rate", span(&spec.rate)),
+        ("think", span(&spec.think)),
+        ("mix", span(&spec.mix)),
+        ("from", span(&spec.from)),
+        ("until", span(&spec.until)),
+    ];
+    for (key, span) in others {
+        if let Some(span) = span {
+            let what = format!("`{key}` does not fit a script with requests of clients");
+            let help =
+                remove(key).because("a client sends its requests by the script, or at random");
+            check.error(&span, what, help);
+        }
+    }
+    Some(Pace::Open { every: Duration::from_secs(1) })
+}
+
+fn pace(
+    check: &mut Checker<'_>,
+    at: &At<ClientsSpec>,
+    spec: &ClientsSpec,
+    count: u32,
+) -> Option<Pace> {
+    match (&spec.rate, &spec.think) {
+        (Some(_), Some(think)) => {
+            let help = remove("think").or(remove("rate")).because(
+                "`rate` counts all requests, answered or not; `think` is each client's pause after an answer",
+            );
+            check.reject(&think.span, "use either `rate` or `think`", help)
+        }
+        (None, None) => {
+            let help = set("rate", "50/s").or(set("think", "10ms..20ms"));
+            let help = help.because("all clients send at one rate, or each pauses after an answer");
+            check.reject(&at.span, "`clients` lacks `rate` or `think`", help)
+        }
+        (None, Some(think)) => think.value.map(|think| Pace::Closed { think }),
+        (Some(rate), None) => {
+            let gap = |rate: Rate| rate.gap(count.max(1));
+            let every = rate.value.and_then(gap);
+            if rate.value.is_some() && every.is_none() {
+                let what = "this rate is out of range";
+                let help =
+                    write("1_000/s").because("a client sends at most one request per nanosecond");
+                check.error(&rate.span, what, help);
+            }
+            every.map(|every| Pace::Open { every })
+        }
+    }
+}
+
+fn mix(check: &mut Checker<'_>, words: &Vocabulary, mix: &Maybe<Entries<Share>>) -> Vec<u32> {
+    let operations = words.operations;
+    let mut weights = vec![0; operations.len()];
+    let Some(at) = mix else {
+        weights[..words.usual_operations].fill(1);
+        return weights;
+    };
+    let entries = at.value.as_ref().map_or(&[][..], |entries| &entries.0);
+    let (mut percents, mut plain, mut broken) = (0, 0, at.value.is_none());
+    for (name, share) in entries {
+        let Some(text) = name.value.as_deref() else { continue };
+        let Some(operation) = operations.iter().position(|known| *known == text) else {
+            let help = meant(text, operations.iter().copied(), "The operations are");
+            check.error(&name.span, format!("there is no operation `{text}`"), help);
+            broken = true;
+            continue;
+        };
+        match share.value {
+            Some(Share::Percent(chance)) => {
+                percents += 1;
+                weights[operation] = chance.ppm();
+            }
+            Some(Share::Weight(weight)) => {
+                plain += 1;
+                weights[operation] = weight;
+            }
+            None => broken = true,
+        }
+    }
+    if broken {
+        return weights;
+    }
+    let sum: u64 = weights.iter().map(|&weight| u64::from(weight)).sum();
+    if percents > 0 && plain > 0 {
+        check.error(&at.span, "percentages and plain weights are mixed", "use one form for all");
+    } else if percents > 0 && sum != WHOLE {
+        let percent = format!("{}.{:04}", sum / 10_000, sum % 10_000);
+        let percent = percent.trim_end_matches('0').trim_end_matches('.');
+        let what = format!("these shares add up to {percent}%");
+        check.error(&at.span, what, as_weights(check, &at.span, entries));
+    } else if sum == 0 {
+        check.error(&at.span, "all weights are 0", set(operations[0], "1"));
+    }
+    weights
+}
+
+/// Shares in percent as weights, which need no sum.
+fn as_weights(
+    check: &Checker<'_>,
+    at: &Range<usize>,
+    entries: &[(At<String>, At<Share>)],
+) -> Remedy {
+    let weight = |(name, share): &(At<String>, At<Share>)| {
+        let share = check.text.get(share.span.clone())?.strip_suffix('%')?;
+        Some(format!("{}: {}", name.value.as_ref()?, share.parse::<u32>().ok()?))
+    };
+    let weights: Option<Vec<String>> = entries.iter().map(weight).collect();
+    let rule = "let them add up to 100%";
+    match weights.filter(|_| check.text[at.clone()].starts_with('{')) {
+        Some(weights) => {
+            let weights = write(format!("{{ {} }}", weights.join(", ")));
+            let words = format!("{rule}, or {weights}, which are weights");
+            weights.in_words(words)
+        }
+        None => rule.into(),
+    }
+}
+
+/// The requests of clients beside nodes, in order of time.
+pub(super) type Script = Vec<Scripted<TaskId, ResultId>>;
+/// The requests of each client of the workload, in order of time.
+pub(super) type Asks = Vec<Vec<Ask<TaskId>>>;
+
+/// Reads the requests of the script, and their expected results.
+pub(super) fn script(
+    check: &mut Checker<'_>,
+    (topology, words): (&Topology, &Vocabulary),
+    document: &Document,
+    end: Time,
+    terms: &mut dyn Terms,
+) -> (Script, Asks) {
+    let (mut script, mut asks) = (Vec::new(), Vec::new());
+    if has_asks(document) {
+        asks.resize_with(topology.workload as usize, Vec::new);
+    }
+    let lines = section(&document.script).into_iter().flatten();
+    let mut lines: Vec<_> = lines.filter_map(|line| scripted(check, topology, line, end)).collect();
+    lines.sort_by_key(|line| line.at);
+    for Line { sender, at, task, expect } in lines {
+        let task = task.and_then(|task| asked(check, (topology, words), task, terms));
+        let (Some(sender), Some(at), Some(task)) = (sender, at, task) else { continue };
+        match sender {
+            Sender::Beside(through) => {
+                let expect = expect.and_then(|at| expected(check, words, at, terms));
+                script.push(Scripted { at, through, task, expect });
+            }
+            Sender::Client(client) => {
+                if let Some(expect) = expect {
+                    let what = "`expect` does not work with `by`";
+                    let help = remove("expect")
+                        .because("only a client beside a node has one, as in `through: A`");
+                    check.error(&expect.span, what, help);
+                }
+                asks[client.index()].push(Ask { at, task });
+            }
+        }
+    }
+    (script, asks)
+}
+
+/// The client that sends a scripted request.
+enum Sender {
+    /// The client that sits beside a node.
+    Beside(NodeId),
+    /// A client of the workload.
+    Client(ClientId),
+}
+
+/// A line of the script, before the protocol reads its operation and result.
+struct Line<'d> {
+    sender: Option<Sender>,
+    at: Option<Time>,
+    task: Option<&'d At<String>>,
+    expect: Option<&'d At<String>>,
+}
+
+fn scripted<'d>(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    line: &'d At<ScriptLine>,
+    end: Time,
+) -> Option<Line<'d>> {
+    let spec = line.value.as_ref()?;
+    let first = topology.names.iter().next().unwrap_or("A");
+    let keys = [
+        ("at", spec.at.is_some(), "1s"),
+        ("through", spec.through.is_some() || spec.by.is_some(), first),
+        ("do", spec.task.is_some(), "put x 1"),
+    ];
+    let lacking = || keys.iter().filter(|(_, is_given, _)| !is_given);
+    if let Some(help) = lacking().map(|(key, _, example)| set(key, *example)).reduce(Remedy::and) {
+        let names: Vec<String> = lacking().map(|(key, ..)| format!("`{key}`")).collect();
+        let names = suggest::list(names.iter().map(String::as_str), "and");
+        check.error(&line.span, format!("this line of the script lacks {names}"), help);
+    }
+    let at = check.instant(&spec.at);
+    if let (Some(time), Some(field)) = (at, &spec.at)
+        && time >= end
+    {
+        let help = check.longer(time + Duration::from_secs(1));
+        check.error(&field.span, format!("this request comes after the end, {end:?}"), help);
+    }
+    let sender = sender(check, topology, spec);
+    Some(Line { sender, at, task: spec.task.as_ref(), expect: spec.expect.as_ref() })
+}
+
+fn asked(
+    check: &mut Checker<'_>,
+    (topology, words): (&Topology, &Vocabulary),
+    at: &At<String>,
+    terms: &mut dyn Terms,
+) -> Option<TaskId> {
+    let text = at.value.as_deref()?;
+    let what = format!("`{text}` is not an operation of {}", words.protocol);
+    let task = terms.task(text, &|name: &str| topology.find(name));
+    task.map_err(|help| check.error(&at.span, what, Remedy::from_text(&help))).ok()
+}
+
+fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Option<Sender> {
+    match (&spec.through, &spec.by) {
+        (Some(_), Some(by)) => {
+            let help = remove("by").or(remove("through"));
+            let help = help
+                .because("a request comes from a client beside a node, or from one of `clients`");
+            check.reject(&by.span, "use either `through` or `by`", help)
+        }
+        (Some(at), None) => {
+            let word = check.word(&at.span, at.value.as_deref()?);
+            topology.node(check, &word).map(Sender::Beside)
+        }
+        (None, Some(at)) => {
+            let word = check.word(&at.span, at.value.as_deref()?);
+            topology.client(check, &word).map(Sender::Client)
+        }
+        (None, None) => None,
+    }
+}
+
+fn expected(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    at: &At<String>,
+    terms: &mut dyn Terms,
+) -> Option<Expected<ResultId>> {
+    let text = at.value.as_deref()?;
+    match text {
+        "ok" => return Some(Expected::Ok),
+        "refused" => return Some(Expected::Refused),
+        "not_ok" => return Some(Expected::NotOk),
+        _ => {}
+    }
+    let Some(value) = text.strip_prefix("value ") else {
+        let what = format!("there is no result `{text}`");
+        let help = meant(text, ["ok", "refused", "not_ok", "value …"], "The results are");
+        return check.reject(&at.span, what, help);
+    };
+    let what = format!("`{}` is not a result of {}", value.trim(), words.protocol);
+    match terms.result(value.trim()) {
+        Ok(result) => Some(Expected::Value(result)),
+        Err(help) => check.reject(&at.span, what, Remedy::from_text(&help)),
+    }
+}
+
+/// Few enough keys that operations conflict, and enough that not all of them do.
+const DEFAULT_KEYS: u32 = 5;
+/// 100% in parts per million.
+const WHOLE: u64 = 1_000_000;

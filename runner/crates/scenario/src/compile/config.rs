@@ -1,0 +1,177 @@
+//! The protocol's configs: for the cluster, for single nodes, and after upgrades.
+
+use std::collections::BTreeMap;
+
+use sim_core::engine::{ConfigId, Terms};
+use sim_core::id::NodeId;
+use sim_yaml::{Node, Value};
+
+use super::checker::Checker;
+use super::faults::Upgrade;
+use crate::error::Problem;
+use crate::knobs::Knobs;
+use crate::remedy::{meant, remove};
+use crate::{Configs, de};
+
+/// Reads configs with the protocol's terms and the names of its flaws.
+pub(super) struct Reader<'a> {
+    pub(super) terms: &'a mut dyn Terms,
+    pub(super) flaws: &'a [&'static str],
+}
+
+impl Reader<'_> {
+    pub(super) fn configs(
+        &mut self,
+        check: &mut Checker<'_>,
+        tree: &Node,
+        upgrades: &[Upgrade],
+    ) -> Option<Configs<ConfigId>> {
+        let cluster = tree.get("config");
+        let usual = match cluster {
+            Some(node) => self.read(check, node)?,
+            None => self.terms.usual_config(),
+        };
+        // The latest config of each node that has one of its own.
+        let mut latest: BTreeMap<NodeId, Node> = BTreeMap::new();
+        let mut own = Vec::new();
+        for (node, written) in (0..).map(NodeId).zip(list(tree, "nodes")) {
+            let Some(config) = written.get("config") else { continue };
+            let config = merged(cluster, config);
+            own.push((node, self.read(check, &config)?));
+            latest.insert(node, config);
+        }
+        let mut in_time: Vec<(usize, &Upgrade)> = upgrades.iter().enumerate().collect();
+        in_time.sort_by_key(|(_, upgrade)| upgrade.at);
+        let mut upgraded = vec![usual; upgrades.len()];
+        for (number, &Upgrade { node, entry, .. }) in in_time {
+            let Some(config) = list(tree, "faults")[entry].get("config") else { continue };
+            let config = merged(latest.get(&node).or(cluster), config);
+            upgraded[number] = self.read(check, &config)?;
+            latest.insert(node, config);
+        }
+        Some(Configs { usual, own, upgrades: upgraded })
+    }
+
+    /// The configs for each combination of the values that a swarm may set.
+    pub(super) fn turned(
+        &mut self,
+        check: &mut Checker<'_>,
+        tree: &Node,
+        upgrades: &[Upgrade],
+        knobs: &Knobs,
+    ) -> Vec<Configs<ConfigId>> {
+        let mut turned = Vec::new();
+        if !can_be_turned(check, tree, knobs) {
+            return turned;
+        }
+        // Each value is read by itself first, so that an error is reported once and not in every combination.
+        let mut is_right = true;
+        for drawn in knobs.singly() {
+            is_right &= self.configs(check, &with(tree, &drawn), upgrades).is_some();
+        }
+        if is_right {
+            for way in 0..knobs.ways() {
+                turned.extend(self.configs(check, &with(tree, &knobs.set(way)), upgrades));
+            }
+        }
+        turned
+    }
+
+    fn read(&mut self, check: &mut Checker<'_>, node: &Node) -> Option<ConfigId> {
+        let mut node = known_flaw(check, node, self.flaws)?;
+        // Such a flaw is no part of the protocol's own type.
+        let mutant = node.get("flaw").and_then(Node::text).and_then(|flaw| self.terms.mutant(flaw));
+        if mutant.is_some() {
+            node.set("flaw", None);
+        }
+        let node = &node;
+        let mut read = |node: &Node, problems: &mut Vec<Problem>| {
+            de::read_part(node, "config", problems, |config| self.terms.config(config))
+        };
+        let config = read(node, &mut check.problems);
+        if config.is_none() {
+            read_each_key(check, node, |part, problems| {
+                read(part, problems);
+            });
+        }
+        if let (Some(config), Some(mutant)) = (config, mutant) {
+            self.terms.mutate(config, mutant);
+        }
+        config
+    }
+}
+
+/// Whether a swarm sets config values, and in few enough combinations.
+fn can_be_turned(check: &mut Checker<'_>, tree: &Node, knobs: &Knobs) -> bool {
+    let Some(at) = tree.get("swarm").and_then(|swarm| swarm.get("config")) else { return false };
+    let are_too_many = knobs.ways() > MOST_WAYS;
+    if are_too_many {
+        let what = format!("these values have {} combinations", knobs.ways());
+        check.error(&at.span, what, "list fewer keys or values: the limit is 1_024");
+    }
+    !are_too_many
+}
+
+const MOST_WAYS: usize = 1_024;
+
+/// The scenario with these config values set.
+fn with(tree: &Node, drawn: &Node) -> Node {
+    let mut tree = tree.clone();
+    tree.set("config", Some(merged(tree.get("config"), drawn)));
+    tree
+}
+
+/// The entries of a list of the scenario.
+pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
+    tree.get(key).map_or(&[], Node::items)
+}
+
+/// The config without `flaw: none`, which means no flaw, however the protocol's type writes that. `None` if its flaw is
+/// unknown.
+fn known_flaw(check: &mut Checker<'_>, node: &Node, flaws: &[&'static str]) -> Option<Node> {
+    let mut config = node.clone();
+    match node.get("flaw").and_then(|flaw| Some((&flaw.span, flaw.text()?))) {
+        Some((_, "none")) => config.set("flaw", None),
+        Some((span, text)) if !flaws.contains(&text) => {
+            let help = match flaws {
+                [] => remove("flaw").because("this protocol has no planted flaws"),
+                _ => meant(text, flaws.iter().copied(), "The flaws are"),
+            };
+            return check.reject(span, format!("there is no flaw `{text}`"), help);
+        }
+        _ => {}
+    }
+    Some(config)
+}
+
+/// Reads each key by itself, because a protocol's own type stops at its first error.
+fn read_each_key(
+    check: &mut Checker<'_>,
+    node: &Node,
+    mut read: impl FnMut(&Node, &mut Vec<Problem>),
+) {
+    for entry in node.entries() {
+        let alone = Node { value: Value::Map(vec![entry.clone()]), ..node.clone() };
+        let mut problems = Vec::new();
+        read(&alone, &mut problems);
+        // Errors at the whole map only say that the other keys are missing.
+        problems.retain(|problem| problem.span.as_ref() != Some(&node.span));
+        check.problems.extend(problems);
+    }
+}
+
+/// A config over the one before it: keys that it does not set keep their value.
+pub(crate) fn merged(before: Option<&Node>, own: &Node) -> Node {
+    let (Some(Value::Map(usual)), Value::Map(special)) = (before.map(|it| &it.value), &own.value)
+    else {
+        return own.clone();
+    };
+    let mut entries = special.clone();
+    for (key, value) in usual {
+        match entries.iter_mut().find(|(known, _)| known.text() == key.text()) {
+            Some((_, special)) => *special = merged(Some(value), special),
+            None => entries.push((key.clone(), value.clone())),
+        }
+    }
+    Node { value: Value::Map(entries), ..own.clone() }
+}

@@ -1,0 +1,292 @@
+//! The expectations: properties and points, each under the key of its kind.
+
+use sim_core::chance::Chance;
+use sim_core::check::builtin;
+use sim_core::id::NodeId;
+use sim_core::time::{Duration, Time};
+
+use super::checker::{Checker, section};
+use super::topology::Topology;
+use crate::de::{At, Entries, OneOrMore};
+use crate::remedy::{APPENDED, Remedy, choose, cut, set, set_at, write};
+use crate::schema::{Document, ExpectSpec, Maybe, Share};
+use crate::vocabulary::{ALWAYS_JUDGED, Vocabulary};
+use crate::{Expect, Least};
+use sim_text::suggest;
+
+/// The calm at the end of a run. A goal that needs longer is never judged.
+pub(super) struct Calm {
+    pub(super) from: Time,
+    pub(super) end: Time,
+    /// The line of a fault that may be triggered until the run ends, if there is one, and its entry.
+    pub(super) waits: Option<(usize, usize)>,
+}
+
+pub(super) fn expect(
+    check: &mut Checker<'_>,
+    document: &Document,
+    words: &Vocabulary,
+    calm: Option<&Calm>,
+) -> Expect {
+    let mut expect = Expect::default();
+    let scripted = section(&document.script).is_some_and(|lines| {
+        lines.iter().any(|line| line.value.as_ref().is_none_or(|line| line.expect.is_some()))
+    });
+    let Some(at) = &document.expect else {
+        if !scripted {
+            let help =
+                set_at(["expect"], "{ always: all }").because("a sweep judges what it names");
+            check.missing("nothing is checked: there is no `expect`", help);
+        }
+        return expect;
+    };
+    let Some(spec) = &at.value else { return expect };
+    if !scripted {
+        let lists = [&spec.always, &spec.violated].into_iter().filter_map(section);
+        let is_script = |name: &&At<String>| name.value.as_deref() == Some(builtin::SCRIPT);
+        for name in lists.flat_map(|list| &list.0).filter(is_script) {
+            let help = cut().because("it judges the `expect` of the lines of a `script`");
+            check.error(&name.span, "there is no script to judge", help);
+        }
+    }
+    expect.always = invariants(check, words, &spec.always);
+    expect.sometimes = names(check, words, &spec.sometimes, "sometimes", &words.points);
+    expect.often = often(check, words, &spec.often);
+    expect.eventually = goals(check, words, &spec.eventually, calm);
+    let asked = document.clients.is_some() || document.script.is_some();
+    let reply = reply(document).map(|(name, _)| (&name.span, builtin::REPLY));
+    let answered = spec.answered_within.as_ref().map(|at| (&at.span, builtin::ANSWERED_WITHIN));
+    for (span, name) in reply.into_iter().chain(answered).filter(|_| !asked) {
+        check.error(span, format!("`{name}` needs requests"), some_requests());
+    }
+    expect.violated = violated(check, words, spec, &expect);
+    if spec.answered_within.is_some() && !expect.violated.contains(&builtin::ANSWERED_WITHIN) {
+        expect.always.push(builtin::ANSWERED_WITHIN);
+    }
+    let nothing = spec.always.is_none()
+        && spec.eventually.is_none()
+        && spec.sometimes.is_none()
+        && spec.often.is_none()
+        && spec.violated.is_none()
+        && spec.answered_within.is_none()
+        && spec.measured.is_none();
+    let is_measured = spec.measured.is_some();
+    let empty = expect == Expect::default() && !is_measured && check.problems.is_empty();
+    if (nothing || empty) && !scripted {
+        let help = set("always", "all")
+            .or("name a property under always, eventually, sometimes, often or violated");
+        check.error(&at.span, "nothing is checked", help);
+    }
+    expect
+}
+
+/// The nodes that `eventually` is about; empty for all.
+pub(super) fn core(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    document: &Document,
+) -> Vec<NodeId> {
+    let core = section(&document.expect).and_then(|expect| section(&expect.core));
+    core.map_or_else(Vec::new, |core| topology.nodes(check, core))
+}
+
+fn goals(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    entries: &Maybe<Entries<Duration>>,
+    calm: Option<&Calm>,
+) -> Vec<(&'static str, Duration)> {
+    let mut goals = Vec::new();
+    for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
+        let goal = find(check, words, name, "eventually", &words.eventually);
+        let within = check.length(&Some(at.clone()));
+        let (Some(goal), Some(within)) = (goal, within) else { continue };
+        if let Some(calm) = calm.filter(|calm| calm.from + within > calm.end) {
+            let (what, help) = too_late(check, calm, within);
+            check.error(&at.span, what, help);
+        }
+        goals.push((goal, within));
+    }
+    goals
+}
+
+/// A workload, where there is none.
+pub(super) fn some_requests() -> Remedy {
+    set_at(["clients"], "{ count: 1, rate: 10/s }").because("a `script` has requests too")
+}
+
+/// The error about a goal that has too little time at the end of the run, and how to give it more.
+fn too_late(check: &Checker<'_>, calm: &Calm, within: Duration) -> (String, Remedy) {
+    let Calm { from, end, waits } = calm;
+    // A whole second less, because the goal needs all of its time.
+    let nanos = end.since(Time::ZERO + within).as_nanos().saturating_sub(1);
+    let unit = if nanos < 1_000_000_000 { 1_000_000 } else { 1_000_000_000 };
+    let latest = Duration::from_nanos(nanos - nanos % unit);
+    match waits {
+        // A longer run does not help: the fault may still begin at its end.
+        Some((line, entry)) if !latest.is_zero() => {
+            let what = "no time is left: the fault in line";
+            let what = format!("{what} {line} may begin until the end of the run");
+            let waits = set_at(["faults", &entry.to_string(), "when", "until"], latest.to_string());
+            let words = format!(
+                "let it wait until {latest} at the latest: `when: {{ …, until: {latest} }}`"
+            );
+            (what, waits.in_words(words))
+        }
+        _ => {
+            let left = end.since(*from);
+            let what = format!("only {left} are left after the last fault, at {from:?}");
+            (what, check.longer(*from + within).because(format!("the run ends at {end:?}")))
+        }
+    }
+}
+
+/// The points that a given number or share of runs must reach.
+fn often(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    entries: &Maybe<Entries<Share>>,
+) -> Vec<(&'static str, Least)> {
+    let mut often = Vec::new();
+    for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
+        let least = match at.value {
+            Some(Share::Percent(share)) if share > Chance::NEVER => Least::Share(share),
+            Some(Share::Weight(runs)) if runs > 0 => Least::Runs(runs),
+            Some(_) => {
+                let help =
+                    write("5%").or(write("10")).because("a share of the runs, or their number");
+                check.error(&at.span, "`often` needs more than 0 runs", help);
+                continue;
+            }
+            None => continue,
+        };
+        if let Some(point) = find(check, words, name, "often", &words.points) {
+            often.push((point, least));
+        }
+    }
+    often
+}
+
+fn reply(document: &Document) -> Option<&(At<String>, At<Duration>)> {
+    let entries = section(&section(&document.expect)?.eventually)?;
+    entries.0.iter().find(|(name, _)| name.value.as_deref() == Some(builtin::REPLY))
+}
+
+/// The time in which every request is answered, whatever faults there are.
+pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> Option<Duration> {
+    let within = &section(&document.expect)?.answered_within;
+    let length = check.length(within)?;
+    if length.is_zero() {
+        check.error(&within.as_ref()?.span, "no answer comes in no time", write("2s"));
+    }
+    Some(length)
+}
+
+/// The properties that a scenario is expected to violate.
+fn violated(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    spec: &ExpectSpec,
+    expect: &Expect,
+) -> Vec<&'static str> {
+    let list = &spec.violated;
+    let timed = spec.answered_within.as_ref().map(|_| builtin::ANSWERED_WITHIN);
+    let all = words.always.iter().chain(&words.eventually).copied().chain(timed);
+    let violated = names(check, words, list, "violated", &all.collect::<Vec<_>>());
+    let entries = section(list).map_or(&[][..], |list| &list.0);
+    for (name, text) in entries.iter().filter_map(|name| Some((name, name.value.as_deref()?))) {
+        if expect.always.contains(&text) {
+            let what = format!("`{text}` cannot hold always and be violated");
+            check.error(&name.span, what, cut().or("remove it from `always`"));
+        }
+        let timed = expect.eventually.iter().any(|(goal, _)| *goal == text);
+        if words.eventually.contains(&text) && !timed {
+            let what = format!("the goal `{text}` has no time");
+            check.error(&name.span, what, set_at(["expect", "eventually", text], "2s"));
+        }
+    }
+    violated
+}
+
+/// The invariants under `always`: the named ones, or `all` of the protocol but those after a `not`.
+fn invariants(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    list: &Maybe<OneOrMore<At<String>>>,
+) -> Vec<&'static str> {
+    let entries = section(list).map_or(&[][..], |list| &list.0);
+    if !entries.iter().any(|name| name.value.as_deref() == Some(ALL)) {
+        return names(check, words, list, "always", &words.always);
+    }
+    let own = words.always.iter().copied().filter(|name| !ALWAYS_JUDGED.contains(name));
+    let mut all: Vec<&str> = own.collect();
+    for name in entries {
+        let Some(text) = name.value.as_deref().filter(|text| *text != ALL) else { continue };
+        let Some(left_out) = text.strip_prefix("not ") else {
+            let help = cut().or(write(format!("not {text}")));
+            check.error(&name.span, format!("`all` includes `{text}`"), help);
+            continue;
+        };
+        let named = At { value: Some(left_out.trim().to_owned()), span: name.span.clone() };
+        let left_out = find(check, words, &named, "always", &words.always);
+        all.retain(|name| Some(*name) != left_out);
+    }
+    all
+}
+
+const ALL: &str = "all";
+
+fn names(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    list: &Maybe<OneOrMore<At<String>>>,
+    tense: &str,
+    allowed: &[&'static str],
+) -> Vec<&'static str> {
+    check.names(list, |check, name| find(check, words, name, tense, allowed))
+}
+
+fn find(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    name: &At<String>,
+    tense: &str,
+    allowed: &[&'static str],
+) -> Option<&'static str> {
+    let text = name.value.as_deref()?;
+    let found = allowed.iter().find(|known| **known == text).copied();
+    if found.is_some() {
+        return found;
+    }
+    if let Some((sort, there)) = elsewhere(words, text) {
+        let what = format!("`{text}` does not belong under `{tense}`");
+        let help = format!("it is {sort}: {there}");
+        return check.reject(&name.span, what, there.and(cut()).in_words(help));
+    }
+    let all_of_them = (tense == "always").then_some(ALL);
+    let allowed = || all_of_them.into_iter().chain(allowed.iter().copied());
+    let here = format!("`{tense}` accepts {}", suggest::list(allowed(), "and"));
+    let help = match suggest::closest(text, allowed()) {
+        Some(meant) => write(meant).in_words(format!("did you mean `{meant}`? {here}")),
+        None => choose(allowed(), here),
+    };
+    check.reject(&name.span, format!("there is no property or point `{text}`"), help)
+}
+
+/// The kind of a misplaced name, and its place.
+fn elsewhere(words: &Vocabulary, name: &str) -> Option<(&'static str, Remedy)> {
+    // A list that is there already gets the name behind its others.
+    let listed =
+        |key| set_at(["expect", key, APPENDED], name).in_words(format!("write it under `{key}`"));
+    if words.always.contains(&name) {
+        Some(("an invariant", listed("always")))
+    } else if words.eventually.contains(&name) {
+        Some(("a liveness goal, with a time", set_at(["expect", "eventually", name], "2s")))
+    } else if words.points.contains(&name) {
+        Some(("a coverage point", listed("sometimes")))
+    } else if name == builtin::ANSWERED_WITHIN {
+        Some(("a time, beside the lists", set_at(["expect", name], "2s")))
+    } else {
+        None
+    }
+}

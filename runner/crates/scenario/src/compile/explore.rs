@@ -1,0 +1,80 @@
+//! The limits of an exhaustive search. It has no times, so it supports no plan that needs them.
+
+use sim_core::explore::Budget;
+
+use super::checker::{Checker, given, section, span};
+use super::topology::Topology;
+use crate::Explore;
+use crate::de::At;
+use crate::remedy::{meant, remove, remove_at, write};
+use crate::schema::{Document, ExploreSpec, Maybe};
+use crate::vocabulary::Vocabulary;
+
+pub(super) fn explore(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    words: &Vocabulary,
+    document: &Document,
+) -> Option<Explore> {
+    let spec = section(&document.explore)?;
+    no_plans(check, document);
+    if let (Some(at), false) = (&document.nodes, topology.late.is_empty()) {
+        let late = topology.late.first().map_or(0, |node| node.0).to_string();
+        let help = remove_at(["nodes", &late, "start"])
+            .because("the search also covers a node that receives nothing at first");
+        check.error(&at.span, "`explore` does not support `start: later`", help);
+    }
+    let crashes = times(check, &spec.crashes);
+    let copies = times(check, &spec.copies);
+    let timers = timers(check, words, spec);
+    Some(Explore { budget: Budget { crashes, copies, timers }, depth: given(&spec.depth) })
+}
+
+/// Rejects plans with times or chances: a search over all runs has neither.
+fn no_plans(check: &mut Checker<'_>, document: &Document) {
+    let plans = [
+        ("faults", span(&document.faults), "`explore: { crashes: 1 }` limits their number"),
+        ("swarm", span(&document.swarm), "`explore: { crashes: 1 }` limits the number of faults"),
+        ("schedule", span(&document.schedule), "the search tries every outcome of every decision"),
+        ("clients", span(&document.clients), "a script has requests: `{ through: A, do: … }`"),
+    ];
+    for (key, span, help) in plans {
+        if let Some(span) = span {
+            let help = remove(key).because(help);
+            check.error(&span, format!("`explore` does not support `{key}`"), help);
+        }
+    }
+}
+
+fn times(check: &mut Checker<'_>, given: &Maybe<u8>) -> u8 {
+    given.as_ref().map_or(0, |at| one(check, at))
+}
+
+fn one(check: &mut Checker<'_>, at: &At<u8>) -> u8 {
+    let times = at.value.unwrap_or(0);
+    if times > Budget::MOST {
+        let help = write("2").because(format!("the limit is {}, and few suffice", Budget::MOST));
+        check.error(&at.span, "this is too large to search", help);
+    }
+    times.min(Budget::MOST)
+}
+
+fn timers(check: &mut Checker<'_>, words: &Vocabulary, spec: &ExploreSpec) -> Vec<(String, u8)> {
+    let entries = section(&spec.timers).map_or(&[][..], |entries| &entries.0);
+    let mut timers = Vec::new();
+    for (name, at) in entries {
+        let Some(text) = name.value.as_deref() else { continue };
+        if !words.timers.is_empty() && !words.timers.contains(&text) {
+            let help = meant(text, words.timers.iter().copied(), "The timers are");
+            check.error(&name.span, format!("there is no timer `{text}`"), help);
+        }
+        timers.push((text.to_owned(), one(check, at)));
+    }
+    if let (Some(at), true) = (&spec.timers, timers.len() > Budget::MOST_TIMERS) {
+        let help =
+            format!("name at most {}; timers that are not named never fire", Budget::MOST_TIMERS);
+        check.error(&at.span, "too many timers", help);
+        timers.clear();
+    }
+    timers
+}

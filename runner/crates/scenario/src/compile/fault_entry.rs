@@ -1,0 +1,276 @@
+//! An entry of `faults` as faults of the engine: the parts that the rows of the table of kinds build with.
+
+use sim_core::adversary::{How, Lie};
+use sim_core::chance::Delay;
+use sim_core::fault::{Ailment, FaultKind};
+use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::trap::{self, Blow};
+use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
+
+use super::checker::{Checker, LONGEST, LONGEST_TEXT, given, section, span};
+use super::kinds::Build;
+use super::network::{changed, link_setting, region, sets_nothing, usual};
+use super::topology::Topology;
+use super::{byzantine, sites, traps};
+use crate::fault_spec::{Given, Named};
+use crate::remedy::{Remedy, cut, cut_entry, limit, remove, set, write};
+use crate::schema::{Arrow, FaultKeys, LinkSpec, Maybe, NodeList};
+use crate::vocabulary::Vocabulary;
+
+/// An entry, and the parts of the scenario that it may refer to.
+pub(super) struct Entry<'a, 't> {
+    pub(super) check: &'a mut Checker<'t>,
+    pub(super) topology: &'a Topology,
+    pub(super) network: &'a NetworkSettings,
+    pub(super) words: &'a Vocabulary,
+    pub(super) named: &'a Named,
+    pub(super) keys: &'a FaultKeys,
+}
+
+const OPERAND: &str = "a row reads the operand that it declares";
+
+impl Entry<'_, '_> {
+    /// The faults of an entry with a time.
+    pub(super) fn faults(&mut self) -> Vec<FaultKind> {
+        match self.named.kind.build {
+            Build::One(build) => build(self).into_iter().collect(),
+            Build::Many(build) => build(self),
+            Build::Tamper(_) => Vec::new(),
+        }
+    }
+
+    /// The effects of an entry with a trigger.
+    pub(super) fn blows(&mut self) -> Vec<Blow> {
+        match self.named.kind.build {
+            Build::Tamper(build) => build(self).map(Blow::Tamper).into_iter().collect(),
+            _ => self.faults().into_iter().map(|fault| self.blow(fault)).collect(),
+        }
+    }
+
+    /// A triggered crash with `mid_step` falls in the step that triggers it.
+    fn blow(&mut self, fault: FaultKind) -> Blow {
+        let FaultKind::Crash { seats, mid_step: true } = &fault else { return Blow::Fault(fault) };
+        if seats[..] != [trap::IT] {
+            let what = "only the node that triggers the crash can crash during that step";
+            self.error(what, set("crash", "it").or(remove("mid_step")));
+        }
+        if let Some(after) = section(&self.keys.when).and_then(|when| span(&when.after)) {
+            let what = "a crash during the step that triggers it has no `after`";
+            self.check.error(&after, what, remove("after").or(remove("mid_step")));
+        }
+        Blow::CutStep
+    }
+
+    /// Records an error at the value of the kind.
+    pub(super) fn error(&mut self, what: impl Into<String>, help: impl Into<Remedy>) {
+        self.check.error(&self.named.span, what, help);
+    }
+
+    /// Records an error if a further key is missing.
+    fn needs<T>(&mut self, key: &str, field: &Maybe<T>, help: impl Into<Remedy>) {
+        if field.is_none() {
+            self.error(format!("`{}` lacks `{key}`", self.named.kind.key), help);
+        }
+    }
+
+    pub(super) fn seats(&mut self) -> Option<Vec<Seat>> {
+        let Given::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
+        Some(self.nodes(list)?.into_iter().map(|node| Seat(node.0)).collect())
+    }
+
+    fn nodes(&mut self, list: &Maybe<NodeList>) -> Option<Vec<NodeId>> {
+        let at = list.as_ref()?;
+        let list = at.value.as_ref()?;
+        if list.0.is_empty() {
+            self.check.error(&at.span, "no node is named here", write(self.topology.first()));
+        }
+        Some(self.topology.nodes(self.check, list)).filter(|nodes| !nodes.is_empty())
+    }
+
+    pub(super) fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
+        let Given::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
+        let word = self.check.word(&self.named.span, &section(arrow)?.0);
+        self.topology.arrow(self.check, &word)
+    }
+
+    /// One fault for each site.
+    pub(super) fn sites(&mut self) -> Vec<FaultKind> {
+        let Given::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
+        let named = sites::named(self.check, &self.words.sites, names, cut_entry());
+        named.into_iter().map(|site| FaultKind::Buggify { site }).collect()
+    }
+
+    pub(super) fn is_true(&mut self) -> bool {
+        let Given::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
+        if given(truth) == Some(false) {
+            self.error("this does nothing", write("true").or(cut_entry()));
+        }
+        given(truth) == Some(true)
+    }
+
+    pub(super) fn length(&mut self) -> Option<Delay> {
+        let Given::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
+        traps::within_reach(self.check, length)
+    }
+
+    pub(super) fn partition(&mut self) -> Option<FaultKind> {
+        let Given::Sides(sides) = &self.named.value else { unreachable!("{OPERAND}") };
+        let (check, topology) = (&mut *self.check, self.topology);
+        let word = check.word(&self.named.span, &section(sides)?.0);
+        let sides = word.split("|");
+        if sides.len() < 2 {
+            let what = "a partition needs at least two sides";
+            let others = topology.others(&word.split(","));
+            let help = match check.text[..word.span.start].ends_with(['"', '\''])
+                || !others.contains(',')
+            {
+                true => write(format!("{} | {others}", word.text)),
+                false => write(format!("\"{} | {others}\"", word.text)),
+            };
+            check.error(&word.span, what, help);
+            return None;
+        }
+        let mut groups: Vec<Vec<Endpoint>> = Vec::new();
+        for side in sides {
+            let group = topology.endpoints(check, &side);
+            for end in &group {
+                if groups.iter().flatten().any(|known| known == end) {
+                    let what =
+                        format!("`{}` is on two sides of the partition", topology.name(*end));
+                    let rule = "a node on no side reaches all others";
+                    let name = topology.name(*end);
+                    match side.split(",").into_iter().find(|word| word.text == name) {
+                        Some(word) => check.error(&word.span, what, cut().because(rule)),
+                        None => {
+                            check.error(&side.span, what, format!("name it on one side: {rule}"))
+                        }
+                    }
+                }
+            }
+            groups.push(group);
+        }
+        Some(FaultKind::Partition { groups })
+    }
+
+    /// One fault for all links, and further ones for links whose settings differ.
+    pub(super) fn changed_links(&mut self) -> Vec<FaultKind> {
+        let Self { topology, network, named, keys, .. } = *self;
+        let change = LinkSpec {
+            latency: keys.latency.clone(),
+            loss: keys.loss.clone(),
+            duplicate: keys.duplicate.clone(),
+            reorder: keys.reorder.clone(),
+        };
+        if sets_nothing(&change) {
+            self.error("this fault changes nothing about the link", link_setting());
+        }
+        let is_all = |arrow| section(arrow).is_some_and(|Arrow(text)| text == "all");
+        let ends = if matches!(&named.value, Given::Link(arrow) if is_all(arrow)) {
+            if topology.has("all") {
+                let what = "`all` means every link here, not those of the node of that name";
+                self.check.warn(&named.span, what, "write a link as A -> B");
+            }
+            Some((all_endpoints(topology), all_endpoints(topology)))
+        } else {
+            self.link()
+        };
+        let Some((from, to)) = ends else { return Vec::new() };
+        let link = changed(network.link, &change);
+        let is_open = |end: &Endpoint| matches!(end, Endpoint::Seat(it) if it.0 >= topology.count);
+        let differs = !(network.overrides.is_empty() && network.regions.latency.is_empty());
+        if differs && change.latency.is_none() && from.iter().chain(&to).any(is_open) {
+            let what = "this link has `network.latency` while the fault lasts";
+            let help = "the run decides which link it is: set its `latency` here";
+            self.check.warn(&named.span, what, help);
+        }
+        // Regions and single links keep their own settings, except for what the fault changes. Their faults follow the
+        // general one, because the last fault about a link counts.
+        let of_region = |ends: &[Endpoint], wanted: u16| -> Vec<Endpoint> {
+            ends.iter().copied().filter(|&end| region(network, end) == Some(wanted)).collect()
+        };
+        let distant = network.regions.latency.iter().map(|(&(here, there), &latency)| {
+            let link = changed(LinkSettings { latency, ..network.link }, &change);
+            (of_region(&from, here), of_region(&to, there), link)
+        });
+        let distant = distant
+            .filter(|(from, to, becomes)| *becomes != link && !from.is_empty() && !to.is_empty())
+            .map(|(from, to, link)| FaultKind::Link { from, to, link });
+        let distant: Vec<FaultKind> = distant.collect();
+        let within = |ends: &(Endpoint, Endpoint)| from.contains(&ends.0) && to.contains(&ends.1);
+        let apart = network.overrides.iter().filter(|(ends, _)| within(ends));
+        let apart = apart.map(|(&(from, to), &settings)| (from, to, changed(settings, &change)));
+        let apart = apart
+            .filter(|&(from, to, becomes)| becomes != changed(usual(network, from, to), &change))
+            .map(|(from, to, link)| FaultKind::Link { from: vec![from], to: vec![to], link });
+        let apart: Vec<FaultKind> = apart.collect();
+        let whole = FaultKind::Link { from, to, link };
+        std::iter::once(whole).chain(distant).chain(apart).collect()
+    }
+
+    pub(super) fn crash(&mut self) -> Option<FaultKind> {
+        let mid_step = given(&self.keys.mid_step).unwrap_or(false);
+        Some(FaultKind::Crash { seats: self.seats()?, mid_step })
+    }
+
+    /// One fault for each node: its new config depends on its old one.
+    pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
+        let seats = self.seats().unwrap_or_default();
+        self.needs("config", &self.keys.config, "write the keys that change: config: { … }");
+        // The plan replaces the 0 by the upgrade's number.
+        seats.into_iter().map(|seat| FaultKind::Upgrade { seat, to: 0 }).collect()
+    }
+
+    pub(super) fn jump(&mut self) -> Option<FaultKind> {
+        let seats = self.seats();
+        self.needs("by", &self.keys.by, set("by", "+2s").or(set("by", "-500ms")));
+        let by = self.keys.by.as_ref()?;
+        let by_nanos = by.value?.0;
+        if by_nanos.unsigned_abs() > LONGEST.as_nanos() {
+            let sign = if by_nanos < 0 { "-" } else { "+" };
+            let help = limit(format!("{sign}{LONGEST_TEXT}"));
+            self.check.error(&by.span, "this clock jumps too far", help);
+        }
+        Some(FaultKind::Jump { seats: seats?, by_nanos })
+    }
+
+    pub(super) fn disks(&mut self, ails: fn(&mut Self) -> Option<Ailment>) -> Option<FaultKind> {
+        let (seats, ails) = (self.seats(), ails(self));
+        Some(FaultKind::Disk { seats: seats?, ails: ails? })
+    }
+
+    pub(super) fn slowness(&mut self) -> Option<Ailment> {
+        self.needs("fsync", &self.keys.fsync, set("fsync", "50ms..200ms"));
+        let at = self.keys.fsync.as_ref()?;
+        let fsync = at.value.filter(|fsync| *fsync != Delay::NONE);
+        if fsync.is_none() {
+            self.check.error(&at.span, "`fsync` must be longer than 0", write("50ms"));
+        }
+        fsync.map(|fsync| Ailment::Slow { fsync })
+    }
+
+    pub(super) fn rot(&mut self) -> Option<Ailment> {
+        let help = set("place", "100%").because("that is the newest record, and 0% the oldest");
+        self.needs("place", &self.keys.place, help);
+        given(&self.keys.place).map(|place| Ailment::Rots { place })
+    }
+
+    /// The Byzantine nodes, their behaviour, and the nodes that they deceive.
+    pub(super) fn corruption(&mut self) -> Option<FaultKind> {
+        let (seats, keys) = (self.seats(), self.keys);
+        let how = byzantine::how(self.check, &self.words.forgeries, &self.named.span, keys);
+        let towards = self.nodes(&keys.towards).map(|nodes| nodes.into_iter().collect());
+        let how = how?;
+        if let (Some(span), How::Twins | How::Amnesia) = (span(&keys.towards), how) {
+            let what = format!("`{}` does not support `towards`", how.name());
+            self.check.error(&span, what, remove("towards").because("it affects all nodes alike"));
+        }
+        Some(FaultKind::Corrupt { seats: seats?, lie: Lie { how, towards } })
+    }
+}
+
+/// Every node, and every client with a place of its own in the network.
+fn all_endpoints(topology: &Topology) -> Vec<Endpoint> {
+    let nodes = (0..topology.count).map(|node| Endpoint::Seat(Seat(node)));
+    let clients = (0..topology.workload).map(|client| Endpoint::Client(ClientId(client)));
+    nodes.chain(clients).collect()
+}

@@ -1,0 +1,231 @@
+//! The plan of faults: when each begins and ends, and which keys its kind allows.
+
+use std::ops::Range;
+
+use sim_core::chance::Delay;
+use sim_core::fault::{Family, Fault, FaultKind};
+use sim_core::id::NodeId;
+use sim_core::time::{Duration, Time};
+use sim_core::trap::Trap;
+use sim_core::world::NetworkSettings;
+use sim_yaml::Node;
+
+use super::checker::{COUNTS_FROM_THE_BEGINNING, Checker, given, section, span, span_of};
+use super::doubtful::{self, Doubtful};
+use super::fault_entry::Entry;
+use super::kinds::{KINDS, Kind};
+use super::topology::Topology;
+use super::traps;
+use crate::de::At;
+use crate::fault_spec::{FaultSpec, Given, Named};
+use crate::remedy::{Remedy, remove, set, write};
+use crate::schema::{Document, FaultKeys};
+use crate::vocabulary::Vocabulary;
+use sim_text::suggest;
+
+/// The faults of a scenario, and the upgrades among them.
+#[derive(Default)]
+pub(super) struct Plan {
+    pub(super) faults: Vec<Placed>,
+    pub(super) traps: Vec<Trap>,
+    /// The fault of each trap, as written.
+    pub(super) entries: Vec<Triggered>,
+    /// By the number that the fault gives.
+    pub(super) upgrades: Vec<Upgrade>,
+    /// Names of nodes with a second meaning.
+    pub(super) doubtful: Vec<Doubtful>,
+}
+
+/// A triggered fault, as written.
+pub(super) struct Triggered {
+    pub(super) line: usize,
+    /// Its place in the list of faults.
+    pub(super) number: usize,
+    pub(super) name: String,
+}
+
+/// A fault and its position.
+pub(super) struct Placed {
+    pub(super) fault: Fault,
+    pub(super) span: Range<usize>,
+    /// Whether it may overlap other outages of the node.
+    pub(super) regardless: bool,
+}
+
+/// A change of one node's config.
+pub(super) struct Upgrade {
+    pub(super) node: NodeId,
+    pub(super) at: Time,
+    /// Its entry in the list of faults.
+    pub(super) entry: usize,
+}
+
+pub(super) fn faults(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    network: &NetworkSettings,
+    words: &Vocabulary,
+    (tree, document): (&Node, &Document),
+    (calm, end): (Time, Time),
+) -> Plan {
+    let list = section(&document.faults).map_or(&[][..], |list| list);
+    let written = tree.get("faults").map_or(&[][..], Node::items);
+    let mut plan = Plan::default();
+    for (entry, (at, written)) in list.iter().zip(written).enumerate() {
+        let Some(FaultSpec { kinds, keys }) = &at.value else { continue };
+        let extent = at.span.start..list.get(entry + 1).map_or(usize::MAX, |next| next.span.start);
+        let Some(named) = only_kind(check, topology, (at, kinds), &extent) else { continue };
+        let Named { kind, span, .. } = named;
+        check_further(check, kind, written);
+        if keys.when.is_some() && kind.family == Family::Corrupt {
+            check.error(span, "`corrupt` does not support `when`", at_a_time("0ms"));
+            continue;
+        }
+        let names = kind.family.may_wait().then(|| names_at(named));
+        if let Some(names) = &names {
+            plan.doubtful.extend(doubtful::names(check, topology, names, keys.when.is_none()));
+        }
+        let text = check.text;
+        let triggered = |by: &str| Triggered {
+            line: text[..span.start.min(text.len())].matches('\n').count() + 1,
+            number: entry,
+            name: format!("{} {by}", kind.key),
+        };
+        if keys.when.is_some() {
+            let has_receiver = section(&keys.when).is_some_and(|when| when.message.is_some());
+            let topology = &topology.with_placeholders(has_receiver);
+            let trap = traps::trap(check, words, named, (at, keys), calm);
+            for blow in (Entry { check, topology, network, words, named, keys }).blows() {
+                plan.traps.extend(trap.clone().map(|trap| Trap { blow, ..trap }));
+                plan.entries.push(triggered("when"));
+            }
+            continue;
+        }
+        check_is_timed(check, words, named, keys);
+        let times = times(check, at, keys, end);
+        let by_role = names.and_then(|names| topology.with_role(&text[names]));
+        let topology = by_role.as_ref().map_or(topology, |(topology, _)| topology);
+        let kinds = Entry { check, topology, network, words, named, keys }.faults();
+        let Some((at, until)) = times else { continue };
+        for mut kind in kinds {
+            if let Some((_, role)) = by_role {
+                plan.traps.push(traps::of_who_has(role, kind, (at, until)));
+                plan.entries.push(triggered(role));
+                continue;
+            }
+            if let FaultKind::Upgrade { seat, to } = &mut kind {
+                *to = u32::try_from(plan.upgrades.len()).expect("a file holds fewer");
+                plan.upgrades.push(Upgrade { node: NodeId(seat.0), at, entry });
+            }
+            let fault = Fault { at, until, kind };
+            let regardless = given(&keys.regardless).unwrap_or(false);
+            plan.faults.push(Placed { fault, span: span.clone(), regardless });
+        }
+    }
+    plan
+}
+
+/// The position of the names in the value of a fault: in a list, from the first to the last.
+fn names_at(named: &Named) -> Range<usize> {
+    let Given::Nodes(list) = &named.value else { return named.span.clone() };
+    match section(list).map_or(&[][..], |list| &list.0) {
+        [first, .., last] => first.span.start..last.span.end,
+        [only] => only.span.clone(),
+        [] => named.span.clone(),
+    }
+}
+
+/// The kind of an entry; any further one is an error.
+fn only_kind<'k>(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    (at, kinds): (&At<FaultSpec>, &'k [Named]),
+    extent: &Range<usize>,
+) -> Option<&'k Named> {
+    // A misspelt kind is reported already, as an unknown key.
+    if kinds.is_empty() && !check.has_error_in(extent) {
+        let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
+        let help = set("crash", topology.first()).because(format!("the kinds are {known}"));
+        check.error(&at.span, "this entry names no fault", help);
+    }
+    let (first, others) = kinds.split_first()?;
+    for Named { kind, span, .. } in others {
+        let what = format!("one fault cannot be {} and {}", first.kind.one(), kind.one());
+        let help = format!("begin another entry: `- {}: …`", kind.key);
+        check.error(span, what, remove(kind.key).or(help));
+    }
+    Some(first)
+}
+
+/// Rejects keys that belong to another kind of fault.
+fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
+    let mut reject = |key: &str, why: &str| {
+        if let Some(span) = span_of(written, key) {
+            check.error(&span, format!("{} has no `{key}`", kind.one()), remove(key).because(why));
+        }
+    };
+    for key in written.entries().iter().filter_map(|(key, _)| key.text()) {
+        let owner = KINDS.iter().find(|owner| owner.further.contains(&key));
+        if let Some(owner) = owner.filter(|_| !kind.further.contains(&key)) {
+            reject(key, &format!("only {} has it", owner.one()));
+        }
+    }
+    if kind.family.outage().is_none() {
+        reject("regardless", "only faults that stop or start a process have it");
+    }
+    // Tampering needs `when`, which rejects `until` itself.
+    if !kind.family.has_an_end() && !kind.tampers() {
+        reject("until", "it happens at an instant");
+    }
+}
+
+/// Rejects kinds and keys that need `when`.
+fn check_is_timed(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, keys: &FaultKeys) {
+    if named.kind.tampers() {
+        let what = format!("`{}` needs a message", named.kind.key);
+        let help = traps::a_message(words);
+        let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
+        check.error(&named.span, what, help);
+    }
+    if let Some(span) = span(&keys.lasting) {
+        let length = given(&keys.lasting).map_or(Duration::from_secs(1), Delay::longest);
+        let end = given(&keys.at).and_then(|at| at.as_nanos().checked_add(length.as_nanos()));
+        let end = end.map_or(length, Duration::from_nanos);
+        let help = set("until", end.to_string()).and(remove("lasting"));
+        check.error(&span, "only a fault with `when` has `lasting`", help);
+    }
+}
+
+fn times(
+    check: &mut Checker<'_>,
+    fault: &At<FaultSpec>,
+    keys: &FaultKeys,
+    end: Time,
+) -> Option<(Time, Option<Time>)> {
+    let Some(at_field) = &keys.at else {
+        let help = set("at", "2s").or("let it wait for something, with `when`");
+        check.error(&fault.span, "this fault lacks `at` or `when`", help);
+        return None;
+    };
+    let until = check.instant(&keys.until);
+    let at = check.instant(&keys.at)?;
+    if at >= end {
+        let what = format!("this begins at {at:?}, and the run ends at {end:?}");
+        let help = check.longer(at + Duration::from_secs(10)).or("let it begin earlier");
+        check.error(&at_field.span, what, help);
+    }
+    if let (Some(until), Some(field)) = (until, &keys.until)
+        && until <= at
+    {
+        let what = format!("this ends at {until:?}, and begins at {at:?}");
+        let length = until.since(Time::ZERO).max(Duration::from_secs(1));
+        let end = (at + length).since(Time::ZERO).to_string();
+        check.error(&field.span, what, write(end).because(COUNTS_FROM_THE_BEGINNING));
+    }
+    Some((at, until))
+}
+
+/// A time instead of a trigger.
+pub(super) fn at_a_time(at: &str) -> Remedy {
+    set("at", at).and(remove("when"))
+}

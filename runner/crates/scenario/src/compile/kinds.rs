@@ -1,0 +1,213 @@
+//! The kinds of fault that a scenario can name, a row each.
+//!
+//! The parser, the JSON schema, error messages, triggers, stories and `shrink` read this table. A row builds its faults
+//! from those of the engine. Their [`Family`] says whether it lasts, may wait for a trigger, and is an outage.
+
+use sim_core::fault::{Ailment, Family, FaultKind};
+use sim_core::id::{Endpoint, Seat};
+use sim_core::trap::{IT, REST, Tampering};
+
+use self::Build::{Many, One, Tamper};
+use self::Operand::{All, Length, Link, Nodes, Sides, Sites, Truth};
+use super::fault_entry::Entry;
+use crate::remedy::{cut_entry, write};
+
+/// All kinds, in the order in which messages list them.
+pub(crate) static KINDS: &[Kind] = &[
+    Kind::new(Family::Partition, Sides, One(|it| it.partition())).ends("heal {targets}"),
+    Kind { key: "isolate", ..Kind::new(Family::Partition, Nodes, One(isolate)) },
+    Kind::new(Family::Cut, Link, One(|it| it.link().map(|(from, to)| FaultKind::Cut { from, to })))
+        .ends("heal {targets}"),
+    Kind::new(
+        Family::Clog,
+        Link,
+        One(|it| it.link().map(|(from, to)| FaultKind::Clog { from, to })),
+    )
+    .begins("clog {targets}: messages are held")
+    .ends("{targets}: no longer clogged, held messages arrive"),
+    Kind::new(Family::Link, Link, Many(|it| it.changed_links()))
+        .with(&["latency", "loss", "duplicate", "reorder"])
+        .begins("{targets}: {settings}")
+        .ends("{targets}: as before"),
+    Kind::new(Family::Crash, Nodes, One(|it| it.crash()))
+        .with(&["mid_step"])
+        .begins("crash {targets}{settings}")
+        .ends("restart {targets}"),
+    Kind::new(Family::Restart, Nodes, One(|it| Some(FaultKind::Restart { seats: it.seats()? }))),
+    Kind::new(Family::Upgrade, Nodes, Many(|it| it.upgrades()))
+        .with(&["config"])
+        .ends("restart {targets}, upgraded"),
+    Kind::new(Family::Pause, Nodes, One(|it| Some(FaultKind::Pause { seats: it.seats()? })))
+        .ends("resume {targets}"),
+    Kind::new(Family::Resume, Nodes, One(|it| Some(FaultKind::Resume { seats: it.seats()? }))),
+    Kind::new(Family::Start, Nodes, One(|it| Some(FaultKind::Start { seats: it.seats()? }))),
+    Kind::new(Family::Leave, Nodes, One(|it| Some(FaultKind::Leave { seats: it.seats()? })))
+        .begins("{targets} leaves permanently"),
+    Kind::new(Family::Jump, Nodes, One(|it| it.jump()))
+        .with(&["by"])
+        .begins("the wall clock of {targets} jumps {settings}"),
+    Kind::new(
+        Family::ClockStops,
+        Nodes,
+        One(|it| Some(FaultKind::ClockStops { seats: it.seats()? })),
+    )
+    .begins("the clock of {targets} stops")
+    .ends("the clock of {targets} runs again"),
+    Kind::new(Family::DiskFails, Nodes, One(|it| it.disks(|_| Some(Ailment::Fails))))
+        .begins("the disk of {targets} fails")
+        .ends("the disk of {targets} works again"),
+    Kind::new(Family::DiskFull, Nodes, One(|it| it.disks(|_| Some(Ailment::Full))))
+        .begins("the disk of {targets} is full")
+        .ends("the disk of {targets} has room again"),
+    Kind::new(Family::DiskSlow, Nodes, One(|it| it.disks(Entry::slowness)))
+        .with(&["fsync"])
+        .begins("the disk of {targets} is slow: an fsync takes {settings}")
+        .ends("the disk of {targets} is as fast as before"),
+    Kind::new(Family::DiskRots, Nodes, One(|it| it.disks(Entry::rot)))
+        .with(&["place"])
+        .begins("{settings} record on the disk of {targets} is corrupted"),
+    Kind::new(Family::DiskForgets, Nodes, One(|it| it.disks(|_| Some(Ailment::Forgets))))
+        .begins("the disk of {targets} loses all its data"),
+    Kind::new(Family::Buggify, Sites, Many(|it| it.sites()))
+        .begins("buggify {targets}: at random")
+        .ends("buggify {targets} ends"),
+    Kind::new(Family::Corrupt, Nodes, One(|it| it.corruption()))
+        .with(&["how", "towards", "late"])
+        .begins("corrupt {targets}: {settings}")
+        .ends("{targets} follows its protocol again"),
+    Kind::new(Family::Heal, All, One(|_| Some(FaultKind::Heal))),
+    Kind::new(Family::Drop, Truth, Tamper(|it| it.is_true().then_some(Tampering::Drop))),
+    Kind::new(Family::Delay, Length, Tamper(|it| it.length().map(Tampering::Delay))),
+    Kind::new(Family::Copy, Length, Tamper(|it| it.length().map(Tampering::Copy))),
+];
+
+/// A partition with a side for each of the nodes, and one for all others.
+fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
+    let (seats, topology) = (entry.seats()?, entry.topology);
+    let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
+    let others = match topology.sizes[..] {
+        _ if seats.contains(&REST) => Err(("`isolate` cannot name `rest`", write("it"))),
+        // `rest` leaves out the node that triggers the fault.
+        _ if named == 0 => Ok(vec![IT, REST]),
+        // The named node may be the one that the word stands for.
+        _ if named < seats.len() => Err((
+            "`isolate` cannot mix names with a role or a word such as `it`",
+            "write an entry for each".into(),
+        )),
+        [size] => Ok((0..size).map(Seat).collect()),
+        _ => Err((
+            "`isolate` cannot name a node where `node_count` draws the others",
+            "name a role, or write `isolate: it` with `when`".into(),
+        )),
+    };
+    let mut others = others.map_err(|(what, help)| entry.error(what, help)).ok()?;
+    others.retain(|seat| !seats.contains(seat));
+    let sides = seats.chunks(1).chain([&others[..]]).filter(|side| !side.is_empty());
+    let groups: Vec<Vec<Endpoint>> =
+        sides.map(|side| side.iter().copied().map(Endpoint::Seat).collect()).collect();
+    if groups.len() < 2 {
+        entry.error("there is no other node to isolate this one from", cut_entry());
+    }
+    Some(FaultKind::Partition { groups })
+}
+
+/// A kind of fault.
+pub struct Kind {
+    /// Its key in an entry of `faults`.
+    pub(crate) key: &'static str,
+    /// The family of the faults that it builds.
+    pub(crate) family: Family,
+    pub operand: Operand,
+    /// The keys that it has besides those of all kinds.
+    pub(super) further: &'static [&'static str],
+    pub(super) build: Build,
+    /// Its beginning in a story, with places for `{key}`, `{targets}` and `{settings}`.
+    pub beginning: &'static str,
+    /// Its end in a story, likewise.
+    pub end: Option<&'static str>,
+}
+
+/// The type of the value of a kind's key.
+#[derive(Clone, Copy)]
+pub enum Operand {
+    Sides,
+    Link,
+    Nodes,
+    Sites,
+    All,
+    Truth,
+    Length,
+}
+
+/// How an entry becomes faults of the engine. It gives none where it has recorded an error.
+pub(super) enum Build {
+    One(fn(&mut Entry<'_, '_>) -> Option<FaultKind>),
+    Many(fn(&mut Entry<'_, '_>) -> Vec<FaultKind>),
+    /// It concerns the message that triggers it.
+    Tamper(fn(&mut Entry<'_, '_>) -> Option<Tampering>),
+}
+
+impl Kind {
+    const fn new(family: Family, operand: Operand, build: Build) -> Self {
+        let (key, beginning) = (family.name(), "{key} {targets}");
+        Self { key, family, operand, further: &[], build, beginning, end: None }
+    }
+
+    const fn with(self, further: &'static [&'static str]) -> Self {
+        Self { further, ..self }
+    }
+
+    const fn begins(self, beginning: &'static str) -> Self {
+        Self { beginning, ..self }
+    }
+
+    const fn ends(self, end: &'static str) -> Self {
+        Self { end: Some(end), ..self }
+    }
+
+    /// The kind of this key.
+    pub fn called(key: &str) -> Option<&'static Self> {
+        KINDS.iter().find(|kind| kind.key == key)
+    }
+
+    /// The kind that a fault of the engine is told as, whichever row built it.
+    pub fn of(fault: &FaultKind) -> &'static Self {
+        Self::called(fault.family().name()).expect("each family has a row")
+    }
+
+    pub(super) const fn tampers(&self) -> bool {
+        matches!(self.build, Tamper(_))
+    }
+
+    /// `a crash`, `an upgrade`.
+    pub(super) fn one(&self) -> String {
+        let article = if self.key.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
+        format!("{article} {}", self.key)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_family_has_a_row_and_each_key_one() {
+        for family in Family::ALL {
+            assert_eq!(Kind::called(family.name()).map(|kind| kind.family), Some(family));
+        }
+        for kind in KINDS {
+            assert_eq!(KINDS.iter().filter(|it| it.key == kind.key).count(), 1, "{}", kind.key);
+        }
+    }
+
+    #[test]
+    fn the_manual_has_each_kind_with_its_further_keys() {
+        let manual = include_str!("../../../../../scenarios/README.md");
+        for kind in KINDS.iter().filter(|kind| !kind.tampers()) {
+            let begins = format!("| `{}: ", kind.key);
+            let row = manual.lines().find(|line| line.starts_with(&begins));
+            let row = row.unwrap_or_else(|| panic!("no row begins with {begins}"));
+            assert!(kind.further.iter().all(|key| row.contains(&format!("`{key}"))), "{row}");
+        }
+    }
+}

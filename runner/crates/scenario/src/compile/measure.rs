@@ -1,0 +1,87 @@
+//! The measurements of a scenario, the values that it expects of them, and the points that end its runs.
+
+use sim_core::engine::Facts;
+
+use super::checker::{Checker, section};
+use super::expect::some_requests;
+use crate::Problem;
+use crate::de::{At, OneOrMore};
+use crate::quantity::{Expected, Sort};
+use crate::remedy::{cut, meant};
+use crate::schema::{Document, Maybe};
+use crate::vocabulary::{COMMON, Vocabulary};
+
+/// The points and quantities that are measured, each once.
+pub(super) fn measure(
+    check: &mut Checker<'_>,
+    document: &Document,
+    words: &Vocabulary,
+) -> Vec<&'static str> {
+    check.names(&document.measure, |check, name| quantity(check, document, words, name))
+}
+
+/// The expected values under `expect.measured`.
+pub(super) fn expected(
+    check: &mut Checker<'_>,
+    document: &Document,
+    words: &Vocabulary,
+    facts: &Facts,
+) -> Vec<Expected> {
+    let entries = section(&document.expect).and_then(|expect| section(&expect.measured));
+    let mut expected = Vec::new();
+    for (name, values) in entries.map_or(&[][..], |entries| &entries.0) {
+        let quantity = quantity(check, document, words, name);
+        let Some((name, text)) = quantity.zip(values.value.as_ref()) else { continue };
+        match Expected::read(name, Sort::of(name, facts), &text.0) {
+            Ok(values) => expected.push(values),
+            Err(why) => check.problems.push(Problem::from_text(&why).placed(values.span.clone())),
+        }
+    }
+    expected
+}
+
+/// The points that end a run.
+pub(super) fn until(
+    check: &mut Checker<'_>,
+    document: &Document,
+    words: &Vocabulary,
+) -> Vec<&'static str> {
+    let until: &Maybe<OneOrMore<At<String>>> =
+        section(&document.run).map_or(&None, |run| &run.until);
+    check.names(until, |check, name| find(check, words, name, "point", &words.points))
+}
+
+/// A point or a quantity, which may need requests.
+fn quantity(
+    check: &mut Checker<'_>,
+    document: &Document,
+    words: &Vocabulary,
+    name: &At<String>,
+) -> Option<&'static str> {
+    let known: Vec<&'static str> = words.quantities.iter().chain(&words.points).copied().collect();
+    let found = find(check, words, name, "point or quantity", &known)?;
+    let asked = document.clients.is_some() || document.script.is_some();
+    if !asked && COMMON.iter().any(|[common, _]| *common == found) {
+        check.error(&name.span, "this quantity needs requests", some_requests());
+    }
+    Some(found)
+}
+
+fn find(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    name: &At<String>,
+    sort: &str,
+    known: &[&'static str],
+) -> Option<&'static str> {
+    let text = name.value.as_deref()?;
+    if let Some(found) = known.iter().find(|known| **known == text) {
+        return Some(found);
+    }
+    if words.always.contains(&text) || words.eventually.contains(&text) {
+        let help = cut().because("under `expect` the report counts the runs that keep it");
+        return check.reject(&name.span, format!("`{text}` is a property, not a {sort}"), help);
+    }
+    let help = meant(text, known.iter().copied(), "There are");
+    check.reject(&name.span, format!("there is no {sort} `{text}`"), help)
+}

@@ -1,0 +1,201 @@
+//! Links, regions, disks and clocks.
+
+use std::ops::Range;
+
+use sim_core::time::Duration;
+use sim_core::world::{
+    ClockSettings, DiskSettings, Endpoint, LinkSettings, NetworkSettings, Regions,
+};
+
+use super::checker::{Checker, given, section};
+use super::topology::Topology;
+use crate::remedy::{Remedy, cut, meant, remove, set, set_at, write};
+use crate::schema::{Document, LinkSpec, NetworkSpec};
+use crate::vocabulary::Vocabulary;
+
+pub(super) fn network(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    words: &Vocabulary,
+    document: &Document,
+) -> NetworkSettings {
+    let mut network = NetworkSettings::default();
+    let empty = NetworkSpec::default();
+    let spec = section(&document.network).unwrap_or(&empty);
+    network.link = LinkSettings {
+        latency: given(&spec.latency).unwrap_or(network.link.latency),
+        loss: given(&spec.loss).unwrap_or(network.link.loss),
+        duplicate: given(&spec.duplicate).unwrap_or(network.link.duplicate),
+        reorder: given(&spec.reorder).unwrap_or(network.link.reorder),
+    };
+    network.regions = regions(check, topology, spec);
+    for (arrow, link) in section(&spec.links).map_or(&[][..], |links| &links.0) {
+        let Some(text) = arrow.value.as_deref() else { continue };
+        let Some((from, to)) = topology.arrow(check, &check.word(&arrow.span, text)) else {
+            continue;
+        };
+        let (at, Some(link)) = (link, &link.value) else { continue };
+        if sets_nothing(link) {
+            check.error(&at.span, "this link has no settings", link_setting());
+        }
+        if from.len() * to.len() > MOST_LINKS {
+            let help = "name fewer: the limit is 1_000_000";
+            check.error(&arrow.span, "these are too many links", help);
+            continue;
+        }
+        for from in from {
+            for &to in &to {
+                let settings = changed(usual(&network, from, to), link);
+                if network.overrides.insert((from, to), settings).is_some() {
+                    let what =
+                        format!("{} -> {} is set twice", topology.name(from), topology.name(to));
+                    check.error(&arrow.span, what, cut().because("each link is set once"));
+                }
+            }
+        }
+    }
+    network.scheduler = scheduler(check, words, spec);
+    network
+}
+
+/// The adversarial scheduler, and by how much it delays messages.
+fn scheduler(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    spec: &NetworkSpec,
+) -> Option<(&'static str, Duration)> {
+    let at = spec.scheduler.as_ref()?;
+    let [(name, late)] = &at.value.as_ref()?.0[..] else {
+        let help = match words.schedulers.first() {
+            Some(name) => write(format!("{{ {name}: 10ms }}")).because("its name, and its delay"),
+            None => remove("scheduler").because(format!("{} has none", words.protocol)),
+        };
+        return check.reject(&at.span, "`scheduler` needs exactly one entry", help);
+    };
+    let text = name.value.as_deref()?;
+    let names = || words.schedulers.iter().copied();
+    let Some(known) = names().find(|known| *known == text) else {
+        let help = match words.schedulers[..] {
+            [] => remove("scheduler").because(format!("{} has none", words.protocol)),
+            _ => meant(text, names(), "The schedulers are"),
+        };
+        return check.reject(&name.span, format!("there is no scheduler `{text}`"), help);
+    };
+    let late_by = check.positive(&Some(late.clone()), "the delay", write("10ms"))?;
+    Some((known, late_by))
+}
+
+/// A link without settings of its own: only its latency may depend on the regions of its ends.
+pub(super) fn usual(network: &NetworkSettings, from: Endpoint, to: Endpoint) -> LinkSettings {
+    let between = region(network, from).zip(region(network, to));
+    let latency = between.and_then(|ends| network.regions.latency.get(&ends));
+    LinkSettings { latency: latency.copied().unwrap_or(network.link.latency), ..network.link }
+}
+
+/// The region of a node, if it has one.
+pub(super) fn region(network: &NetworkSettings, end: Endpoint) -> Option<u16> {
+    match end {
+        Endpoint::Seat(seat) => network.regions.of.get(seat.index()).copied().flatten(),
+        Endpoint::Client(_) => None,
+    }
+}
+
+/// A link with the given settings changed.
+pub(super) fn changed(link: LinkSettings, spec: &LinkSpec) -> LinkSettings {
+    LinkSettings {
+        latency: given(&spec.latency).unwrap_or(link.latency),
+        loss: given(&spec.loss).unwrap_or(link.loss),
+        duplicate: given(&spec.duplicate).unwrap_or(link.duplicate),
+        reorder: given(&spec.reorder).unwrap_or(link.reorder),
+    }
+}
+
+pub(super) const fn sets_nothing(link: &LinkSpec) -> bool {
+    link.latency.is_none()
+        && link.loss.is_none()
+        && link.duplicate.is_none()
+        && link.reorder.is_none()
+}
+
+fn regions(check: &mut Checker<'_>, topology: &Topology, spec: &NetworkSpec) -> Regions {
+    let mut names: Vec<&str> = Vec::new();
+    let mut regions = Regions::default();
+    for (node, region, _) in &topology.regions {
+        let position = names.iter().position(|known| known == region).unwrap_or_else(|| {
+            names.push(region);
+            names.len() - 1
+        });
+        regions.of.resize(node.index().max(regions.of.len().saturating_sub(1)) + 1, None);
+        regions.of[node.index()] = u16::try_from(position).ok();
+    }
+    let mut named = vec![false; names.len()];
+    let entries = section(&spec.regions).map_or(&[][..], |regions| &regions.0);
+    for (arrow, latency) in entries {
+        let Some(text) = arrow.value.as_deref() else { continue };
+        let word = check.word(&arrow.span, text);
+        let Some((from, to)) = word.split_once("->").filter(|(from, _)| !from.text.ends_with('<'))
+        else {
+            let what = format!("`{text}` is not a pair of regions");
+            let [here, there] = [0, 1].map(|place| names.get(place).copied().unwrap_or("eu"));
+            let help = write(format!("{here} -> {there}"));
+            let help = help.because("it counts both ways unless the way back has an entry too");
+            check.error(&arrow.span, what, help);
+            continue;
+        };
+        let mut find = |name: &str, span: &Range<usize>| {
+            let Some(position) = names.iter().position(|known| *known == name) else {
+                let help = meant(name, names.iter().copied(), "The nodes' regions are");
+                return check.reject(span, format!("no node is in the region `{name}`"), help);
+            };
+            named[position] = true;
+            u16::try_from(position).ok()
+        };
+        let (from, to) = (find(from.text, &from.span), find(to.text, &to.span));
+        if let (Some(from), Some(to), Some(latency)) = (from, to, latency.value) {
+            regions.latency.insert((from, to), latency);
+        }
+    }
+    // A distance counts both ways, unless the way back has its own.
+    for ((from, to), latency) in regions.latency.clone() {
+        regions.latency.entry((to, from)).or_insert(latency);
+    }
+    for (_, region, span) in &topology.regions {
+        let position = names.iter().position(|known| known == region);
+        if position.is_some_and(|position| !named[position]) {
+            let what = format!("the region `{region}` has no latency");
+            let other = names.iter().find(|name| *name != region).copied().unwrap_or(region);
+            let pair = format!("{region} -> {other}");
+            let help = set_at(["network", "regions", &pair], "80ms..90ms");
+            check.error(span, what, help);
+        }
+    }
+    regions
+}
+
+pub(super) fn disk(document: &Document, is_of_service: bool) -> DiskSettings {
+    let settings =
+        if is_of_service { DiskSettings::of_services() } else { DiskSettings::default() };
+    let Some(disk) = section(&document.disk) else { return settings };
+    DiskSettings {
+        fsync: given(&disk.fsync).unwrap_or(settings.fsync),
+        lose_unsynced: given(&disk.lose_unsynced).unwrap_or(settings.lose_unsynced),
+        torn_write: given(&disk.torn_write).unwrap_or(settings.torn_write),
+    }
+}
+
+pub(super) fn clocks(topology: &Topology, document: &Document) -> ClockSettings {
+    let mut settings = ClockSettings { fixed: topology.clocks.clone(), ..ClockSettings::default() };
+    if let Some(clock) = section(&document.clock) {
+        settings.skew = given(&clock.skew).map_or(settings.skew, |skew| (skew.from, skew.to));
+        settings.drift_ppm =
+            given(&clock.drift).map_or(settings.drift_ppm, |drift| (drift.from.0, drift.to.0));
+    }
+    settings
+}
+
+const MOST_LINKS: usize = 1_000_000;
+
+/// A setting for a link that has none.
+pub(super) fn link_setting() -> Remedy {
+    set("loss", "10%").because("a link has a latency, loss, duplicate and reorder")
+}

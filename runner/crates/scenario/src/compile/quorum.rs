@@ -1,0 +1,222 @@
+//! Checks that enough nodes are up and connected for the expected answers.
+//!
+//! The check rejects only what cannot happen. Nodes that reach each other only through others count as connected, and a
+//! bad link as a good one. It is skipped where the members may change, and where a swarm or a triggered fault decides
+//! which nodes are down.
+
+use std::ops::Range;
+
+use sim_core::check::builtin;
+use sim_core::fault::{Family, Fault, Outage, Targets};
+use sim_core::id::{NodeId, Seat};
+use sim_core::time::Time;
+use sim_core::world::{Endpoint, World};
+
+use super::checker::{Checker, section};
+use super::roles::Roles;
+use super::timeline::{Change, changes};
+use crate::Expect;
+use crate::de::At;
+use crate::schema::{Document, ScriptLine};
+use crate::vocabulary::Vocabulary;
+use sim_text::names::Names;
+use sim_text::suggest;
+
+/// Checks that `needed` nodes can answer, for the goal `reply` and for the script's expected results.
+pub(super) fn quorum(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    document: &Document,
+    names: &Names,
+    world: &World,
+    expect: &Expect,
+    (needed, roles): (usize, &dyn Fn() -> Roles),
+) {
+    let unplanned = document.swarm.is_some() || !world.traps.is_empty();
+    if needed <= 1 || unplanned || may_change_members(words, document, world) {
+        return;
+    }
+    let plan = Plan { world, needed };
+    let nodes = world.nodes;
+    let who = words.protocol;
+    let help = || {
+        let roles = (words.roles.len() > 1).then(|| roles().told(names)).flatten();
+        let roles = roles.map_or_else(String::new, |roles| format!(" ({roles})"));
+        format!("{who} needs {needed} of {nodes} nodes to answer{roles}: let more be up by then")
+    };
+    let shown = |group: &[NodeId]| match group {
+        [] => String::from("no node is up"),
+        [one] => format!("only {} is up and connected", names.node(*one)),
+        more => {
+            let list: Vec<String> = more.iter().map(|&node| names.node(node)).collect();
+            let list = suggest::list(list.iter().map(String::as_str), "and");
+            format!("only {list} are up and connected")
+        }
+    };
+    let is_lesson = expect.violated.contains(&builtin::REPLY);
+    let calm = world.last_fault();
+    if let Some(span) = reply(document).filter(|_| !is_lesson)
+        && let Some(group) = plan.shortfall(calm, world.end, None)
+    {
+        let what = format!("no request can be answered: from {calm:?} on {}", shown(&group));
+        check.error(&span, what, help());
+    }
+    for line in section(&document.script).map_or(&[][..], |lines| lines) {
+        let Some((span, at)) = wants_an_answer(line) else { continue };
+        let until = at.saturating_add(world.clients.timeout).min(world.end);
+        let through = line.value.as_ref().and_then(|line| line.through.as_ref()?.value.as_ref());
+        let through = through.and_then(|name| names.find(name));
+        if let Some(group) = plan.shortfall(at, until, through) {
+            let what = format!("this cannot happen: from {at:?} to {until:?} {}", shown(&group));
+            check.error(&span, what, help());
+        }
+    }
+}
+
+/// Whether `needed` nodes are up and connected at some time after the last planned fault.
+pub(super) fn remains(world: &World, needed: usize) -> bool {
+    Plan { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
+}
+
+/// Whether the members of the cluster may change: nodes come or go, or the scenario uses an administrator's operation.
+fn may_change_members(words: &Vocabulary, document: &Document, world: &World) -> bool {
+    let orders = words.operations.get(words.usual_operations..).unwrap_or_default();
+    let is_order = |text: &str| orders.contains(&text.split(' ').next().unwrap_or_default());
+    let lines = section(&document.script).map_or(&[][..], |lines| lines);
+    let tasks =
+        lines.iter().filter_map(|line| line.value.as_ref()?.task.as_ref()?.value.as_deref());
+    let mix = section(&document.clients).and_then(|clients| section(&clients.mix));
+    let mix = mix.into_iter().flat_map(|mix| &mix.0).filter_map(|(name, _)| name.value.as_deref());
+    let leaves = |fault: &Fault| fault.kind.family() == Family::Leave;
+    !world.late.is_empty() || world.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
+}
+
+/// The position of the goal `reply`.
+fn reply(document: &Document) -> Option<Range<usize>> {
+    let entries = section(&section(&document.expect)?.eventually)?;
+    let mut names = entries.0.iter().map(|(name, _)| name);
+    names.find(|name| name.value.as_deref() == Some(builtin::REPLY)).map(|name| name.span.clone())
+}
+
+/// The position of an expected result that needs an answer, and the time of its request.
+fn wants_an_answer(line: &At<ScriptLine>) -> Option<(Range<usize>, Time)> {
+    let spec = line.value.as_ref()?;
+    let expect = spec.expect.as_ref()?;
+    let end = expect.value.as_deref()?;
+    let at = spec.at.as_ref()?.value?;
+    (end == "ok" || end.starts_with("value ")).then(|| (expect.span.clone(), Time::ZERO + at))
+}
+
+struct Plan<'a> {
+    world: &'a World,
+    needed: usize,
+}
+
+impl Plan<'_> {
+    /// The largest group of connected nodes at any time in this range, if it is always too small; or the largest one of
+    /// this node, whose client reaches no other group.
+    fn shortfall(&self, from: Time, until: Time, of: Option<NodeId>) -> Option<Vec<NodeId>> {
+        let changes = self.world.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]);
+        let changes = changes.flatten().filter(|&change| from < change && change < until);
+        let groups: Vec<_> = changes.chain([from]).flat_map(|time| self.groups(time)).collect();
+        if groups.iter().any(|group| group.len() >= self.needed) {
+            return None;
+        }
+        let largest = |groups: &mut dyn Iterator<Item = &Vec<NodeId>>| {
+            groups.max_by_key(|group| group.len()).cloned()
+        };
+        let own = of.and_then(|node| largest(&mut groups.iter().filter(|it| it.contains(&node))));
+        own.or_else(|| largest(&mut groups.iter())).or_else(|| Some(Vec::new()))
+    }
+
+    /// The groups of nodes that are up and connected, after all faults of this instant.
+    fn groups(&self, time: Time) -> Vec<Vec<NodeId>> {
+        let mut state = State { up: vec![true; self.world.nodes as usize], apart: Vec::new() };
+        for change in changes(&self.world.faults).iter().take_while(|change| change.time <= time) {
+            state.apply(change);
+        }
+        state.groups()
+    }
+}
+
+/// The nodes that are up, and the links that faults close, each with the number of its fault.
+struct State<'a> {
+    up: Vec<bool>,
+    apart: Vec<(usize, Targets<'a>)>,
+}
+
+impl<'a> State<'a> {
+    fn apply(&mut self, change: &Change<'a>) {
+        let Change { begins, number, fault: Fault { until, kind, .. }, .. } = *change;
+        match (kind.family(), kind.targets()) {
+            (Family::Heal, _) => self.apart.clear(),
+            // A bad link still connects.
+            (Family::Link, _) => {}
+            (_, links @ (Targets::Sides(_) | Targets::Link { .. })) => {
+                self.apart.retain(|(known, _)| *known != number);
+                self.apart.extend(begins.then_some((number, links)));
+            }
+            (family, _) => {
+                let Some(outage) = family.outage() else { return };
+                let is_over_at_once = family == Family::Upgrade && until.is_none();
+                for seat in kind.seats() {
+                    if let Some(up) = self.up.get_mut(seat.index()) {
+                        *up = outage == Outage::Ends || !begins || is_over_at_once;
+                    }
+                }
+            }
+        }
+    }
+
+    /// The groups of nodes that are up and reach one another, directly or through others.
+    fn groups(&self) -> Vec<Vec<NodeId>> {
+        let mut left: Vec<Seat> = (0..).map(Seat).take(self.up.len()).collect();
+        left.retain(|seat| self.up[seat.index()]);
+        if self.apart.is_empty() {
+            return vec![left.into_iter().map(|seat| NodeId(seat.0)).collect()];
+        }
+        let mut groups = Vec::new();
+        while let Some(&first) = left.first() {
+            let there = self.reached(first, &left, |from, to| self.passes(from, to));
+            let back = self.reached(first, &left, |from, to| self.passes(to, from));
+            let both = |seat: &Seat| there.contains(seat) && back.contains(seat);
+            groups.push(left.iter().filter(|seat| both(seat)).map(|seat| NodeId(seat.0)).collect());
+            left.retain(|seat| !both(seat));
+        }
+        groups
+    }
+
+    /// The nodes that can be reached from `first`, directly or through others.
+    fn reached(
+        &self,
+        first: Seat,
+        among: &[Seat],
+        passes: impl Fn(Seat, Seat) -> bool,
+    ) -> Vec<Seat> {
+        let mut reached = vec![first];
+        let mut left: Vec<Seat> = among.iter().copied().filter(|seat| *seat != first).collect();
+        let mut next = 0;
+        while let Some(&from) = reached.get(next) {
+            let (new, rest) = left.into_iter().partition(|to| passes(from, *to));
+            let new: Vec<Seat> = new;
+            reached.extend(new);
+            left = rest;
+            next += 1;
+        }
+        reached
+    }
+
+    fn passes(&self, from: Seat, to: Seat) -> bool {
+        let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
+        !self.apart.iter().any(|(_, links)| match links {
+            Targets::Sides(sides) => {
+                let side = |end| sides.iter().position(|side| side.contains(end));
+                side(&from).zip(side(&to)).is_some_and(|(one, other)| one != other)
+            }
+            Targets::Link { from: senders, to: receivers } => {
+                senders.contains(&from) && receivers.contains(&to)
+            }
+            _ => false,
+        })
+    }
+}

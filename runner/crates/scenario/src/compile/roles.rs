@@ -1,0 +1,162 @@
+//! The roles in which nodes start. Many protocols give them by position: the first node of `cache` is its database. A node
+//! that names its `role` is moved to such a position.
+
+use sim_core::engine::{ConfigId, Plan, Terms};
+use sim_core::id::{NodeId, Seat};
+use sim_core::protocol::Cluster;
+use sim_core::time::{Duration, Time};
+use sim_core::world::World;
+use sim_yaml::{Node, Value};
+
+use super::checker::Checker;
+use super::config::{Reader, list};
+use crate::remedy::{meant, remove};
+use crate::vocabulary::Vocabulary;
+use sim_text::names::Names;
+use sim_text::words::{grouped, listed};
+
+/// The role of each node before any message arrives.
+pub struct Roles(Vec<Option<&'static str>>);
+
+impl Roles {
+    /// Starts the nodes of a cluster, and asks them.
+    pub fn of(terms: &dyn Terms, cluster: &Cluster<ConfigId>) -> Self {
+        let mut world = World::calm(cluster.size(), Time::from_nanos(1));
+        world.network.link.latency = Duration::from_secs(1).into();
+        let mut start = terms.simulator();
+        start.begin(Plan::new(0, world, cluster.clone()));
+        start.run();
+        Self((0..cluster.size()).map(|node| start.role(Seat(node))).collect())
+    }
+
+    fn holders(&self, role: &str) -> Vec<NodeId> {
+        let nodes = (0..).map(NodeId).zip(&self.0);
+        nodes.filter(|(_, own)| **own == Some(role)).map(|(node, _)| node).collect()
+    }
+
+    /// Each role once, in the order of the nodes.
+    fn distinct(&self) -> Vec<&'static str> {
+        let mut distinct = Vec::new();
+        for role in self.0.iter().flatten() {
+            if !distinct.contains(role) {
+                distinct.push(*role);
+            }
+        }
+        distinct
+    }
+
+    /// `A as database, B and C as cache`; `None` if all nodes start alike.
+    pub fn told(&self, names: &Names) -> Option<String> {
+        let told = |role: &&str| {
+            let holders = self.holders(role);
+            let shown = if holders.len() > NAMED { 1 } else { NAMED };
+            let mut who: Vec<String> =
+                holders.iter().take(shown).map(|node| names.node(*node)).collect();
+            let more = (holders.len() - who.len()) as u64;
+            who.extend((more > 0).then(|| format!("{} more", grouped(more))));
+            format!("{} as {role}", listed(&who))
+        };
+        let roles = self.distinct();
+        (roles.len() > 1).then(|| roles.iter().map(told).collect::<Vec<_>>().join("; "))
+    }
+}
+
+/// More nodes with one role are counted.
+const NAMED: usize = 4;
+
+/// The role that each node of the list names.
+fn named(tree: &Node) -> Vec<Option<&Node>> {
+    list(tree, "nodes").iter().map(|node| node.get("role")).collect()
+}
+
+/// The scenario with each node at a position that has the role which it names. The other nodes keep their order. `None` if no
+/// node names a role, or the configs are wrong.
+pub(super) fn arranged(
+    text: &str,
+    tree: &Node,
+    words: &Vocabulary,
+    terms: &mut dyn Terms,
+) -> Option<Node> {
+    let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
+    wanted.iter().flatten().next()?;
+    // Errors are reported when the arranged scenario is compiled.
+    let mut check = Checker { text, problems: Vec::new(), warnings: Vec::new(), chaos: None };
+    let mut reader = Reader { terms: &mut *terms, flaws: &words.flaws };
+    let configs = reader.configs(&mut check, tree, &[])?;
+    let Roles(given) = Roles::of(terms, &configs.cluster(u32::try_from(wanted.len()).ok()?));
+    let mut arranged = tree.clone();
+    let Value::List(nodes) = &mut arranged.get_mut("nodes")?.value else { return None };
+    *nodes = order(&wanted, &given).into_iter().map(|node| nodes[node].clone()).collect();
+    Some(arranged)
+}
+
+/// The node for each position, if nodes want these roles and positions give those. A node that has its role stays.
+fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
+    let stays = |node: usize| wanted[node].is_some() && wanted[node] == given[node];
+    let mut order: Vec<Option<usize>> =
+        (0..wanted.len()).map(|node| stays(node).then_some(node)).collect();
+    let mut others = Vec::new();
+    for node in (0..wanted.len()).filter(|node| !stays(*node)) {
+        let free =
+            |role| (0..order.len()).find(|at| order[*at].is_none() && given[*at] == Some(role));
+        match wanted[node].and_then(free) {
+            Some(position) => order[position] = Some(node),
+            None => others.push(node),
+        }
+    }
+    let mut others = others.into_iter();
+    order.into_iter().filter_map(|node| node.or_else(|| others.next())).collect()
+}
+
+/// Checks that each node starts in the role that it names.
+pub(super) fn check(
+    check: &mut Checker<'_>,
+    tree: &Node,
+    (words, names): (&Vocabulary, &Names),
+    roles: impl Fn() -> Roles,
+) {
+    let named = named(tree);
+    if named.iter().all(Option::is_none) {
+        return;
+    }
+    let roles = roles();
+    for (written, given) in named.into_iter().zip(&roles.0) {
+        let Some((span, role)) = written.and_then(|it| Some((&it.span, it.text()?))) else {
+            continue;
+        };
+        let (protocol, distinct) = (words.protocol, roles.distinct());
+        if !distinct.contains(&role) {
+            let what = format!("no node of {protocol} starts as `{role}`");
+            check.error(span, what, meant(role, distinct.iter().copied(), "Nodes start as"));
+        } else if *given != Some(role) {
+            let what = format!("too many nodes are to start as `{role}`");
+            let starts = roles.told(names).unwrap_or_default();
+            check.error(span, what, remove("role").because(format!("{protocol} has {starts}")));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_moves_to_its_role_and_the_others_keep_their_order() {
+        let given = ["manager", "store", "worker", "worker"].map(Some);
+        assert_eq!(order(&[None, None, None, Some("manager")], &given), [3, 0, 1, 2]);
+        assert_eq!(order(&[Some("store"), Some("manager"), None, None], &given), [1, 0, 2, 3]);
+        assert_eq!(order(&[Some("worker"), None, Some("worker"), None], &given), [1, 3, 2, 0]);
+        assert_eq!(order(&[Some("store"), Some("store"), None, None], &given), [0, 1, 2, 3]);
+    }
+
+    #[test]
+    fn roles_are_told_if_they_differ() {
+        let told = |caches| {
+            let roles = [vec![Some("database")], vec![Some("cache"); caches]].concat();
+            Roles(roles).told(&Names::letters(10))
+        };
+        assert_eq!(told(0), None);
+        assert_eq!(told(2).as_deref(), Some("A as database; B and C as cache"));
+        assert_eq!(told(9).as_deref(), Some("A as database; B and 8 more as cache"));
+    }
+}

@@ -1,0 +1,407 @@
+//! Fixed decisions: what each is about, and whether it can happen.
+
+use std::ops::Range;
+
+use sim_core::decide::{Left, MidStepCrash, Parcel, Sent};
+use sim_core::id::Seat;
+use sim_core::protocol::Kind;
+use sim_core::schedule::{Chosen, ChosenFate, StepName};
+use sim_core::world::Endpoint;
+
+use super::checker::{Checker, Word, given, section, span};
+use super::topology::Topology;
+use crate::Decision;
+use crate::de::At;
+use crate::remedy::{Remedy, cut_entry, meant, remove, replace, set, write};
+use crate::schema::{DecisionSpec, Document, Is, WhenSpec};
+use crate::vocabulary::Vocabulary;
+
+pub(super) fn schedule(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    words: &Vocabulary,
+    document: &Document,
+) -> Vec<Decision> {
+    let list = section(&document.schedule).map_or(&[][..], |list| list);
+    let mut decisions: Vec<Decision> = Vec::new();
+    for at in list {
+        let Some(spec) = &at.value else { continue };
+        let Some((key, anchor)) = key(check, at, spec) else { continue };
+        check_extras(check, key, spec);
+        let Some(text) = anchor.value.as_deref() else { continue };
+        let (at, word) = (&anchor.span, check.word(&anchor.span, text));
+        let entry = Entry { topology, words, spec, at, word };
+        let chosen = match key {
+            "message" => message(check, entry),
+            "choice" => choice(check, entry),
+            "sync" => sync(check, entry),
+            "left" => left(check, entry),
+            _ => crash(check, entry),
+        };
+        let Some(chosen) = chosen else { continue };
+        if decisions.iter().any(|other| is_about_the_same(&other.chosen, &chosen)) {
+            check.error(at, "this is decided twice", cut_entry());
+        }
+        let line = check.text[..at.start.min(check.text.len())].matches('\n').count() + 1;
+        decisions.push(Decision { line, anchor: written(key, text, spec), chosen });
+    }
+    decisions
+}
+
+/// An entry of the schedule, and the names that it can use.
+struct Entry<'a> {
+    topology: &'a Topology,
+    words: &'a Vocabulary,
+    spec: &'a DecisionSpec,
+    /// The position and the text of the value that names what it decides.
+    at: &'a Range<usize>,
+    word: Word<'a>,
+}
+
+/// The key that names what an entry decides, and its value.
+fn key<'s>(
+    check: &mut Checker<'_>,
+    at: &At<DecisionSpec>,
+    spec: &'s DecisionSpec,
+) -> Option<(&'static str, &'s At<String>)> {
+    let keys = [
+        ("message", &spec.message),
+        ("choice", &spec.choice),
+        ("sync", &spec.sync),
+        ("left", &spec.left),
+        ("crash", &spec.crash),
+    ];
+    let mut given: Vec<(&str, &At<String>)> =
+        keys.into_iter().filter_map(|(key, value)| Some((key, value.as_ref()?))).collect();
+    given.sort_by_key(|(_, value)| value.span.start);
+    let mut given = given.into_iter();
+    let Some(first) = given.next() else {
+        let help = cut_entry().or("name its message, choice, sync, left or crash");
+        return check.reject(&at.span, "this entry decides nothing", help);
+    };
+    for (key, At { span, .. }) in given {
+        let what = format!("one decision cannot be about a {} and a {key}", first.0);
+        check.error(span, what, remove(key).or(format!("begin another entry: `- {key}: …`")));
+    }
+    Some(first)
+}
+
+fn check_extras(check: &mut Checker<'_>, key: &str, spec: &DecisionSpec) {
+    let extras = [
+        ("delay", span(&spec.delay), "message"),
+        ("drop", span(&spec.drop), "message"),
+        ("copy", span(&spec.copy), "message"),
+        ("kept", span(&spec.kept), "left"),
+        ("torn", span(&spec.torn), "left"),
+        ("when", span(&spec.when), "crash"),
+        ("lasting", span(&spec.lasting), "crash"),
+    ];
+    for (extra, span, owner) in extras {
+        if let Some(span) = span.filter(|_| owner != key) {
+            let what = format!("a {key} has no `{extra}` here");
+            check.error(&span, what, remove(extra).because(format!("only a {owner} has it")));
+        }
+    }
+    if let Some(span) = span(&spec.is).filter(|_| !["choice", "sync"].contains(&key)) {
+        let help = remove("is").because("only a choice or a sync has it");
+        check.error(&span, format!("a {key} has no `is` here"), help);
+    }
+}
+
+fn message(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, words, spec, at, word } = entry;
+    let fate = fate(check, at, spec);
+    let Some((from, rest)) = word.split_once("->") else {
+        let what = format!("`{}` is not a message", word.text);
+        return check.reject(&word.span, what, a_message(topology, words));
+    };
+    let Some((to, kind)) = rest.split_once(" ") else {
+        let kind = words.messages.first().copied().unwrap_or("…");
+        let help = write(format!("{} {kind}#1", word.text));
+        return check.reject(&word.span, "the kind of message is missing", help);
+    };
+    let (from, to) = (one_end(check, topology, &from), one_end(check, topology, &to));
+    let numbered = numbered(check, &kind);
+    let (from, to, (kind, nth)) = (from?, to?, numbered?);
+    let what = match (from, to) {
+        (Endpoint::Seat(_), Endpoint::Seat(_)) => {
+            Parcel::Message(message_kind(check, words, &kind)?)
+        }
+        (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => Parcel::Request,
+        (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => Parcel::Reply,
+        (Endpoint::Client(_), Endpoint::Client(_)) => {
+            let help = a_message(topology, words);
+            return check.reject(&word.span, "clients send nothing to each other", help);
+        }
+        (Endpoint::Client(_), Endpoint::Seat(_)) => {
+            let what = format!("a client sends no `{}`", kind.text);
+            return check.reject(&kind.span, what, write("request").because("it sends requests"));
+        }
+        (Endpoint::Seat(_), Endpoint::Client(_)) => {
+            let what = format!("a client receives no `{}`", kind.text);
+            return check.reject(&kind.span, what, write("reply").because("it receives replies"));
+        }
+    };
+    if let Some(copy) = span(&spec.copy).filter(|_| !matches!(what, Parcel::Message(_))) {
+        let what = "requests and replies cannot be duplicated";
+        let help = set("delay", "5ms").or(set("drop", "true")).and(remove("copy"));
+        check.error(&copy, what, help.because("clients use connections"));
+    }
+    Some(Chosen::Message { sent: Sent { from, to, what }, nth, fate: fate? })
+}
+
+fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Option<ChosenFate> {
+    let (after, copy) = (check.length(&spec.delay), check.length(&spec.copy));
+    match &spec.drop {
+        Some(drop) if drop.value == Some(false) => {
+            check.reject(&drop.span, "this decides nothing", write("true").or(cut_entry()))
+        }
+        Some(drop) if spec.delay.is_some() || spec.copy.is_some() => {
+            let what = "a dropped message has no `delay` or `copy`";
+            let others = ["delay", "copy"].into_iter();
+            let given =
+                others.zip([spec.delay.is_some(), spec.copy.is_some()]).filter(|(_, given)| *given);
+            let rest = given.map(|(key, _)| remove(key)).reduce(Remedy::and);
+            check.reject(&drop.span, what, remove("drop").or(rest.unwrap_or_default()))
+        }
+        Some(drop) => drop.value.map(|_| ChosenFate::Lost),
+        None if spec.delay.is_none() && spec.copy.is_none() => {
+            let help = set("delay", "120ms").or(set("copy", "5ms")).or(set("drop", "true"));
+            check.reject(at, "this decision has no outcome", help)
+        }
+        None => Some(ChosenFate::Arrives { after, copy }),
+    }
+}
+
+fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, words, spec, at, word } = entry;
+    let Some(is) = &spec.is else {
+        let is_timer = word.text.contains(' ');
+        let help = set("is", if is_timer { "180ms" } else { "0" });
+        return check.reject(at, "`choice` lacks `is`", help);
+    };
+    let Some((node, timer)) = word.split_once(" ") else {
+        let (node, nth) = numbered(check, &word)?;
+        let seat = seat(check, topology, &node)?;
+        let Is::Pick(is) = is_a(check, is, "0")? else {
+            let help =
+                write("1").because("options count from 0; of a chance, 1 means that it happens");
+            return check.reject(&is.span, "this choice is a number, not a length", help);
+        };
+        return Some(Chosen::Choice { seat, nth, is });
+    };
+    let seat = seat(check, topology, &node);
+    let (timer, nth) = numbered(check, &timer)?;
+    check_timer(check, words, &timer)?;
+    match is_a(check, is, "180ms")? {
+        Is::Length(is) => Some(Chosen::Timer { seat: seat?, timer: timer.text.into(), nth, is }),
+        Is::Pick(_) => {
+            check.reject(&is.span, "the length of a timer needs a unit", in_milliseconds(check, is))
+        }
+    }
+}
+
+fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, spec, at, word, .. } = entry;
+    let Some(is) = &spec.is else {
+        let help = set("is", "20ms").because("so long it takes");
+        return check.reject(at, "`sync` lacks `is`", help);
+    };
+    let (node, nth) = numbered(check, &word)?;
+    let seat = seat(check, topology, &node)?;
+    match is_a(check, is, "20ms")? {
+        Is::Length(is) => Some(Chosen::Sync { seat, nth, is }),
+        Is::Pick(_) => {
+            check.reject(&is.span, "the length of a sync needs a unit", in_milliseconds(check, is))
+        }
+    }
+}
+
+/// The unsynced writes that survive a crash.
+fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, spec, at, word, .. } = entry;
+    let Some(kept) = &spec.kept else {
+        let help = set("kept", "0");
+        let help = help
+            .because("so many survive, from the oldest; with `torn: true` half the next one does");
+        return check.reject(at, "`left` lacks `kept`", help);
+    };
+    let (node, nth) = numbered(check, &word)?;
+    let seat = seat(check, topology, &node)?;
+    let torn = given(&spec.torn) == Some(true);
+    Some(Chosen::Left { seat, nth, is: Left { kept: kept.value?.into(), torn } })
+}
+
+fn crash(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
+    let Entry { topology, words, spec, at, word } = entry;
+    let seat = seat(check, topology, &word);
+    let lasting = check.length(&spec.lasting);
+    let Some(when) = &spec.when else {
+        let step = words.messages.first().copied().unwrap_or("start");
+        let help = set("when", format!("{{ step: {step}#1, after_effect: 1 }}"));
+        return check.reject(at, "`crash` lacks `when`", help);
+    };
+    let (step, nth) = step(check, words, when)?;
+    let Some(after) = &when.value.as_ref()?.after_effect else {
+        let help = set("after_effect", "1").because("0 crashes before the first effect");
+        return check.reject(&when.span, "`when` lacks `after_effect`", help);
+    };
+    let after = usize::try_from(after.value?).ok()?;
+    Some(Chosen::Crash { seat: seat?, step, nth, crash: MidStepCrash { after, lasting } })
+}
+
+fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Option<(StepName, u64)> {
+    let spec = at.value.as_ref()?;
+    let Some(step) = &spec.step else {
+        let step = words.messages.first().copied().unwrap_or("start");
+        return check.reject(&at.span, "`when` lacks `step`", set("step", format!("{step}#1")));
+    };
+    let word = check.word(&step.span, step.value.as_deref()?);
+    let (name, nth) = numbered(check, &word)?;
+    Some((step_name(check, words, &name, &[])?, nth))
+}
+
+/// The step of this name. An unknown name is compared with `others` too.
+pub(super) fn step_name(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    name: &Word<'_>,
+    others: &[&str],
+) -> Option<StepName> {
+    let message = words.messages.iter().position(|known| *known == name.text);
+    let message = message.and_then(|kind| u8::try_from(kind).ok());
+    match (name.text, message) {
+        (_, Some(kind)) => Some(StepName::Message(Kind(kind))),
+        ("start", _) => Some(StepName::Start),
+        ("request", _) => Some(StepName::Request),
+        ("disk", _) => Some(StepName::Disk),
+        (timer, _) if words.timers.is_empty() || words.timers.contains(&head(timer)) => {
+            Some(StepName::Timer(timer.into()))
+        }
+        (unknown, _) => {
+            let others_too = ["start", "request", "disk"];
+            let all = words.messages.iter().chain(words.timers).chain(others).copied();
+            let all = all.chain(others_too);
+            let help = meant(unknown, all, "Steps are named");
+            check.reject(&name.span, format!("no step is called `{unknown}`"), help)
+        }
+    }
+}
+
+/// The name and the number of `AppendEntries#3`.
+fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u64)> {
+    // The name may contain a number too: `Doubt(c1#1)#2`.
+    let Some((name, number)) = word.rsplit_once("#") else {
+        let behind = check.text.get(word.span.end..).unwrap_or_default();
+        let comment = behind.trim_start_matches(' ').strip_prefix('#').unwrap_or_default();
+        let number: String = comment.chars().take_while(char::is_ascii_digit).collect();
+        let help = if number.is_empty() {
+            write(format!("{}#1", word.text)).because("numbers count from 1")
+        } else {
+            let end = word.span.end + behind.len() - comment.len() + number.len();
+            let whole = format!("{}#{number}", word.text);
+            replace(word.span.start..end, &whole).because("a # behind a blank begins a comment")
+        };
+        return check.reject(&word.span, format!("`{}` lacks a number", word.text), help);
+    };
+    match number.text.replace('_', "").parse::<u64>() {
+        Ok(0) => check.reject(&number.span, "numbers begin at 1", write("1")),
+        Ok(nth) => Some((name, nth)),
+        Err(_) => {
+            let what = format!("`{}` is not a number", number.text);
+            check.reject(&number.span, what, write("1"))
+        }
+    }
+}
+
+fn one_end(check: &mut Checker<'_>, topology: &Topology, word: &Word<'_>) -> Option<Endpoint> {
+    let ends = topology.endpoints(check, word);
+    match ends[..] {
+        [] => None,
+        [end] => Some(end),
+        _ => {
+            let what = "a message has one sender and one receiver";
+            check.reject(&word.span, what, write(topology.name(ends[0])))
+        }
+    }
+}
+
+fn seat(check: &mut Checker<'_>, topology: &Topology, word: &Word<'_>) -> Option<Seat> {
+    topology.node(check, word).map(|node| Seat(node.0))
+}
+
+pub(super) fn message_kind(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    word: &Word<'_>,
+) -> Option<Kind> {
+    let Some(kind) = words.messages.iter().position(|known| *known == word.text) else {
+        let help = meant(word.text, words.messages.iter().copied(), "The messages are");
+        return check.reject(&word.span, format!("there is no message `{}`", word.text), help);
+    };
+    u8::try_from(kind).ok().map(Kind)
+}
+
+/// Rejects an unknown timer. A protocol that lists no timers accepts any name: the run shows whether it exists.
+fn check_timer(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> Option<()> {
+    if words.timers.is_empty() || words.timers.contains(&head(word.text)) {
+        return Some(());
+    }
+    let help = meant(word.text, words.timers.iter().copied(), "The timers are");
+    check.reject(&word.span, format!("there is no timer `{}`", word.text), help)
+}
+
+/// `Retry` of `Retry(3)`.
+fn head(timer: &str) -> &str {
+    timer.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next().unwrap_or(timer)
+}
+
+fn is_a(check: &mut Checker<'_>, at: &At<Is>, example: &str) -> Option<Is> {
+    if at.value.is_none() && !check.has_error_in(&at.span) {
+        check.error(&at.span, "`is` has no value", write(example));
+    }
+    at.value
+}
+
+fn is_about_the_same(one: &Chosen, other: &Chosen) -> bool {
+    match (one, other) {
+        (Chosen::Message { sent: a, nth: i, .. }, Chosen::Message { sent: b, nth: j, .. }) => {
+            (a, i) == (b, j)
+        }
+        (
+            Chosen::Timer { seat: a, timer: s, nth: i, .. },
+            Chosen::Timer { seat: b, timer: t, nth: j, .. },
+        ) => (a, s, i) == (b, t, j),
+        (Chosen::Choice { seat: a, nth: i, .. }, Chosen::Choice { seat: b, nth: j, .. })
+        | (Chosen::Sync { seat: a, nth: i, .. }, Chosen::Sync { seat: b, nth: j, .. })
+        | (Chosen::Left { seat: a, nth: i, .. }, Chosen::Left { seat: b, nth: j, .. }) => {
+            (a, i) == (b, j)
+        }
+        (
+            Chosen::Crash { seat: a, step: s, nth: i, .. },
+            Chosen::Crash { seat: b, step: t, nth: j, .. },
+        ) => (a, s, i) == (b, t, j),
+        _ => false,
+    }
+}
+
+/// The name of a decision in reports: `message: A -> B AppendEntries#3`.
+fn written(key: &str, value: &str, spec: &DecisionSpec) -> String {
+    let step = section(&spec.when).and_then(|when| section(&when.step));
+    let step = step.map(|step| format!(" in {step}")).unwrap_or_default();
+    format!("{key}: {value}{step}")
+}
+
+/// The first message between two nodes.
+fn a_message(topology: &Topology, words: &Vocabulary) -> Remedy {
+    let mut names = topology.names.iter();
+    let (from, to) = (names.next().unwrap_or("A"), names.next().unwrap_or("B"));
+    let kind = words.messages.first().copied().unwrap_or("…");
+    let others = "clients send `request#1` and receive `reply#1`";
+    write(format!("{from} -> {to} {kind}#1")).because(others)
+}
+
+/// A length without its unit.
+fn in_milliseconds(check: &Checker<'_>, at: &At<Is>) -> Remedy {
+    write(format!("{}ms", &check.text[at.span.clone()]))
+}

@@ -1,0 +1,49 @@
+//! The sites of `buggify`, where a protocol can do something that is allowed but unlikely.
+
+use super::checker::Checker;
+use crate::de::{At, OneOrMore};
+use crate::remedy::{Remedy, meant, remove, write};
+use crate::schema::{Maybe, SwarmFaults};
+
+/// The sites that a swarm may arm: those that are named, or `all`.
+pub(super) fn drawn(
+    check: &mut Checker<'_>,
+    sites: &[&'static str],
+    faults: Option<&SwarmFaults>,
+) -> Vec<&'static str> {
+    let Some(faults) = faults else { return Vec::new() };
+    let names = faults.buggify.as_ref().and_then(|field| field.value.as_ref());
+    let all = names.is_some_and(|names| {
+        matches!(&names.0[..], [one] if one.value.as_deref() == Some(ALL)) && !sites.is_empty()
+    });
+    if all { sites.to_vec() } else { named(check, sites, &faults.buggify, remove("buggify")) }
+}
+
+/// The sites that are named. `without` is the remedy where the protocol has none.
+pub(super) fn named(
+    check: &mut Checker<'_>,
+    sites: &[&'static str],
+    field: &Maybe<OneOrMore<At<String>>>,
+    without: Remedy,
+) -> Vec<&'static str> {
+    if let Some(At { span, value: Some(names) }) = field
+        && names.0.is_empty()
+    {
+        let help = sites.first().map_or_else(|| "leave it out".into(), |site| write(*site));
+        check.error(span, "no site is named here", help);
+    }
+    check.names(field, |check, name| {
+        let text = name.value.as_deref()?;
+        let found = sites.iter().find(|site| **site == text).copied();
+        if found.is_none() {
+            let help = match sites {
+                [] => without.clone().because("this protocol has none"),
+                _ => meant(text, sites.iter().copied(), "The sites are"),
+            };
+            check.error(&name.span, format!("there is no site `{text}` to buggify"), help);
+        }
+        found
+    })
+}
+
+const ALL: &str = "all";

@@ -1,0 +1,348 @@
+//! The ranges that a swarm draws from.
+
+use sim_core::chance::Chance;
+use sim_core::swarm::{
+    Aim, AtMost, Clogs, Decay, Disks, Liars, Outages, Partitions, Priorities, Shape, Span, Swarm,
+};
+use sim_core::time::{Duration, Time};
+use sim_core::units::Between;
+use sim_yaml::Node;
+
+use super::checker::{Checker, given, section, span_of};
+use crate::de::{At, OneOrMore};
+use crate::remedy::{meant, remove_at, set, set_at, write};
+use crate::schema::{
+    Document, Maybe, SwarmClients, SwarmDecay, SwarmDisk, SwarmFaults, SwarmPause, SwarmPriorities,
+    SwarmSpec,
+};
+use crate::shape::keys_of;
+
+pub(super) fn swarm(
+    check: &mut Checker<'_>,
+    (tree, document): (&Node, &Document),
+    corrupt: Option<Liars>,
+    chaos: Option<Time>,
+) -> Option<Swarm> {
+    let at = document.swarm.as_ref()?;
+    let spec = at.value.as_ref()?;
+    let keep_each = keep_each(check, at, spec);
+    let network = section(&spec.network);
+    let none = SwarmFaults::default();
+    let faults = section(&spec.faults).unwrap_or(&none);
+    let clock = section(&spec.clock);
+    let chaos = chaos.unwrap_or(Time::ZERO);
+    let sizes = section(&spec.node_count).map_or(&[][..], |counts| &counts.0);
+    let swarm = Swarm {
+        keep_each,
+        node_count: sizes.iter().filter_map(|count| count.value).collect(),
+        latency: network.and_then(|network| span(&network.latency)),
+        loss: network.and_then(|network| span(&network.loss)),
+        duplicate: network.and_then(|network| span(&network.duplicate)),
+        reorder: network.and_then(|network| span(&network.reorder)),
+        fsync: section(&spec.disk).and_then(|disk| span(&disk.fsync)),
+        skew: clock.and_then(|clock| span(&clock.skew)),
+        drift_ppm: clock
+            .and_then(|clock| given(&clock.drift))
+            .map(|drift| (drift.from.0, drift.to.0)),
+        partition: partitions(check, faults, chaos),
+        crash: crashes(check, faults, chaos),
+        pause: pauses(check, "pause", &faults.pause, chaos),
+        clog: clogs(check, faults, chaos),
+        clock_stops: pauses(check, "clock_stops", &faults.clock_stops, chaos),
+        disks: disks(check, section(&spec.disk), faults, chaos),
+        corrupt,
+        traps: None,
+        priorities: section(&spec.priorities).and_then(|it| priorities(check, spec, it)),
+        think: section(&spec.clients).and_then(|clients| think(check, document, clients)),
+        keys: section(&spec.clients).map_or_else(Vec::new, |clients| keys(check, clients)),
+        some_operations: section(&spec.clients).is_some_and(|clients| mix(check, clients)),
+        sites: Vec::new(),
+        remains: given(&spec.majority_remains).unwrap_or(Chance::NEVER),
+        excess: given(&spec.beyond_budget).unwrap_or(Chance::NEVER),
+        chaos,
+    };
+    if draws_nothing(spec, tree) {
+        let help = set("network", "{ loss: 0%..20% }");
+        let help = help.or("name ranges of node_count, disk, clock, clients or faults");
+        check.error(&at.span, "this swarm has nothing to draw", help);
+    }
+    Some(swarm)
+}
+
+fn keep_each(check: &mut Checker<'_>, at: &At<SwarmSpec>, spec: &SwarmSpec) -> Chance {
+    match &spec.keep_each {
+        None => {
+            let help = set("keep_each", "50%")
+                .because("each setting or fault is active in this share of the seeds");
+            check.error(&at.span, "this swarm lacks `keep_each`", help);
+        }
+        Some(keep) if keep.value.is_some_and(Chance::is_never) => {
+            check.error(&keep.span, "`keep_each` must be more than 0%", write("50%"));
+        }
+        Some(_) => {}
+    }
+    given(&spec.keep_each).unwrap_or(Chance::ALWAYS)
+}
+
+fn draws_nothing(spec: &SwarmSpec, tree: &Node) -> bool {
+    let faults = tree.get("swarm").and_then(|swarm| swarm.get("faults"));
+    let is_given = |key| faults.is_some_and(|faults| span_of(faults, key).is_some());
+    let faults_too = !keys_of::<SwarmFaults>().any(is_given);
+    let strengths = spec.node_count.is_none()
+        && spec.network.is_none()
+        && spec.disk.is_none()
+        && spec.clients.is_none()
+        && spec.config.is_none()
+        && spec.priorities.is_none()
+        && spec.majority_remains.is_none()
+        && spec.clock.is_none();
+    faults_too && strengths
+}
+
+fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Partitions> {
+    let at = faults.partition.as_ref()?;
+    let spec = at.value.as_ref()?;
+    let rhythm = rhythm(check, "partition", at, (&spec.every, &spec.lasting), chaos);
+    if spec.shape.is_none() {
+        check.error(&at.span, "`partition` lacks `shape`", set("shape", listed(&Shape::ALL)));
+    }
+    let unknown = |text: &str| format!("there is no shape `{text}`");
+    let shapes = choices(check, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
+    let (every, lasting) = rhythm?;
+    Some(Partitions { every, lasting, shapes })
+}
+
+/// The values of a list of names, which must not be empty.
+fn choices<T: Copy>(
+    check: &mut Checker<'_>,
+    (key, list): (&str, &Maybe<OneOrMore<At<String>>>),
+    all: &[(&'static str, T)],
+    they_are: &str,
+    unknown: impl Fn(&str) -> String,
+) -> Vec<T> {
+    let Some(At { span, value: Some(OneOrMore(names)) }) = list else { return Vec::new() };
+    if names.is_empty() {
+        check.error(span, format!("`{key}` is empty"), write(listed(all)));
+    }
+    names.iter().filter_map(|name| named(check, name, all, they_are, &unknown)).collect()
+}
+
+/// All names of a table, as a scenario lists them.
+fn listed<T>(all: &[(&str, T)]) -> String {
+    format!("[{}]", all.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", "))
+}
+
+/// The value of a name, from a table of all names.
+fn named<T: Copy>(
+    check: &mut Checker<'_>,
+    name: &At<String>,
+    all: &[(&'static str, T)],
+    they_are: &str,
+    unknown: impl Fn(&str) -> String,
+) -> Option<T> {
+    let text = name.value.as_deref()?;
+    let known = all.iter().find(|(known, _)| *known == text);
+    if known.is_none() {
+        let help = meant(text, all.iter().map(|(known, _)| *known), they_are);
+        check.error(&name.span, unknown(text), help);
+    }
+    known.map(|(_, meant)| *meant)
+}
+
+fn crashes(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Outages> {
+    let at = faults.crash.as_ref()?;
+    let spec = at.value.as_ref()?;
+    let outages = outages(check, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
+    let unknown = |text: &str| format!("crashes have no aim `{text}`");
+    let aims = choices(check, ("aim", &spec.aim), &Aim::ALL, "The choices are", unknown);
+    let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
+    let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
+    Some(Outages { mid_step, aims, for_ever, ..outages? })
+}
+
+fn disks(
+    check: &mut Checker<'_>,
+    disk: Option<&SwarmDisk>,
+    faults: &SwarmFaults,
+    chaos: Time,
+) -> Disks {
+    let mut disks = Disks {
+        torn_write: disk.and_then(|disk| span(&disk.torn_write)),
+        lose_unsynced: disk.and_then(|disk| span(&disk.lose_unsynced)),
+        fails: pauses(check, "disk_fails", &faults.disk_fails, chaos),
+        full: pauses(check, "disk_full", &faults.disk_full, chaos),
+        rots: decay(check, "disk_rots", &faults.disk_rots, chaos),
+        forgets: decay(check, "disk_forgets", &faults.disk_forgets, chaos),
+        ..Disks::healthy()
+    };
+    if let Some(at @ At { value: Some(spec), .. }) = &faults.disk_slow {
+        let rhythm = (&spec.every, &spec.lasting);
+        disks.slow = outages(check, "disk_slow", at, rhythm, &spec.at_most, chaos);
+        if spec.fsync.is_none() {
+            check.error(&at.span, "`disk_slow` lacks `fsync`", set("fsync", "20ms..200ms"));
+        }
+        disks.slow_fsync = span(&spec.fsync).unwrap_or(disks.slow_fsync);
+    }
+    disks
+}
+
+fn decay(
+    check: &mut Checker<'_>,
+    what: &str,
+    field: &Maybe<SwarmDecay>,
+    chaos: Time,
+) -> Option<Decay> {
+    let (at, spec) = (field.as_ref()?, section(field)?);
+    let every = how_often(check, what, at, &spec.every, chaos);
+    let at_most = at_most(check, at, &spec.at_most);
+    Some(Decay { every: every?, at_most: at_most? })
+}
+
+fn clogs(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option<Clogs> {
+    let at = faults.clog.as_ref()?;
+    let spec = at.value.as_ref()?;
+    let (every, lasting) = rhythm(check, "clog", at, (&spec.every, &spec.lasting), chaos)?;
+    let swizzle = given(&spec.swizzle).unwrap_or(Chance::NEVER);
+    Some(Clogs { every, lasting, swizzle })
+}
+
+fn priorities(
+    check: &mut Checker<'_>,
+    spec: &SwarmSpec,
+    priorities: &SwarmPriorities,
+) -> Option<Priorities> {
+    let at = spec.priorities.as_ref()?;
+    let SwarmPriorities { latency, changes } = priorities;
+    if latency.is_none() {
+        let help = set("latency", "1ms..400ms").because("of the highest and the lowest priority");
+        check.error(&at.span, "`priorities` lacks `latency`", help);
+    }
+    let Some(changes) = changes else {
+        let help = set("changes", "2").because("so often a priority changes");
+        check.error(&at.span, "`priorities` lacks `changes`", help);
+        return None;
+    };
+    if changes.value.is_some_and(|changes| changes > MOST_CHANGES) {
+        let help = write("10").because(format!("the limit is {MOST_CHANGES}, and a few suffice"));
+        check.error(&changes.span, "too many changes", help);
+        return None;
+    }
+    Some(Priorities { latency: span(latency)?, changes: changes.value? })
+}
+
+const MOST_CHANGES: u32 = 1_000;
+
+/// The range of the clients' think time, if they have one.
+fn think(
+    check: &mut Checker<'_>,
+    document: &Document,
+    spec: &SwarmClients,
+) -> Option<Span<Duration>> {
+    let at = spec.think.as_ref()?;
+    if section(&document.clients).is_none_or(|clients| clients.think.is_none()) {
+        let help = set_at(["clients", "think"], "10ms..20ms").and(remove_at(["clients", "rate"]));
+        check.error(&at.span, "`clients` has no `think` to vary", help);
+    }
+    span(&spec.think)
+}
+
+/// The numbers of keys that clients may use.
+fn keys(check: &mut Checker<'_>, spec: &SwarmClients) -> Vec<u32> {
+    let list = section(&spec.keys).map_or(&[][..], |list| &list.0);
+    for zero in list.iter().filter(|count| count.value == Some(0)) {
+        check.error(&zero.span, "there must be at least one key", write("1"));
+    }
+    list.iter().filter_map(|count| count.value).filter(|count| *count > 0).collect()
+}
+
+/// Whether a seed's clients use only some of their operations.
+fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
+    let unknown = |text: &str| format!("a swarm has no mix `{text}`");
+    let mix = spec.mix.as_ref();
+    mix.and_then(|mix| named(check, mix, &[("some", true)], "The only choice is", unknown))
+        .unwrap_or(false)
+}
+
+/// Outages without further settings: pauses, stopped clocks, and disks that fail for a while.
+fn pauses(
+    check: &mut Checker<'_>,
+    what: &str,
+    field: &Maybe<SwarmPause>,
+    chaos: Time,
+) -> Option<Outages> {
+    let SwarmPause { every, lasting, at_most } = section(field)?;
+    outages(check, what, field.as_ref()?, (every, lasting), at_most, chaos)
+}
+
+fn outages<T>(
+    check: &mut Checker<'_>,
+    what: &str,
+    at: &At<T>,
+    times: Rhythm<'_>,
+    most: &Maybe<String>,
+    chaos: Time,
+) -> Option<Outages> {
+    let (rhythm, at_most) = (rhythm(check, what, at, times, chaos), at_most(check, at, most));
+    let (every, lasting) = rhythm?;
+    let (aims, mid_step, for_ever) = (Vec::new(), Chance::NEVER, Chance::NEVER);
+    Some(Outages { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
+}
+
+fn at_most<T>(check: &mut Checker<'_>, at: &At<T>, field: &Maybe<String>) -> Option<AtMost> {
+    let Some(given) = field else {
+        let help = set("at_most", "minority").or(set("at_most", "any"));
+        check.error(&at.span, "this fault lacks `at_most`, the number of nodes at a time", help);
+        return None;
+    };
+    let unknown = |text: &str| format!("`{text}` is not a choice here");
+    named(check, given, &AtMost::ALL, "The choices are", unknown)
+}
+
+type Rhythm<'a> = (&'a Maybe<Between<Duration>>, &'a Maybe<Between<Duration>>);
+
+/// The time between two faults, and how long one lasts.
+fn rhythm<T>(
+    check: &mut Checker<'_>,
+    what: &str,
+    at: &At<T>,
+    (every, lasting): Rhythm<'_>,
+    chaos: Time,
+) -> Option<(Span<Duration>, Span<Duration>)> {
+    let every = how_often(check, what, at, every, chaos);
+    if lasting.is_none() {
+        check.error(&at.span, format!("`{what}` lacks `lasting`"), set("lasting", "50ms..5s"));
+    }
+    Some((every?, span(lasting)?))
+}
+
+/// The time between two faults. One every nanosecond would fill the memory before the run begins.
+fn how_often<T>(
+    check: &mut Checker<'_>,
+    what: &str,
+    at: &At<T>,
+    every: &Maybe<Between<Duration>>,
+    chaos: Time,
+) -> Option<Span<Duration>> {
+    let Some(field) = every else {
+        check.error(&at.span, format!("`{what}` lacks `every`"), set("every", "1s..10s"));
+        return None;
+    };
+    let range = field.value?;
+    let most = range.from.as_nanos().saturating_mul(MOST_FAULTS);
+    if most < chaos.as_nanos() || range.from.is_zero() {
+        let what = format!("every {} is too often for a run of {chaos:?}", range.from);
+        check.error(
+            &field.span,
+            what,
+            write("1s..10s").because("the limit is 100_000 faults of a kind"),
+        );
+        return None;
+    }
+    Some((range.from, range.to))
+}
+
+pub(super) fn span<T: Copy>(field: &Maybe<Between<T>>) -> Option<Span<T>> {
+    given(field).map(|range| (range.from, range.to))
+}
+
+const MOST_FAULTS: u64 = 100_000;

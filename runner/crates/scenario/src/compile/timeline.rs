@@ -1,0 +1,152 @@
+//! Checks that each fault finds its node in the right state: only a node that is up can crash, and only one that is
+//! down can restart.
+
+use sim_core::fault::{Family, Fault, FaultKind};
+use sim_core::id::{NodeId, Seat};
+use sim_core::time::Time;
+
+use super::checker::Checker;
+use super::faults::Placed;
+use super::topology::Topology;
+use crate::remedy::{APPENDED, Remedy, cut_entry, set, set_at};
+
+/// The state of a node, as planned.
+#[derive(Clone, Copy)]
+enum State {
+    NotStarted,
+    Up,
+    Paused(Option<Time>),
+    Down(Option<Time>),
+    Gone(Time),
+}
+
+/// The beginning or end of a fault.
+pub(super) struct Change<'a> {
+    pub(super) time: Time,
+    pub(super) begins: bool,
+    /// The place of the fault in its list.
+    pub(super) number: usize,
+    pub(super) fault: &'a Fault,
+}
+
+/// The beginnings and ends of faults in order; at one instant, the ends come first.
+pub(super) fn changes<'a>(faults: impl IntoIterator<Item = &'a Fault>) -> Vec<Change<'a>> {
+    let mut changes = Vec::new();
+    for (number, fault) in faults.into_iter().enumerate() {
+        changes.push(Change { time: fault.at, begins: true, number, fault });
+        changes.extend(fault.until.map(|time| Change { time, begins: false, number, fault }));
+    }
+    changes.sort_by_key(|change| (change.time, change.begins));
+    changes
+}
+
+/// Checks a plan. Where a swarm or a failing disk takes nodes down as well (`unplanned`), a restart or a resume may
+/// find one that the plan knows nothing of.
+pub(super) fn timeline(
+    check: &mut Checker<'_>,
+    topology: &Topology,
+    faults: &[Placed],
+    unplanned: bool,
+) {
+    let refuses = |placed: &Placed| matches!(placed.fault.kind, FaultKind::Disk { ails, .. } if ails.may_refuse());
+    let unplanned = unplanned || faults.iter().any(refuses);
+    let mut states = vec![State::Up; topology.names.len()];
+    for late in &topology.late {
+        states[late.index()] = State::NotStarted;
+    }
+    for change in changes(faults.iter().map(|placed| &placed.fault)) {
+        let Placed { fault, span, regardless } = &faults[change.number];
+        for seat in fault.kind.seats() {
+            let Some(state) = states.get_mut(seat.index()) else { continue };
+            let next = if change.begins {
+                begin(*state, fault, unplanned)
+            } else {
+                Ok(end(*state, &change))
+            };
+            match next {
+                Ok(next) => *state = next,
+                Err(_) if *regardless => {}
+                Err((what, help)) => {
+                    let name = topology.names.node(NodeId(seat.0));
+                    check.error(span, format!("at {:?} `{name}` {what}", change.time), help);
+                }
+            }
+        }
+    }
+    let started = |node: NodeId| {
+        let mut starts = faults.iter().filter(|it| it.fault.kind.family() == Family::Start);
+        starts.any(|it| it.fault.kind.seats().contains(&Seat(node.0)))
+    };
+    for &late in topology.late.iter().filter(|late| !started(**late)) {
+        let name = topology.names.node(late);
+        let what = format!("`{name}` has `start: later`, and is never started");
+        let start = format!("{{ start: {name}, at: 1s }}");
+        let help =
+            set_at(["faults", APPENDED], &*start).in_words(format!("add the fault `{start}`"));
+        check.missing(&what, help);
+    }
+}
+
+/// The state of a node after a fault has begun, or why it cannot begin.
+fn begin(state: State, fault: &Fault, unplanned: bool) -> Result<State, (String, Remedy)> {
+    let wrong = |what: &str, or: &str| Err((what.to_owned(), cut_entry().because(or)));
+    let overlap = || set("regardless", "true").because("outages of a node overlap only with it");
+    match (state, fault.kind.family()) {
+        (State::Gone(when), _) => Err((
+            format!("is gone: it left at {when:?}"),
+            cut_entry().because("a node that left does not come back"),
+        )),
+        (State::NotStarted, Family::Start) => Ok(State::Up),
+        (State::NotStarted, _) => wrong("has not started yet", "or let its `start` come first"),
+        (_, Family::Start) => {
+            wrong("is up already", "only a node of `nodes` with `start: later` can be started")
+        }
+        // A node that is down has its new config when it restarts.
+        (State::Down(_), Family::Upgrade) if fault.until.is_none() => Ok(state),
+        (_, Family::Upgrade) if fault.until.is_none() => Ok(State::Up),
+        (State::Down(until), Family::Crash | Family::Upgrade | Family::Pause) => {
+            Err((format!("is down already{}", until_when(until)), overlap()))
+        }
+        (State::Paused(until), Family::Pause) => {
+            Err((format!("is paused already{}", until_when(until)), overlap()))
+        }
+        (_, Family::Crash | Family::Upgrade) => Ok(State::Down(fault.until)),
+        (_, Family::Pause) => Ok(State::Paused(fault.until)),
+        (State::Down(Some(until)), Family::Restart) => Err((
+            format!("restarts twice: it is down until {until:?}"),
+            cut_entry().or("remove that `until`"),
+        )),
+        (State::Down(None), Family::Restart) => Ok(State::Up),
+        (_, Family::Restart) if !unplanned => wrong(
+            "is not down, and cannot restart",
+            "or let its `crash` come first, without `until`",
+        ),
+        (State::Paused(Some(until)), Family::Resume) => Err((
+            format!("resumes twice: its pause lasts until {until:?}"),
+            cut_entry().or("remove that `until`"),
+        )),
+        (State::Paused(None), Family::Resume) => Ok(State::Up),
+        (_, Family::Resume) if !unplanned => wrong(
+            "is not paused, and cannot resume",
+            "or let its `pause` come first, without `until`",
+        ),
+        (_, Family::Leave) => Ok(State::Gone(fault.at)),
+        (state, _) => Ok(state),
+    }
+}
+
+fn end(state: State, change: &Change<'_>) -> State {
+    match (state, change.fault.kind.family()) {
+        (State::Down(until), Family::Crash | Family::Upgrade)
+        | (State::Paused(until), Family::Pause)
+            if until == Some(change.time) =>
+        {
+            State::Up
+        }
+        (state, _) => state,
+    }
+}
+
+fn until_when(until: Option<Time>) -> String {
+    until.map_or_else(String::new, |until| format!(", until {until:?}"))
+}

@@ -1,0 +1,538 @@
+//! The nodes, groups and clients of a scenario, and the lists that name them.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::trap;
+use sim_core::world::{ClockError, Endpoint};
+
+use super::checker::{Checker, Word, given, section, span};
+use crate::de::At;
+use crate::remedy::{Remedy, choose, cut, limit, meant, set, set_at, write};
+use crate::schema::{Document, FullNode, Listed, NodeList, NodeSpec, Nodes};
+use crate::vocabulary::Vocabulary;
+use sim_text::names::Names;
+use sim_text::suggest;
+
+/// The nodes, groups and clients of a scenario.
+#[derive(Clone)]
+pub(super) struct Topology {
+    pub(super) names: Names,
+    /// The number of nodes that the scenario itself names or counts.
+    pub(super) count: u32,
+    /// The possible sizes of the cluster: those that a swarm draws from, or the scenario's own.
+    pub(super) sizes: Vec<u32>,
+    /// The smallest possible size.
+    fewest: u32,
+    groups: BTreeMap<String, Vec<NodeId>>,
+    /// Clients of the workload, and one for each node that a script goes through.
+    clients: u32,
+    /// Clients of the workload.
+    pub(super) workload: u32,
+    pub(super) late: Vec<NodeId>,
+    /// The nodes that no drawn fault strikes.
+    pub(super) spared: Vec<Seat>,
+    /// The region of each node that has one.
+    pub(super) regions: Vec<(NodeId, String, Range<usize>)>,
+    pub(super) clocks: BTreeMap<Seat, ClockError>,
+    /// The words that stand for nodes, in a fault that has some.
+    placeholders: Option<Placeholders>,
+    /// The roles that nodes of this protocol take.
+    pub(super) roles: &'static [&'static str],
+}
+
+/// The words that stand for nodes in a triggered fault.
+#[derive(Clone)]
+struct Placeholders {
+    has_receiver: bool,
+    /// The number of nodes that `another` stands for already.
+    others: Cell<u32>,
+    /// The role that stands for its current holder.
+    role: Option<&'static str>,
+}
+
+impl Topology {
+    pub(super) fn new(check: &mut Checker<'_>, words: &Vocabulary, document: &Document) -> Self {
+        let mut topology = Self {
+            names: Names::new(Vec::new()),
+            count: 0,
+            sizes: Vec::new(),
+            fewest: 0,
+            groups: BTreeMap::new(),
+            clients: clients(document),
+            workload: workload(document),
+            late: Vec::new(),
+            spared: Vec::new(),
+            regions: Vec::new(),
+            clocks: BTreeMap::new(),
+            placeholders: None,
+            roles: words.roles,
+        };
+        topology.add_nodes(check, document);
+        let drawn = drawn_counts(check, document);
+        topology.fewest = drawn.iter().copied().min().unwrap_or(topology.count).min(topology.count);
+        let most = drawn.iter().copied().max().unwrap_or(0).max(topology.count);
+        topology.names = topology.names.continued(most);
+        topology.sizes = if drawn.is_empty() { vec![topology.count] } else { drawn };
+        topology.add_groups(check, document);
+        topology
+    }
+
+    fn add_nodes(&mut self, check: &mut Checker<'_>, document: &Document) {
+        let Some(nodes) = &document.nodes else {
+            let help = set_at(["nodes"], "[A, B, C]").or(set_at(["nodes"], "3"));
+            return check.missing("the scenario has no `nodes`", help);
+        };
+        match &nodes.value {
+            None => {}
+            Some(Nodes::Count(0)) => {
+                check.error(&nodes.span, "there are no nodes", write("3"));
+            }
+            Some(Nodes::Count(count)) if *count > MOST_NODES => {
+                check.error(&nodes.span, format!("{count} nodes are too many"), most_nodes());
+            }
+            Some(Nodes::Count(count)) => {
+                self.count = *count;
+                self.names = Names::letters(*count);
+            }
+            Some(Nodes::List(list)) if list.is_empty() => {
+                check.error(&nodes.span, "there are no nodes", write("[A, B, C]"));
+            }
+            Some(Nodes::List(list)) => self.add_named(check, list),
+        }
+    }
+
+    fn add_named(&mut self, check: &mut Checker<'_>, list: &[At<NodeSpec>]) {
+        let mut names: Vec<String> = Vec::new();
+        for (node, index) in list.iter().zip(0..) {
+            // An empty name keeps the numbers of the nodes behind it.
+            let name = self.add_node(check, NodeId(index), node, &names);
+            names.push(name.unwrap_or_default().to_owned());
+        }
+        self.count = u32::try_from(names.len()).unwrap_or(u32::MAX);
+        self.names = Names::new(names);
+    }
+
+    /// Adds the details of a node; returns its name, if it has one that none of the nodes before it has.
+    fn add_node<'n>(
+        &mut self,
+        check: &mut Checker<'_>,
+        id: NodeId,
+        node: &'n At<NodeSpec>,
+        before: &[String],
+    ) -> Option<&'n str> {
+        let (name, span) = match node.value.as_ref()? {
+            NodeSpec::Name(name) => (name, &node.span),
+            NodeSpec::Full(full) => {
+                self.add_details(check, id, full);
+                let Some(name) = &full.name else {
+                    let help = set("name", unused(before));
+                    return check.reject(&node.span, "this node has no name", help);
+                };
+                (name.value.as_ref()?, &name.span)
+            }
+        };
+        if name.is_empty() {
+            return None;
+        }
+        check_name(check, name, span);
+        if before.contains(name) {
+            let help = write(unused(before)).because("each node has its own");
+            return check.reject(span, format!("a second node is called `{name}`"), help);
+        }
+        Some(name)
+    }
+
+    fn add_details(&mut self, check: &mut Checker<'_>, node: NodeId, full: &FullNode) {
+        if let Some(At { span, value: Some(text) }) = &full.start {
+            if text == "later" {
+                self.late.push(node);
+            } else {
+                let what = format!("a node cannot start `{text}`");
+                let help = write("later").because("a `start` fault starts it");
+                check.error(span, what, help);
+            }
+        }
+        if let Some(At { span, value: Some(region) }) = &full.region {
+            self.regions.push((node, region.clone(), span.clone()));
+        }
+        if given(&full.spared) == Some(true) {
+            self.spared.push(Seat(node.0));
+        }
+        if let Some(clock) = section(&full.clock) {
+            let error = ClockError {
+                offset_nanos: given(&clock.skew).map_or(0, |skew| skew.0),
+                drift_ppm: given(&clock.drift).map_or(0, |drift| drift.0),
+            };
+            self.clocks.insert(Seat(node.0), error);
+        }
+    }
+
+    fn add_groups(&mut self, check: &mut Checker<'_>, document: &Document) {
+        for (name, members) in section(&document.groups).map_or(&[][..], |entries| &entries.0) {
+            let Some(text) = name.value.as_deref() else { continue };
+            check_name(check, text, &name.span);
+            if self.names.find(text).is_some() {
+                let what = format!("`{text}` is a node");
+                let help = write(format!("group_{text}")).because("a group has its own name");
+                check.error(&name.span, what, help);
+            }
+            let nodes = members.value.as_ref().map(|list| self.nodes(check, list));
+            self.groups.insert(text.to_owned(), nodes.unwrap_or_default());
+        }
+    }
+
+    /// The same names for a triggered fault, with placeholders: `it` is the node that triggers it, `receiver` the
+    /// receiver of that message, `another` one further node, and `rest` all others.
+    pub(super) fn with_placeholders(&self, has_receiver: bool) -> Self {
+        let placeholders = Placeholders { has_receiver, others: Cell::new(0), role: None };
+        Self { placeholders: Some(placeholders), ..self.clone() }
+    }
+
+    /// The same names for a fault that names a node by its role, such as `leader | rest`; and that role.
+    pub(super) fn with_role(&self, named: &str) -> Option<(Self, &'static str)> {
+        let mut words =
+            named.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter));
+        let role = words.find_map(|word| {
+            self.roles.iter().copied().find(|role| *role == word && !self.has(word))
+        })?;
+        let placeholders =
+            Placeholders { has_receiver: false, others: Cell::new(0), role: Some(role) };
+        Some((Self { placeholders: Some(placeholders), ..self.clone() }, role))
+    }
+
+    /// Whether a node or group has this name.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.names.find(name).is_some() || self.groups.contains_key(name)
+    }
+
+    /// The placeholder that a word stands for. A node of that name takes precedence.
+    fn placeholder(&self, word: &str) -> Option<Seat> {
+        let placeholders =
+            self.placeholders.as_ref().filter(|_| self.names.find(word).is_none())?;
+        match word {
+            "it" => Some(trap::IT),
+            word if placeholders.role == Some(word) => Some(trap::IT),
+            "receiver" if placeholders.has_receiver => Some(trap::RECEIVER),
+            "rest" => Some(trap::REST),
+            "another" => {
+                let number = placeholders.others.get();
+                placeholders.others.set((number + 1).min(trap::MOST_OTHERS - 1));
+                Some(trap::another(number))
+            }
+            _ => None,
+        }
+    }
+
+    /// The nodes of a list, each once.
+    pub(super) fn nodes(&self, check: &mut Checker<'_>, list: &NodeList) -> Vec<NodeId> {
+        let mut nodes = Vec::new();
+        for item in &list.0 {
+            let Some(Listed(text)) = &item.value else { continue };
+            for word in check.word(&item.span, text).split(",") {
+                let Some(ends) = self.ends(check, &word) else { continue };
+                for end in ends {
+                    match end {
+                        Endpoint::Client(_) => {
+                            let what = format!("`{}` is a client, not a node", word.text);
+                            check.error(&word.span, what, self.known());
+                        }
+                        Endpoint::Seat(seat) if nodes.contains(&NodeId(seat.0)) => {
+                            let name = self.name(end);
+                            let what = format!("`{name}` is named twice");
+                            check.error(&word.span, what, cut());
+                        }
+                        Endpoint::Seat(seat) => nodes.push(NodeId(seat.0)),
+                    }
+                }
+            }
+        }
+        nodes
+    }
+
+    /// The one node that a word names.
+    pub(super) fn node(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<NodeId> {
+        let ends = if word.text.contains(',') { Vec::new() } else { self.ends(check, word)? };
+        match ends[..] {
+            [Endpoint::Seat(seat)] => Some(NodeId(seat.0)),
+            _ => {
+                let what = format!("`{}` is not a single node", word.text);
+                check.reject(&word.span, what, self.known())
+            }
+        }
+    }
+
+    /// The client of the workload that a word names.
+    pub(super) fn client(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<ClientId> {
+        let number = client_number(word.text).filter(|number| (1..=self.workload).contains(number));
+        if number.is_none() {
+            let help = match self.workload {
+                0 => set_at(["clients"], "{ count: 1, timeout: 1s }"),
+                count => one_client(count),
+            };
+            check.error(&word.span, format!("there is no client `{}`", word.text), help);
+        }
+        number.map(|number| ClientId(number - 1))
+    }
+
+    /// The node of this name, if it exists in every seed.
+    pub(super) fn find(&self, name: &str) -> Option<NodeId> {
+        let nodes = (0..self.fewest).map(NodeId);
+        nodes.zip(self.names.iter()).find(|(_, known)| *known == name).map(|(node, _)| node)
+    }
+
+    /// The nodes and clients of a list with commas, each once.
+    pub(super) fn endpoints(&self, check: &mut Checker<'_>, list: &Word<'_>) -> Vec<Endpoint> {
+        let mut all = Vec::new();
+        for word in list.split(",") {
+            for end in self.ends(check, &word).unwrap_or_default() {
+                if all.contains(&end) {
+                    let what = format!("`{}` is named twice", self.name(end));
+                    check.error(&word.span, what, cut());
+                } else {
+                    all.push(end);
+                }
+            }
+        }
+        all
+    }
+
+    /// The two ends of a link: `A,B -> C`.
+    pub(super) fn arrow(
+        &self,
+        check: &mut Checker<'_>,
+        word: &Word<'_>,
+    ) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
+        let sides = word.split("->");
+        let [from, to] = &sides[..] else {
+            let what = format!("`{}` is not a link", word.text);
+            let ends: Vec<&str> =
+                word.text.split(['|', ',', ' ']).filter(|end| !end.is_empty()).collect();
+            let help = match ends[..] {
+                [from, to] => write(format!("{from} -> {to}")),
+                _ => "write a link as `A -> B`, or in quotes `\"A,B -> C\"`".into(),
+            };
+            return check.reject(&word.span, what, help);
+        };
+        if from.text.ends_with('<') {
+            let what = "a link has one direction";
+            let help = write(word.text.replace("<->", "->"));
+            return check.reject(&word.span, what, help.because("the other one is another entry"));
+        }
+        let (from, to) = (self.endpoints(check, from), self.endpoints(check, to));
+        if let Some(both) = from.iter().find(|end| to.contains(end)) {
+            let what = format!("`{}` is on both sides", self.name(*both));
+            return check.reject(&word.span, what, "the ends of a link differ: name another node");
+        }
+        (!from.is_empty() && !to.is_empty()).then_some((from, to))
+    }
+
+    fn ends(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<Vec<Endpoint>> {
+        if word.text.is_empty() {
+            return check.reject(&word.span, "a name is missing here", self.known());
+        }
+        if let Some(seat) = self.placeholder(word.text) {
+            return Some(vec![Endpoint::Seat(seat)]);
+        }
+        if let Some(first) = self.placeholders.as_ref().and_then(|known| known.role)
+            && self.roles.contains(&word.text)
+            && !self.has(word.text)
+        {
+            let what = format!("a fault names one role, and this one names `{first}` already");
+            let help = write("rest").or(format!("begin another fault for the {}", word.text));
+            return check.reject(&word.span, what, help);
+        }
+        if let Some(group) = self.groups.get(word.text) {
+            let exists = group.iter().all(|&node| self.check_exists(check, word, node));
+            let seats = group.iter().map(|node| Endpoint::Seat(Seat(node.0)));
+            return exists.then(|| seats.collect());
+        }
+        if let Some(node) = self.names.find(word.text) {
+            let exists = self.check_exists(check, word, node);
+            return exists.then(|| vec![Endpoint::Seat(Seat(node.0))]);
+        }
+        if let Some(number) = client_number(word.text) {
+            if (1..=self.clients).contains(&number) {
+                return Some(vec![Endpoint::Client(ClientId(number - 1))]);
+            }
+            let what = format!("there is no client `{}`", word.text);
+            let help = match self.clients {
+                0 => set_at(["clients"], "{ count: 1, rate: 10/s }"),
+                count => one_client(count),
+            };
+            return check.reject(&word.span, what, help);
+        }
+        // A scenario without nodes is reported already.
+        if self.count > 0 {
+            let what = format!("there is no node `{}`", word.text);
+            check.error(&word.span, what, self.meant(word.text));
+        }
+        None
+    }
+
+    /// Rejects a node that a swarm's smallest cluster does not have.
+    fn check_exists(&self, check: &mut Checker<'_>, word: &Word<'_>, node: NodeId) -> bool {
+        let exists = node.0 < self.fewest;
+        if !exists {
+            let name = self.names.node(node);
+            let what = format!("`{name}` does not exist in every seed");
+            let fewest = format!("`node_count` draws clusters of as few as {} nodes", self.fewest);
+            let help = write(self.first()).because(fewest);
+            check.error(&word.span, what, help);
+        }
+        exists
+    }
+
+    /// The name of a node or client.
+    pub(super) fn name(&self, end: Endpoint) -> String {
+        match end {
+            Endpoint::Seat(trap::IT) => "it".into(),
+            Endpoint::Seat(trap::RECEIVER) => "receiver".into(),
+            Endpoint::Seat(trap::REST) => "rest".into(),
+            Endpoint::Seat(seat) => self.names.node(NodeId(seat.0)),
+            Endpoint::Client(client) => self.names.client(client),
+        }
+    }
+
+    /// The names of the nodes, without the empty ones of rejected entries.
+    fn named(&self) -> impl Iterator<Item = &str> + Clone {
+        self.names.iter().filter(|name| !name.is_empty())
+    }
+
+    /// The first node, as an example.
+    pub(super) fn first(&self) -> &str {
+        self.named().next().unwrap_or("A")
+    }
+
+    /// All nodes but these, as a list.
+    pub(super) fn others(&self, named: &[Word<'_>]) -> String {
+        let is_named = |name: &&str| named.iter().any(|word| word.text == *name);
+        let others: Vec<&str> =
+            self.named().take(self.count as usize).filter(|name| !is_named(name)).collect();
+        if others.is_empty() { self.first().into() } else { others.join(",") }
+    }
+
+    fn known(&self) -> Remedy {
+        choose(self.named(), format!("the nodes are {}", suggest::list(self.named(), "and")))
+    }
+
+    fn meant(&self, word: &str) -> Remedy {
+        let words = ["it", "another", "rest", "receiver"];
+        if self.roles.contains(&word) && self.placeholders.is_some() {
+            let help = format!(
+                "`{word}` is a role, and a fault with `when` names nodes by what they do: `it` triggers it, \
+                 `receiver` receives the message, `another` and `rest` are others"
+            );
+            return choose(words, help);
+        }
+        if self.roles.contains(&word) {
+            let help = format!(
+                "`{word}` is a role: name a node here. Partitions, links, crashes, pauses, clock and disk faults accept \
+                 roles"
+            );
+            return choose(self.named(), help);
+        }
+        if words.contains(&word) {
+            return match self.placeholders {
+                None => {
+                    let help = format!(
+                        "name a node, or write `when` instead of `at`: there `{word}` is one"
+                    );
+                    choose(self.named(), help)
+                }
+                Some(_) => choose(words, "only a message has one: `when: { message: … }`".into()),
+            };
+        }
+        let groups = self.groups.keys().map(String::as_str);
+        match suggest::closest(word, groups) {
+            Some(group) => write(group).in_words(format!("did you mean the group `{group}`?")),
+            None => meant(word, self.named(), "The nodes are"),
+        }
+    }
+}
+
+/// The cluster sizes that a swarm may draw.
+fn drawn_counts(check: &mut Checker<'_>, document: &Document) -> Vec<u32> {
+    let Some(swarm) = section(&document.swarm) else { return Vec::new() };
+    let counts = section(&swarm.node_count).map_or(&[][..], |counts| &counts.0);
+    let mut drawn = Vec::new();
+    for count in counts {
+        match count.value {
+            Some(0) => check.error(&count.span, "a cluster needs at least one node", write("3")),
+            Some(many) if many > MOST_NODES => {
+                check.error(&count.span, format!("{many} nodes are too many"), most_nodes());
+            }
+            Some(number) => drawn.push(number),
+            None => {}
+        }
+    }
+    if counts.is_empty()
+        && let Some(span) = span(&swarm.node_count)
+    {
+        check.error(&span, "`node_count` is empty", write("[3, 5, 7]"));
+    }
+    drawn
+}
+
+fn workload(document: &Document) -> u32 {
+    let count = section(&document.clients).and_then(|clients| given(&clients.count)).unwrap_or(0);
+    // A larger count is rejected where it is read. The bound here avoids allocating for it.
+    count.min(MOST_CLIENTS)
+}
+
+fn clients(document: &Document) -> u32 {
+    let lines = section(&document.script).map_or(&[][..], |lines| lines);
+    let through: BTreeSet<&String> =
+        lines.iter().filter_map(|line| section(&line.value.as_ref()?.through)).collect();
+    workload(document).saturating_add(u32::try_from(through.len()).unwrap_or(u32::MAX))
+}
+
+fn check_name(check: &mut Checker<'_>, name: &str, span: &Range<usize>) {
+    let letter = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
+    if name.is_empty() || !name.chars().all(letter) || name.starts_with('-') {
+        let parts: Vec<&str> = name.split(|c| !letter(c)).filter(|part| !part.is_empty()).collect();
+        let near = parts.join("_");
+        let near = near.trim_start_matches('-');
+        let near = if near.is_empty() { "A" } else { near };
+        let help = write(near).because("a name is one word of letters, digits, _ and -");
+        check.error(span, format!("`{name}` cannot be a name"), help);
+    } else if client_number(name).is_some() {
+        let help = write(format!("node{}", &name[1..]));
+        check.error(span, format!("`{name}` is the name of a client"), help);
+    } else if name.chars().count() > LONGEST_NAME {
+        let help = write(name.chars().take(LONGEST_NAME).collect::<String>());
+        let help = help.because("traces are printed in columns");
+        check.error(span, "this name is too long", help);
+    }
+}
+
+/// A letter that no node has as its name.
+fn unused(names: &[String]) -> String {
+    let letter = ('A'..='Z').map(String::from).find(|letter| !names.contains(letter));
+    letter.unwrap_or_else(|| format!("node{}", names.len()))
+}
+
+fn one_client(count: u32) -> Remedy {
+    let known = if count == 1 {
+        "the only client is c1".into()
+    } else {
+        format!("the clients are c1 to c{count}")
+    };
+    choose(["c1"], known)
+}
+
+fn most_nodes() -> Remedy {
+    limit("100_000")
+}
+
+fn client_number(word: &str) -> Option<u32> {
+    let digits = word.strip_prefix('c')?;
+    let number = !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit());
+    number.then(|| digits.parse().unwrap_or(u32::MAX))
+}
+
+const MOST_NODES: u32 = 100_000;
+pub(super) const MOST_CLIENTS: u32 = 10_000;
+const LONGEST_NAME: usize = 20;

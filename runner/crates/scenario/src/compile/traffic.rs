@@ -1,0 +1,45 @@
+//! The limits of links and nodes.
+
+use sim_core::chance::Chance;
+use sim_core::fault::FaultKind;
+use sim_core::world::{Traffic, World};
+
+use super::checker::{Checker, given, section, span};
+use crate::remedy::{remove, set, write};
+use crate::schema::Document;
+
+pub(super) fn traffic(check: &mut Checker<'_>, document: &Document, world: &World) -> Traffic {
+    let mut traffic = Traffic::default();
+    let Some(spec) = section(&document.network) else { return traffic };
+    traffic.bandwidth = given(&spec.bandwidth);
+    traffic.ordered = given(&spec.ordered).unwrap_or(traffic.ordered);
+    let mut positive = |field, what| check.positive(field, what, write("200ms"));
+    traffic.bursts = positive(&spec.bursts, "`bursts`");
+    traffic.resets = positive(&spec.resets, "`resets`");
+    traffic.processing = given(&spec.processing).unwrap_or(traffic.processing);
+    if let (Some(at), Some(_)) = (span(&spec.bursts), traffic.bursts)
+        && !may_lose(document, world)
+    {
+        let help = set("loss", "5%").because("that many messages are lost");
+        check.error(&at, "`bursts` has no effect, because no message is lost", help);
+    }
+    if let (Some(at), Some(_)) = (span(&spec.processing), &world.network.scheduler) {
+        let help = remove("processing").or(remove("scheduler"));
+        check.error(&at, "`scheduler` decides already when a node gets a message", help);
+    }
+    traffic
+}
+
+/// Whether a message may be lost by chance.
+fn may_lose(document: &Document, world: &World) -> bool {
+    let network = &world.network;
+    let loses = |loss: Chance| loss > Chance::NEVER;
+    let by_fault = world.faults.iter().any(|fault| match &fault.kind {
+        FaultKind::Link { link, .. } => loses(link.loss),
+        _ => false,
+    });
+    document.swarm.is_some()
+        || by_fault
+        || loses(network.link.loss)
+        || network.overrides.values().any(|link| loses(link.loss))
+}

@@ -1,0 +1,302 @@
+//! Triggered faults, which wait for the protocol to do something: their triggers, times and effects.
+
+use sim_core::chance::{Chance, Delay};
+use sim_core::fault::FaultKind;
+use sim_core::protocol::Kind;
+use sim_core::schedule::StepName;
+use sim_core::swarm::Traps;
+use sim_core::time::{Duration, Time};
+use sim_core::trap::{Blow, MOST_TIMES, Trap, Trigger};
+
+use super::checker::{
+    COUNTS_FROM_THE_BEGINNING, Checker, LONGEST, LONGEST_TEXT, given, section, span,
+};
+use super::faults::at_a_time;
+use super::{schedule, swarm};
+use crate::de::At;
+use crate::fault_spec::{FaultSpec, Named};
+use crate::remedy::{Remedy, limit, meant, remove, set, write};
+use crate::schema::{FaultKeys, Maybe, SwarmFaults, SwarmTraps, TriggerSpec};
+use crate::vocabulary::Vocabulary;
+
+/// The trap of a fault with `when`; the caller adds its effect.
+pub(super) fn trap(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    named: &Named,
+    (fault, keys): (&At<FaultSpec>, &FaultKeys),
+    end: Time,
+) -> Option<Trap> {
+    if let Some(span) = span(&keys.regardless) {
+        let help = remove("regardless").because("a fault with `when` may always overlap others");
+        check.warn(&span, "`regardless` has no effect beside `when`", help);
+    }
+    let (kind, at) = (named.kind, keys.when.as_ref()?);
+    let when = at.value.as_ref()?;
+    for (key, span) in [("at", span(&keys.at)), ("until", span(&keys.until))] {
+        if let Some(span) = span {
+            let what = format!("a fault with `when` has no `{key}`");
+            let help = "its trigger begins it, and `lasting: 50ms..400ms` ends it";
+            check.error(&span, what, remove(key).because(help));
+        }
+    }
+    if !kind.family.may_wait() {
+        let what = format!("`{}` does not support `when`", kind.key);
+        check.error(&named.span, what, at_a_time("2s"));
+    }
+    if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
+        let what = format!("{} has no `lasting`", kind.one());
+        check.error(&span, what, remove("lasting").because("it happens at an instant"));
+    }
+    let trigger = trigger(check, words, at, when);
+    if kind.tampers() {
+        check_tampering(check, words, named, when);
+    }
+    let nth = nth(check, when);
+    let chance = chance(check, when);
+    let times = times(check, when);
+    let (from, until) = window(check, fault, when, end)?;
+    let rest = check.length(&when.every).unwrap_or(Duration::ZERO);
+    let (after, lasting) = (within_reach(check, &when.after), within_reach(check, &keys.lasting));
+    let after = after.unwrap_or(Delay::NONE);
+    warn_if_cut_short(check, when, (from, until), after, (&keys.lasting, lasting));
+    // The caller replaces the effect.
+    let blow = Blow::CutStep;
+    Some(Trap { when: trigger?, nth, from, until, chance, times, rest, after, lasting, blow })
+}
+
+/// The most traps of a run: each is checked at every step of a node.
+const MOST: u32 = 100;
+
+/// The traps that a swarm may set.
+pub(super) fn drawn(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    faults: &SwarmFaults,
+) -> Option<Traps> {
+    let at = faults.traps.as_ref()?;
+    let SwarmTraps { at: moments, count, after, lasting } = at.value.as_ref()?;
+    let missing = [
+        (moments.is_none(), "at", MESSAGES, "roles and coverage points are others"),
+        (count.is_none(), "count", "3", "a run has so many at most"),
+        (after.is_none(), "after", "0ms..150ms", "so long after its trigger a fault begins"),
+        (lasting.is_none(), "lasting", "50ms..400ms", "so long a fault lasts"),
+    ];
+    for (_, key, example, why) in missing.into_iter().filter(|(is_missing, ..)| *is_missing) {
+        let help = set(key, example).because(why);
+        check.error(&at.span, format!("these traps lack `{key}`"), help);
+    }
+    if let Some(At { value: Some(number), span }) = count {
+        match *number {
+            0 => check.error(span, "there must be at least one trap", write("1")),
+            1..=MOST => {}
+            many => {
+                let help = limit(MOST.to_string());
+                check.error(span, format!("{many} traps are too many"), help);
+            }
+        }
+    }
+    let names = section(moments).map_or(&[][..], |names| &names.0);
+    let moments: Vec<Vec<Trigger>> =
+        names.iter().map(|name| moments_of(check, words, name)).collect();
+    // Each name is equally likely, whatever the number of triggers that it stands for.
+    let most = moments.iter().map(Vec::len).max().unwrap_or_default();
+    let at: Vec<Trigger> =
+        moments.iter().flat_map(|moments| moments.iter().cycle().take(most).cloned()).collect();
+    let count = given(count).filter(|count| (1..=MOST).contains(count))?;
+    let (after, lasting) = (swarm::span(after)?, swarm::span(lasting)?);
+    (!at.is_empty()).then_some(Traps { at, count, after, lasting })
+}
+
+/// The triggers that a name stands for: a role, a point, or the sending of each kind of message.
+fn moments_of(check: &mut Checker<'_>, words: &Vocabulary, name: &At<String>) -> Vec<Trigger> {
+    let Some(text) = name.value.as_deref() else { return Vec::new() };
+    if text == MESSAGES {
+        return (0..)
+            .map(Kind)
+            .zip(words.messages)
+            .map(|(kind, _)| Trigger::Message(kind))
+            .collect();
+    }
+    let role = words.roles.iter().find(|role| **role == text).map(|role| Trigger::Role(role));
+    let point = words.points.iter().find(|point| **point == text);
+    let known = role.or_else(|| point.map(|point| Trigger::Reached(point)));
+    if known.is_none() {
+        let all = words.roles.iter().chain(&words.points).copied().chain([MESSAGES]);
+        let help = meant(text, all, "A trap waits at");
+        check.error(&name.span, format!("there is no role or point `{text}`"), help);
+    }
+    known.into_iter().collect()
+}
+
+/// The name that stands for every kind of message.
+const MESSAGES: &str = "messages";
+
+/// The trap of a fault that names a role. It strikes the node that has the role at that time, or else the next to take
+/// it while the fault would last; within a second if the fault has no end.
+pub(super) fn of_who_has(
+    role: &'static str,
+    kind: FaultKind,
+    (at, until): (Time, Option<Time>),
+) -> Trap {
+    // A triggered fault begins a nanosecond after its trigger, and ends as long before its trap does.
+    const MOMENT: Duration = Duration::from_nanos(1);
+    let end = until.unwrap_or(at + Duration::from_secs(1)) + MOMENT;
+    let lasting = until.map(|until| until.since(at + MOMENT).into());
+    let trap = Trap::set(Trigger::Role(role), Blow::Fault(kind), end);
+    Trap { nth: Some(0), from: at, times: 1, lasting, ..trap }
+}
+
+/// The third message of a kind.
+pub(super) fn a_message(words: &Vocabulary) -> Remedy {
+    let message = words.messages.first().copied().unwrap_or("…");
+    set("when", format!("{{ message: {message}, nth: 3 }}"))
+}
+
+fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, when: &TriggerSpec) {
+    if when.message.is_none() {
+        check.error(&named.span, format!("`{}` needs a message", named.kind.key), a_message(words));
+    }
+    if let Some(span) = span(&when.after) {
+        let what = format!("{} has no `after`", named.kind.one());
+        check.error(&span, what, remove("after").because("it changes the message itself"));
+    }
+}
+
+fn trigger(
+    check: &mut Checker<'_>,
+    words: &Vocabulary,
+    at: &At<TriggerSpec>,
+    spec: &TriggerSpec,
+) -> Option<Trigger> {
+    let keys = [
+        ("role", &spec.role),
+        ("reached", &spec.reached),
+        ("message", &spec.message),
+        ("step", &spec.step),
+    ];
+    let mut said = keys.into_iter().filter_map(|(key, field)| Some((key, field.as_ref()?)));
+    let Some((key, field)) = said.next() else {
+        if !check.has_error_in(&at.span) {
+            let role = words.roles.first().copied().unwrap_or("…");
+            let help = set("role", role).or("name a `reached`, `message` or `step`");
+            check.error(&at.span, "`when` has no trigger", help);
+        }
+        return None;
+    };
+    if let Some((second, field)) = said.next() {
+        let what = format!("one fault cannot wait for a {key} and a {second}");
+        check.error(&field.span, what, remove(second).or("begin another entry"));
+    }
+    let text = field.value.as_deref()?;
+    let word = check.word(&field.span, text);
+    match key {
+        "role" => named(check, field, text, words.roles, "role").map(Trigger::Role),
+        "reached" => named(check, field, text, &words.points, "point").map(Trigger::Reached),
+        "message" => schedule::message_kind(check, words, &word).map(Trigger::Message),
+        _ if text == "persisted" => Some(Trigger::Persisted),
+        _ => match schedule::step_name(check, words, &word, &["persisted"])? {
+            StepName::Timer(name) => Some(Trigger::Step(StepName::Timer(name))),
+            step => Some(Trigger::Step(step)),
+        },
+    }
+}
+
+/// The name of a list that equals a text.
+fn named(
+    check: &mut Checker<'_>,
+    field: &At<String>,
+    text: &str,
+    known: &[&'static str],
+    what: &str,
+) -> Option<&'static str> {
+    let found = known.iter().copied().find(|known| *known == text);
+    if found.is_none() {
+        let help = meant(text, known.iter().copied(), &format!("The {what}s are"));
+        check.error(&field.span, format!("there is no {what} `{text}`"), help);
+    }
+    found
+}
+
+fn nth(check: &mut Checker<'_>, when: &TriggerSpec) -> Option<u64> {
+    let at = when.nth.as_ref()?;
+    if at.value == Some(0) {
+        check.error(&at.span, "numbers begin at 1", write("1"));
+    }
+    if let Some(span) = span(&when.times) {
+        let help = remove("times").or(remove("nth")).because("`nth` triggers the fault only once");
+        check.error(&span, "use either `nth` or `times`", help);
+    }
+    at.value
+}
+
+fn chance(check: &mut Checker<'_>, when: &TriggerSpec) -> Chance {
+    let Some(at) = &when.chance else { return Chance::ALWAYS };
+    if at.value.is_some_and(Chance::is_never) {
+        check.error(&at.span, "`chance` must be more than 0%", write("80%"));
+    }
+    at.value.unwrap_or(Chance::ALWAYS)
+}
+
+fn times(check: &mut Checker<'_>, when: &TriggerSpec) -> u32 {
+    let Some(at) = &when.times else { return MOST_TIMES };
+    match at.value {
+        Some(0) => check.error(&at.span, "`times` must be at least 1", write("1")),
+        Some(times) if times > MOST_TIMES => {
+            check.error(&at.span, "`times` is too large", limit("10_000"));
+        }
+        _ => {}
+    }
+    at.value.unwrap_or(MOST_TIMES)
+}
+
+/// The time in which a trap is set; by default from the beginning of the run to the calm.
+fn window(
+    check: &mut Checker<'_>,
+    fault: &At<FaultSpec>,
+    when: &TriggerSpec,
+    end: Time,
+) -> Option<(Time, Time)> {
+    let from = check.instant(&when.from).unwrap_or(Time::ZERO);
+    let until = check.instant(&when.until).unwrap_or(end);
+    if from >= until {
+        let at = when.from.as_ref().or(when.until.as_ref()).map_or(&fault.span, |at| &at.span);
+        let what = format!("this fault would wait from {from:?} until {until:?}");
+        let length = given(&when.until).unwrap_or(Duration::ZERO).max(Duration::from_secs(1));
+        let later = (from + length).since(Time::ZERO).to_string();
+        let help = match when.until {
+            Some(_) => set("until", later).because(COUNTS_FROM_THE_BEGINNING),
+            None => check.longer(from + Duration::from_secs(10)),
+        };
+        check.error(at, what, help);
+        return None;
+    }
+    Some((from, until))
+}
+
+/// Warns where the end of a trap, which ends its faults too, always comes before `lasting` is over.
+fn warn_if_cut_short(
+    check: &mut Checker<'_>,
+    when: &TriggerSpec,
+    (from, until): (Time, Time),
+    after: Delay,
+    (field, lasting): (&Maybe<Delay>, Option<Delay>),
+) {
+    let (Some(at), Some(lasting), Some(_)) = (field, lasting, &when.until) else { return };
+    let ends = from + after.shortest() + lasting.shortest();
+    if ends > until {
+        let what = format!("this fault ends at {until:?}, before `lasting` is over");
+        let help = set("until", (ends + Duration::from_millis(1)).since(Time::ZERO).to_string());
+        let help =
+            help.because("it ends the fault too; with `times: 1` the fault begins only once");
+        check.warn(&at.span, what, help);
+    }
+}
+
+pub(super) fn within_reach(check: &mut Checker<'_>, field: &Maybe<Delay>) -> Option<Delay> {
+    let delay = given(field)?;
+    if let Some(at) = field.as_ref().filter(|_| delay.longest() > LONGEST) {
+        check.error(&at.span, "this takes too long", limit(LONGEST_TEXT));
+    }
+    Some(delay)
+}

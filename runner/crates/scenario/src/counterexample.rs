@@ -1,0 +1,91 @@
+//! Turns a counterexample of an exhaustive search into a scenario that repeats it on every seed.
+
+use sim_core::Duration;
+use sim_core::explore::Counterexample;
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::id::{NodeId, Seat};
+use sim_core::schedule::{Chosen, StepName};
+use sim_core::time::Time;
+use sim_yaml::{Node, document, list, map, scalar};
+
+use super::schedule_entry::{as_node, entry_of, mid_step_crash};
+use super::{place, tree_of};
+use sim_text::names::{self, Names};
+
+/// The scenario of the counterexample, built from the text of the scenario that was searched.
+///
+/// # Panics
+/// If the text is not a scenario that was read before.
+pub fn retell(
+    text: &str,
+    names: &Names,
+    messages: &[&'static str],
+    found: &Counterexample,
+) -> String {
+    let mut tree = tree_of(text);
+    for key in ["explore", "matrix", "measure", "disk", "clock", "ties", "limits"] {
+        tree.set(key, None);
+    }
+    if tree.get("nodes").is_some_and(|nodes| nodes.items().is_empty()) {
+        // The text only counts the nodes; the decisions need their names.
+        tree.set("nodes", Some(list(names.iter().map(scalar).collect())));
+    }
+    let beat = scalar(Counterexample::BEAT.to_string());
+    tree.set("network", Some(map([("latency", beat)])));
+    tree.set("script", entries(script(&tree, found)));
+    tree.set("faults", entries(found.crashes.iter().map(|it| crash(it, names)).collect()));
+    let decisions = found.decisions.iter().map(|it| decision(it, names, messages));
+    tree.set("schedule", entries(decisions.collect()));
+    let run = [("for", since_start(found.end)), ("seeds", scalar("0..1"))];
+    tree.set("run", Some(map(run)));
+    let broken = list(vec![scalar(found.property)]);
+    tree.set("expect", Some(map([("always", broken)])));
+    let mut entries = tree.entries().to_vec();
+    entries.sort_by_key(|(key, _)| place(key));
+    document(&entries)
+}
+
+fn entries(items: Vec<Node>) -> Option<Node> {
+    (!items.is_empty()).then(|| list(items))
+}
+
+fn since_start(time: Time) -> Node {
+    scalar(time.since(Time::ZERO).to_string())
+}
+
+/// The requests that were sent, each at its time. The search numbers them in order of time.
+fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
+    let mut lines = tree.get("script").map_or(&[][..], Node::items).to_vec();
+    lines.sort_by_key(|line| {
+        line.get("at").and_then(Node::text).and_then(|at| at.parse::<Duration>().ok())
+    });
+    let begun = found.asked.iter().map(|&(line, at)| {
+        let mut line = lines[line].clone();
+        line.set("at", Some(since_start(at)));
+        line.set("expect", None);
+        line
+    });
+    begun.collect()
+}
+
+fn crash(fault: &Fault, names: &Names) -> Node {
+    let FaultKind::Crash { seats, .. } = &fault.kind else { unreachable!("nothing else is found") };
+    let node = seats.iter().map(|seat| names.node(NodeId(seat.0))).collect::<Vec<_>>().join(",");
+    let until = fault.until.map(|until| ("until", since_start(until)));
+    map([("crash", scalar(node)), ("at", since_start(fault.at))].into_iter().chain(until))
+}
+
+fn decision(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> Node {
+    if let Chosen::Crash { seat: Seat(seat), step, nth, crash } = chosen {
+        let step = match step {
+            StepName::Start => "start",
+            StepName::Message(kind) => names::message(messages, *kind),
+            StepName::Timer(timer) => timer,
+            StepName::Request => "request",
+            StepName::Disk => "disk",
+        };
+        let (node, step) = (names.node(NodeId(*seat)), format!("{step}#{nth}"));
+        return mid_step_crash(&node, &step, crash.after, crash.lasting);
+    }
+    as_node(&entry_of(chosen, names, messages))
+}

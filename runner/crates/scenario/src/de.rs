@@ -1,0 +1,538 @@
+//! Serde's view of a tree with positions.
+//!
+//! A common deserializer stops at the first error. This one records an error below an [`At`] and reads on beside it,
+//! and it records and skips unknown keys. So one pass finds every error in a file.
+
+mod marked;
+mod read_error;
+
+use std::cell::{Cell, RefCell};
+use std::fmt;
+
+use serde::de::value::StrDeserializer;
+use serde::de::{
+    self, Deserialize, DeserializeSeed, EnumAccess, Expected, IntoDeserializer, MapAccess,
+    SeqAccess, Unexpected, VariantAccess, Visitor,
+};
+use sim_yaml::{Node, Value};
+
+pub(super) use self::marked::{AT, At, Entries, ONE_OR_MORE, OneOrMore};
+use self::read_error::ReadError;
+use super::error::Problem;
+use super::habits;
+use super::remedy::{meant, write};
+use sim_text::suggest;
+
+/// Reads a value and records all errors in it. `None` if no value can be built.
+pub(super) fn read<'de, T: Deserialize<'de>>(
+    node: &'de Node,
+    problems: &mut Vec<Problem>,
+) -> Option<T> {
+    read_as(node, Owner::Scenario, problems, |reader| T::deserialize(reader))
+}
+
+/// Reads the value of a key whose type only the protocol knows.
+pub(super) fn read_part<T>(
+    node: &Node,
+    key: &str,
+    problems: &mut Vec<Problem>,
+    read: impl FnOnce(&mut dyn erased_serde::Deserializer<'_>) -> Result<T, erased_serde::Error>,
+) -> Option<T> {
+    read_as(node, Owner::Key(key), problems, |reader| {
+        read(&mut <dyn erased_serde::Deserializer<'_>>::erase(reader))
+            .map_err(|error| reader.located(de::Error::custom(error)))
+    })
+}
+
+fn read_as<'de, T>(
+    node: &'de Node,
+    owner: Owner<'de>,
+    problems: &mut Vec<Problem>,
+    read: impl FnOnce(Reader<'de, '_>) -> Result<T, ReadError>,
+) -> Option<T> {
+    let sink = Sink { problems: RefCell::new(std::mem::take(problems)), last: Cell::default() };
+    let read = read(Reader { node, owner, sink: &sink, is_cut: false });
+    *problems = sink.problems.into_inner();
+    read.map_err(|error| problems.push(*error.0)).ok()
+}
+
+/// The errors found so far.
+struct Sink {
+    problems: RefCell<Vec<Problem>>,
+    /// The last error with a known position. A trait object passes it on as text, without the position.
+    last: Cell<Option<Box<Problem>>>,
+}
+
+/// The tree as serde reads it.
+#[derive(Clone, Copy)]
+struct Reader<'de, 's> {
+    node: &'de Node,
+    owner: Owner<'de>,
+    sink: &'s Sink,
+    /// Whether a comma cut off the rest of the value; that is recorded already.
+    is_cut: bool,
+}
+
+/// The owner of the keys that are read, for messages.
+#[derive(Clone, Copy)]
+enum Owner<'de> {
+    Scenario,
+    Key(&'de str),
+    EntryOf(&'de str),
+}
+
+impl fmt::Display for Owner<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Scenario => f.write_str("a scenario"),
+            Self::Key(key) => write!(f, "`{key}`"),
+            Self::EntryOf(key) => write!(f, "an entry of `{key}`"),
+        }
+    }
+}
+
+impl<'de> Reader<'de, '_> {
+    /// Places an error at this node, unless a deeper node has placed it already.
+    fn located(self, mut error: ReadError) -> ReadError {
+        if error.0.span.is_none() {
+            match self.sink.last.take().filter(|last| last.text() == error.0.text()) {
+                Some(last) => error.0 = last,
+                None => error.0.span = Some(self.node.span.clone()),
+            }
+        }
+        self.sink.last.set(Some(error.0.clone()));
+        error
+    }
+
+    fn record(self, error: ReadError) {
+        self.sink.problems.borrow_mut().push(*self.located(error).0);
+        self.sink.last.set(None);
+    }
+
+    fn mismatch(self, wanted: &dyn Expected) -> ReadError {
+        let found = match &self.node.value {
+            Value::Null => Unexpected::Unit,
+            Value::Scalar { text, .. } => Unexpected::Str(text),
+            Value::List(_) => Unexpected::Seq,
+            Value::Map(_) => Unexpected::Map,
+        };
+        self.located(de::Error::invalid_type(found, wanted))
+    }
+
+    fn number<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        match self.node.text() {
+            Some(text) if looks_like_a_number(text) => visit_plain(text, visitor),
+            _ => return Err(self.mismatch(&visitor)),
+        }
+        .map_err(|error| self.located(error))
+    }
+
+    fn text<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        match &self.node.value {
+            Value::Scalar { text, .. } => {
+                visitor.visit_borrowed_str(text).map_err(|error| self.located(error))
+            }
+            _ => Err(self.mismatch(&visitor)),
+        }
+    }
+
+    fn list<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        let items = Items { items: self.items(&visitor)?.iter(), parent: self };
+        visitor.visit_seq(items).map_err(|error| self.located(error))
+    }
+
+    // Separate functions, because `list` and `map` are compiled once per type of the schema.
+    fn items(self, wanted: &dyn Expected) -> Result<&'de [Node], ReadError> {
+        match &self.node.value {
+            Value::List(items) => Ok(items),
+            Value::Null => Ok(&[]),
+            _ => Err(self.mismatch(wanted)),
+        }
+    }
+
+    fn map<V: Visitor<'de>>(
+        self,
+        known: Option<&'static [&'static str]>,
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        let entries = self.entries(known, &visitor)?.iter();
+        let fields = Fields { entries, value: None, known, parent: self };
+        visitor.visit_map(fields).map_err(|error| self.located(error))
+    }
+
+    fn entries(
+        self,
+        known: Option<&'static [&'static str]>,
+        wanted: &dyn Expected,
+    ) -> Result<&'de [(Node, Node)], ReadError> {
+        match &self.node.value {
+            Value::Map(entries) => Ok(entries),
+            Value::Null => Ok(&[]),
+            _ => {
+                let mut error = self.mismatch(wanted);
+                if let Some(known) = known {
+                    let keys = suggest::list(known.iter().copied(), "and");
+                    let help = format!("a map with the keys {keys} belongs here");
+                    error.0 = Box::new(error.0.help(help));
+                }
+                Err(error)
+            }
+        }
+    }
+}
+
+/// Methods of a deserializer that all read their value by the same method of the reader.
+macro_rules! read_by {
+    ($read:ident: $($method:ident)*) => {
+        $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+            self.$read(visitor)
+        })*
+    };
+}
+
+impl<'de> de::Deserializer<'de> for Reader<'de, '_> {
+    type Error = ReadError;
+
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        match &self.node.value {
+            Value::Null => visitor.visit_unit(),
+            Value::Scalar { text, quoted: true } => visitor.visit_borrowed_str(text),
+            Value::Scalar { text, .. } => visit_plain(text, visitor),
+            Value::List(_) => return self.list(visitor),
+            Value::Map(_) => return self.map(None, visitor),
+        }
+        .map_err(|error| self.located(error))
+    }
+
+    read_by!(number: deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128
+        deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128
+        deserialize_f32 deserialize_f64);
+    read_by!(text: deserialize_char deserialize_str deserialize_string deserialize_bytes
+        deserialize_byte_buf deserialize_identifier);
+
+    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        match self.node.text() {
+            Some(text) if is_one_of(text, &TRUE) => visitor.visit_bool(true),
+            Some(text) if is_one_of(text, &FALSE) => visitor.visit_bool(false),
+            _ => Err(self.mismatch(&visitor)),
+        }
+    }
+
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        // `~` means none. An empty value was more likely forgotten, so its type reports an error.
+        match &self.node.value {
+            Value::Null if !self.node.span.is_empty() => visitor.visit_none(),
+            _ => visitor.visit_some(self),
+        }
+    }
+
+    fn deserialize_unit<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        match &self.node.value {
+            Value::Null => visitor.visit_unit(),
+            _ => Err(self.mismatch(&visitor)),
+        }
+    }
+
+    fn deserialize_unit_struct<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        self.deserialize_unit(visitor)
+    }
+
+    fn deserialize_newtype_struct<V: Visitor<'de>>(
+        self,
+        name: &'static str,
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        match name {
+            AT => visitor.visit_seq(Placed { reader: self, step: 0 }),
+            ONE_OR_MORE if !matches!(self.node.value, Value::List(_) | Value::Null) => {
+                let items = Items { items: std::slice::from_ref(self.node).iter(), parent: self };
+                visitor.visit_seq(items)
+            }
+            ONE_OR_MORE => self.list(visitor),
+            _ => visitor.visit_newtype_struct(self),
+        }
+    }
+
+    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        self.list(visitor)
+    }
+
+    fn deserialize_tuple<V: Visitor<'de>>(
+        self,
+        _: usize,
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        self.list(visitor)
+    }
+
+    fn deserialize_tuple_struct<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        _: usize,
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        self.list(visitor)
+    }
+
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        self.map(None, visitor)
+    }
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        fields: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        self.map(Some(fields), visitor)
+    }
+
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        _: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        match &self.node.value {
+            Value::Scalar { text, .. } => {
+                let variant: StrDeserializer<'_, ReadError> = text.as_str().into_deserializer();
+                visitor.visit_enum(variant)
+            }
+            Value::Map(entries) => match &entries[..] {
+                [(variant, value)] => visitor.visit_enum(Variant { variant, value, parent: self }),
+                _ => Err(self.mismatch(&visitor)),
+            },
+            _ => Err(self.mismatch(&visitor)),
+        }
+        .map_err(|error| self.located(error))
+    }
+
+    fn deserialize_ignored_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
+        visitor.visit_unit()
+    }
+}
+
+/// The entries of a list.
+struct Items<'de, 's> {
+    items: std::slice::Iter<'de, Node>,
+    parent: Reader<'de, 's>,
+}
+
+impl<'de> SeqAccess<'de> for Items<'de, '_> {
+    type Error = ReadError;
+
+    fn next_element_seed<T: DeserializeSeed<'de>>(
+        &mut self,
+        seed: T,
+    ) -> Result<Option<T::Value>, ReadError> {
+        let owner = match self.parent.owner {
+            Owner::Key(key) => Owner::EntryOf(key),
+            other => other,
+        };
+        let next = self.items.next();
+        next.map(|node| seed.deserialize(Reader { node, owner, ..self.parent })).transpose()
+    }
+}
+
+/// The entries of a map, without unknown keys.
+struct Fields<'de, 's> {
+    entries: std::slice::Iter<'de, (Node, Node)>,
+    value: Option<Reader<'de, 's>>,
+    known: Option<&'static [&'static str]>,
+    parent: Reader<'de, 's>,
+}
+
+impl<'de, 's> Fields<'de, 's> {
+    /// The next known key; its value is kept for the next call.
+    fn next_known(&mut self) -> Option<Reader<'de, 's>> {
+        while let Some((key, value)) = self.entries.next() {
+            let text = key.text().unwrap_or_default();
+            if let Some(known) = self.known.filter(|known| !known.contains(&text)) {
+                let what = format!("{} has no key `{text}`", self.parent.owner);
+                let help = meant(text, known.iter().copied(), "Its keys are");
+                let problem = Problem::at(key.span.clone(), what).help(help);
+                self.parent.sink.problems.borrow_mut().push(problem);
+                continue;
+            }
+            let is_cut = self.is_cut_by_a_comma(text, value);
+            let owner = Owner::Key(text);
+            self.value = Some(Reader { node: value, owner, is_cut, ..self.parent });
+            return Some(Reader { node: key, ..self.parent });
+        }
+        None
+    }
+
+    /// Reports a value in braces that a comma cut short, as in `{ crash: A,B }`, and skips the rest, which YAML reads
+    /// as keys.
+    fn is_cut_by_a_comma(&mut self, key: &str, value: &Node) -> bool {
+        let Value::Scalar { text, quoted: false } = &value.value else { return false };
+        if matches!(self.parent.owner, Owner::Scenario) {
+            return false;
+        }
+        let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+        let begins_with_digit = text.starts_with(|c: char| c.is_ascii_digit());
+        let goes_on = |part: &str| match self.known {
+            Some(known) => !known.contains(&part),
+            // Any name may be a key here. A name behind a quantity is a key whose value is missing.
+            None => !begins_with_digit || is_digits(part),
+        };
+        let (mut whole, mut end) = (text.clone(), value.span.end);
+        while let [(next, nothing), ..] = self.entries.as_slice() {
+            // In braces a comma and perhaps a blank separate them; in a block, a line break.
+            let gap = match next.span.start.checked_sub(end) {
+                Some(1) => ",",
+                Some(2) => ", ",
+                _ => break,
+            };
+            let is_a_key = nothing.value != Value::Null || !nothing.span.is_empty();
+            let Some(part) = next.text().filter(|part| !is_a_key && goes_on(part)) else {
+                break;
+            };
+            whole.push_str(gap);
+            whole.push_str(part);
+            end = next.span.end;
+            self.entries.next();
+        }
+        if end == value.span.end {
+            return false;
+        }
+        let help = if let Some(number) = habits::of_commas(&whole) {
+            number
+        } else if ["always", "sometimes", "violated"].contains(&key)
+            || is_digits(&whole.replace([',', ' '], ""))
+        {
+            write(format!("[{whole}]"))
+        } else {
+            write(format!("\"{}\"", whole.replace('"', "")))
+        };
+        let problem =
+            Problem::at(value.span.start..end, "a comma ends a value inside { }").help(help);
+        self.parent.sink.problems.borrow_mut().push(problem);
+        true
+    }
+}
+
+impl<'de> MapAccess<'de> for Fields<'de, '_> {
+    type Error = ReadError;
+
+    fn next_key_seed<K: DeserializeSeed<'de>>(
+        &mut self,
+        seed: K,
+    ) -> Result<Option<K::Value>, ReadError> {
+        let Some(key) = self.next_known() else { return Ok(None) };
+        seed.deserialize(key).map(Some).map_err(|error| key.located(error))
+    }
+
+    fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, ReadError> {
+        let value =
+            self.value.take().ok_or_else(|| <ReadError as de::Error>::custom("no value"))?;
+        seed.deserialize(value)
+    }
+}
+
+/// A variant with a value: `{ name: value }`.
+struct Variant<'de, 's> {
+    variant: &'de Node,
+    value: &'de Node,
+    parent: Reader<'de, 's>,
+}
+
+impl<'de, 's> EnumAccess<'de> for Variant<'de, 's> {
+    type Error = ReadError;
+    type Variant = Reader<'de, 's>;
+
+    fn variant_seed<V: DeserializeSeed<'de>>(
+        self,
+        seed: V,
+    ) -> Result<(V::Value, Self::Variant), ReadError> {
+        let variant = seed.deserialize(Reader { node: self.variant, ..self.parent })?;
+        let owner = Owner::Key(self.variant.text().unwrap_or_default());
+        Ok((variant, Reader { node: self.value, owner, ..self.parent }))
+    }
+}
+
+impl<'de> VariantAccess<'de> for Reader<'de, '_> {
+    type Error = ReadError;
+
+    fn unit_variant(self) -> Result<(), ReadError> {
+        <()>::deserialize(self)
+    }
+
+    fn newtype_variant_seed<T: DeserializeSeed<'de>>(self, seed: T) -> Result<T::Value, ReadError> {
+        seed.deserialize(self)
+    }
+
+    fn tuple_variant<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value, ReadError> {
+        self.list(visitor)
+    }
+
+    fn struct_variant<V: Visitor<'de>>(
+        self,
+        fields: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, ReadError> {
+        self.map(Some(fields), visitor)
+    }
+}
+
+/// The parts of an [`At`]: its position, and the value if it could be read.
+struct Placed<'de, 's> {
+    reader: Reader<'de, 's>,
+    step: usize,
+}
+
+impl<'de> SeqAccess<'de> for Placed<'de, '_> {
+    type Error = ReadError;
+
+    fn next_element_seed<T: DeserializeSeed<'de>>(
+        &mut self,
+        seed: T,
+    ) -> Result<Option<T::Value>, ReadError> {
+        self.step += 1;
+        let span = &self.reader.node.span;
+        let read = match [span.start, span.end].get(self.step - 1) {
+            Some(place) => seed.deserialize(place.into_deserializer()),
+            None if self.reader.is_cut => return Ok(None),
+            None => seed.deserialize(self.reader),
+        };
+        Ok(read.map_err(|error| self.reader.record(error)).ok())
+    }
+}
+
+/// The spellings of true and false, in either case.
+const TRUE: [&str; 3] = ["true", "yes", "on"];
+const FALSE: [&str; 3] = ["false", "no", "off"];
+
+fn is_one_of(text: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| text.eq_ignore_ascii_case(word))
+}
+
+/// Reads an unquoted scalar. Numbers may be grouped: `1_000`.
+fn visit_plain<'de, V: Visitor<'de>>(text: &'de str, visitor: V) -> Result<V::Value, ReadError> {
+    match text {
+        "true" => return visitor.visit_bool(true),
+        "false" => return visitor.visit_bool(false),
+        _ if !looks_like_a_number(text) => return visitor.visit_borrowed_str(text),
+        _ => {}
+    }
+    let digits = text.replace('_', "");
+    if let Ok(number) = digits.parse::<u64>() {
+        visitor.visit_u64(number)
+    } else if let Ok(number) = digits.parse::<i64>() {
+        visitor.visit_i64(number)
+    } else if let Ok(number) = digits.parse::<f64>() {
+        visitor.visit_f64(number)
+    } else {
+        visitor.visit_borrowed_str(text)
+    }
+}
+
+fn looks_like_a_number(text: &str) -> bool {
+    let unsigned = text.trim_start_matches(['+', '-']);
+    unsigned.starts_with(|c: char| c.is_ascii_digit())
+        && unsigned.bytes().all(|byte| byte.is_ascii_digit() || b"._eE+-".contains(&byte))
+}

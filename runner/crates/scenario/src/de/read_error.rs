@@ -1,0 +1,77 @@
+//! Serde's errors, worded for the author of a scenario.
+
+use std::fmt;
+
+use serde::de::{self, Expected, Unexpected};
+
+use crate::error::Problem;
+use crate::remedy::{Remedy, meant};
+
+/// An error on its way up to the next [`At`](super::At), which records it.
+/// Its text has the form that [`Problem::from_text`] reads.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", .0.text())]
+pub(super) struct ReadError(pub(super) Box<Problem>);
+
+impl de::Error for ReadError {
+    fn custom<T: fmt::Display>(message: T) -> Self {
+        Self(Box::new(Problem::from_text(&message.to_string())))
+    }
+
+    fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
+        let found = match found {
+            Unexpected::Unit => "the value is missing".into(),
+            Unexpected::Seq => "a list is not allowed here".into(),
+            Unexpected::Map => "a map is not allowed here".into(),
+            Unexpected::Str(text) => format!("`{text}` is not allowed here"),
+            Unexpected::Bool(value) => format!("`{value}` is not allowed here"),
+            Unexpected::Unsigned(number) => format!("`{number}` is not allowed here"),
+            Unexpected::Signed(number) => format!("`{number}` is not allowed here"),
+            Unexpected::Float(number) => format!("`{number}` is not allowed here"),
+            other => format!("{other} is not allowed here"),
+        };
+        let help = Remedy::from_text(&format!("this must be {}", in_words(expected)));
+        Self(Box::new(Problem::new(found).help(help)))
+    }
+
+    fn invalid_value(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
+        Self::invalid_type(found, expected)
+    }
+
+    fn unknown_variant(variant: &str, expected: &'static [&'static str]) -> Self {
+        let known = expected.iter().copied();
+        let help = meant(variant, known, "The choices are");
+        Self(Box::new(Problem::new(format!("`{variant}` is not a choice here")).help(help)))
+    }
+
+    fn unknown_field(field: &str, expected: &'static [&'static str]) -> Self {
+        let help = meant(field, expected.iter().copied(), "The keys are");
+        Self(Box::new(Problem::new(format!("there is no key `{field}` here")).help(help)))
+    }
+
+    fn missing_field(field: &'static str) -> Self {
+        Self(Box::new(Problem::new(format!("`{field}` is missing"))))
+    }
+
+    fn duplicate_field(field: &'static str) -> Self {
+        Self(Box::new(Problem::new(format!("`{field}` is set twice"))))
+    }
+}
+
+/// The expected type in plain words instead of Rust's.
+fn in_words(expected: &dyn Expected) -> String {
+    let text = expected.to_string();
+    match text.as_str() {
+        "u8" => "a whole number from `0` to `255`".into(),
+        "u16" => "a whole number from `0` to `65_535`".into(),
+        "u32" => "a whole number from `0` to `4_294_967_295`".into(),
+        "u64" | "usize" | "u128" => "a whole number, not negative: `1`".into(),
+        "i8" | "i16" | "i32" | "i64" | "isize" | "i128" => "a whole number: `1`".into(),
+        "f32" | "f64" => "a number: `1`".into(),
+        "a boolean" => "`true` or `false`".into(),
+        "a string" => "text".into(),
+        "a sequence" => "a list; each entry begins with `- `".into(),
+        text if text.starts_with("struct ") => "a map of keys and values".into(),
+        _ => text,
+    }
+}

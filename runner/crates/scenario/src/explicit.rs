@@ -1,0 +1,413 @@
+//! Turns one run into a scenario of its own: the world that its seed drew is written out. The seed stays the same, so
+//! all other random choices are drawn as before, and the run is the same.
+
+use sim_core::adversary::How;
+use sim_core::chance::{Chance, Delay};
+use sim_core::engine::Facts;
+use sim_core::fault::{Ailment, Family, Fault, FaultKind, Outage, Targets};
+use sim_core::id::{NodeId, Seat};
+use sim_core::rng::Keys;
+use sim_core::time::{Duration, Time};
+use sim_core::trap::{Blow, Tampering, Trap, Trigger};
+use sim_core::world::{Endpoint, LinkSettings, Pace, World};
+use sim_yaml::{Node, Value, document, list, map, scalar};
+
+use super::compile::{Kind, merged};
+use super::knobs::Knobs;
+use super::schedule_entry::Entry;
+use super::yaml;
+use sim_text::names::Names;
+
+/// The scenario of this text, with the world of a seed written out and with these decisions in its schedule.
+///
+/// # Panics
+/// If the text is not a scenario that was read before.
+pub fn explicit(
+    text: &str,
+    (names, facts): (&Names, &Facts),
+    (base, world): (&World, &World),
+    seed: u64,
+    decisions: &[Entry],
+) -> String {
+    let tree = yaml::parse(text).expect("it was read before");
+    let drawn_config = Knobs::of(&tree).drawn(seed);
+    let mut made = Made { tree, names, world };
+    let about = made.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
+    made.set("about", about);
+    made.nodes(&Keys::new(seed));
+    if made.get("swarm").is_some() {
+        made.set("swarm", None);
+        if !drawn_config.entries().is_empty() {
+            made.set("config", Some(merged(made.get("config"), &drawn_config)));
+        }
+        made.set("disk", Some(disk(world)));
+        made.end_waiting();
+        made.faults(&drawn(base, world), &world.traps[base.traps.len()..], facts.messages);
+        made.workload(base, facts.operations);
+        made.core();
+        made.deadlines();
+    }
+    for key in ["clock", "explore", "matrix", "measure"] {
+        made.set(key, None);
+    }
+    made.schedule(decisions);
+    let lasting = world.end.since(Time::ZERO).to_string();
+    let seeds = match seed.checked_add(1) {
+        Some(next) => format!("{seed}..{next}"),
+        None => format!("{}..{seed}", seed - 1),
+    };
+    let until = made.get("run").and_then(|run| run.get("until")).cloned();
+    let run = [Some(("for", scalar(lasting))), until.map(|it| ("until", it))];
+    let run = run.into_iter().flatten().chain([("seeds", scalar(seeds))]);
+    made.set("run", Some(map(run)));
+    made.expect();
+    let mut entries = made.tree.entries().to_vec();
+    entries.sort_by_key(|(key, _)| place(key));
+    document(&entries)
+}
+
+/// The faults of a run, as entries of a scenario.
+pub fn spelt_faults(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node> {
+    let made = Made { tree: map([]), names, world };
+    let spell = |fault: &Fault| {
+        let mut node = made.fault(fault);
+        node.set("regardless", (!outages(fault).is_empty()).then(|| scalar("true")));
+        node
+    };
+    faults.iter().map(spell).collect()
+}
+
+/// The position of a key in the usual order.
+pub fn place(key: &Node) -> usize {
+    ORDER.iter().position(|known| key.text() == Some(known)).unwrap_or(ORDER.len())
+}
+
+/// The usual order of a scenario's keys.
+const ORDER: [&str; 18] = [
+    "about", "protocol", "nodes", "groups", "config", "network", "disk", "clock", "clients",
+    "script", "faults", "schedule", "swarm", "explore", "run", "ties", "limits", "expect",
+];
+
+/// Lets the outages among these faults strike a node that another fault may have struck already.
+pub(super) fn let_outages_meet(faults: &mut [Node]) {
+    for fault in faults {
+        let mut kinds = fault.entries().iter().filter_map(|(key, _)| Kind::called(key.text()?));
+        // A fault with `when` strikes regardless.
+        let is_said = fault.get("regardless").or_else(|| fault.get("when")).is_some();
+        if kinds.any(|kind| kind.family.outage().is_some()) && !is_said {
+            fault.set("regardless", Some(scalar("true")));
+        }
+    }
+}
+
+/// A scenario under construction.
+struct Made<'a> {
+    tree: Node,
+    names: &'a Names,
+    world: &'a World,
+}
+
+/// A key of an entry, and its value.
+type Said = (&'static str, Node);
+
+impl Made<'_> {
+    fn get(&self, key: &str) -> Option<&Node> {
+        self.tree.get(key)
+    }
+
+    fn set(&mut self, key: &str, value: Option<Node>) {
+        self.tree.set(key, value);
+    }
+
+    /// The entries of a list.
+    fn written(&self, key: &str) -> Vec<Node> {
+        self.get(key).map_or(&[][..], Node::items).to_vec()
+    }
+
+    /// Names all nodes, each with its clock if the seed drew an error for it.
+    fn nodes(&mut self, keys: &Keys) {
+        let written = self.written("nodes");
+        let nodes = (0..self.world.nodes).map(|index| {
+            let name = self.names.node(NodeId(index));
+            // A node that names its role may have another number than its place in the list.
+            let is_it = |node: &&Node| node.get("name").unwrap_or(node).text() == Some(&name);
+            let node = written.get(index as usize).filter(is_it);
+            let node = node.or_else(|| written.iter().find(is_it));
+            let node = node.cloned().unwrap_or_else(|| scalar(&name));
+            self.with_clock(node, &name, Seat(index), keys)
+        });
+        let nodes: Vec<Node> = nodes.collect();
+        self.set("nodes", Some(list(nodes)));
+    }
+
+    fn with_clock(&self, node: Node, name: &str, seat: Seat, keys: &Keys) -> Node {
+        let error = self.world.clock(seat, keys);
+        if self.world.clocks.fixed.contains_key(&seat)
+            || (error.offset_nanos, error.drift_ppm) == (0, 0)
+        {
+            return node;
+        }
+        let skew = (error.offset_nanos != 0).then(|| ("skew", scalar(shift(error.offset_nanos))));
+        let drift = format!("{:+}ppm", error.drift_ppm);
+        let drift = (error.drift_ppm != 0).then(|| ("drift", scalar(drift)));
+        let clock = map([skew, drift].into_iter().flatten());
+        let mut entries = match node.value {
+            Value::Map(entries) => entries,
+            _ => vec![(scalar("name"), scalar(name))],
+        };
+        entries.retain(|(key, _)| key.text() != Some("clock"));
+        entries.push((scalar("clock"), clock));
+        Node { value: Value::Map(entries), span: 0..0, borrowed: false }
+    }
+
+    fn schedule(&mut self, decisions: &[Entry]) {
+        let mut schedule = self.written("schedule");
+        let entry =
+            |entry: &Entry| map(entry.iter().map(|(key, value)| (*key, scalar(value.as_str()))));
+        schedule.extend(decisions.iter().map(entry));
+        self.set("schedule", (!schedule.is_empty()).then(|| list(schedule)));
+    }
+
+    /// Removes the expectations that only a sweep can meet.
+    fn expect(&mut self) {
+        if let Some(Node { value: Value::Map(entries), .. }) = self.tree.get_mut("expect")
+            && entries.iter().any(|(key, _)| !is_counted(key.text()))
+        {
+            entries.retain(|(key, _)| !is_counted(key.text()));
+        }
+    }
+
+    /// The planned faults as they are written, followed by the drawn faults and the drawn traps.
+    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], messages: &[&str]) {
+        let mut faults = self.written("faults");
+        if drawn.iter().any(|fault| !outages(fault).is_empty()) {
+            let_outages_meet(&mut faults);
+        }
+        faults.extend(drawn.iter().map(|fault| self.fault(fault)));
+        faults.extend(traps.iter().map(|trap| self.trap(trap, messages)));
+        self.set("faults", (!faults.is_empty()).then(|| list(faults)));
+    }
+
+    /// Ends triggered faults with the chaos: without a swarm they would go on until the end of the run.
+    fn end_waiting(&mut self) {
+        let chaos = self.get("run").and_then(|run| run.get("chaos")).cloned();
+        let Some(Node { value: Value::List(faults), .. }) = self.tree.get_mut("faults") else {
+            return;
+        };
+        for when in faults.iter_mut().filter_map(|fault| fault.get_mut("when")) {
+            if when.get("until").is_none() {
+                when.set("until", chaos.clone());
+            }
+        }
+    }
+
+    fn trap(&self, trap: &Trap, messages: &[&str]) -> Node {
+        let moment = match &trap.when {
+            Trigger::Role(role) => ("role", scalar(*role)),
+            Trigger::Reached(point) => ("reached", scalar(*point)),
+            Trigger::Message(kind) => ("message", scalar(messages[usize::from(kind.0)])),
+            other => unreachable!("no swarm waits for {other:?}"),
+        };
+        let (what, extras) = match &trap.blow {
+            Blow::Fault(kind) => self.kind(kind),
+            Blow::CutStep => (("crash", scalar("it")), vec![("mid_step", scalar("true"))]),
+            Blow::Tamper(Tampering::Copy(after)) => (("copy", delay(*after)), Vec::new()),
+            Blow::Tamper(other) => unreachable!("no swarm sets {other:?}"),
+        };
+        let strikes_nodes = matches!(trap.blow, Blow::Fault(_));
+        let when = [
+            Some(moment),
+            (trap.chance != Chance::ALWAYS).then(|| ("chance", scalar(trap.chance.to_string()))),
+            strikes_nodes.then(|| ("after", delay(trap.after))),
+            (!trap.rest.is_zero()).then(|| ("every", scalar(trap.rest.to_string()))),
+            Some(("until", scalar(trap.until.since(Time::ZERO).to_string()))),
+        ];
+        let when = ("when", map(when.into_iter().flatten()));
+        let lasting = trap.lasting.map(|lasting| ("lasting", delay(lasting)));
+        map([what].into_iter().chain(extras).chain([when]).chain(lasting))
+    }
+
+    /// The clients' settings that the seed drew.
+    fn workload(&mut self, base: &World, operations: &[&str]) {
+        let (was, is) = (&base.clients, &self.world.clients);
+        let (keys, think) = (is.keys, is.pace);
+        let (new_keys, new_pace) = (was.keys != keys, was.pace != think);
+        let Some(mut clients) = self.get("clients").cloned() else { return };
+        if new_keys {
+            clients.set("keys", Some(scalar(keys.to_string())));
+        }
+        if let Pace::Closed { think } = think
+            && new_pace
+        {
+            clients.set("think", Some(delay(think)));
+        }
+        if was.mix != is.mix {
+            let asked = operations.iter().zip(&is.mix).filter(|(_, weight)| **weight > 0);
+            let asked = asked.map(|(name, weight)| (*name, scalar(weight.to_string())));
+            clients.set("mix", Some(map(asked)));
+        }
+        self.set("clients", Some(clients));
+    }
+
+    /// The nodes that goals are about, if the seed limits them to some nodes or none.
+    fn core(&mut self) {
+        let Some(mut expect) = self.get("expect").cloned() else { return };
+        if self.world.safety_only {
+            expect.set("eventually", None);
+        } else if !self.world.core.is_empty() {
+            let core: Vec<String> =
+                self.world.core.iter().map(|&node| self.names.node(node)).collect();
+            expect.set("core", Some(scalar(core.join(","))));
+        }
+        self.set("expect", Some(expect));
+    }
+
+    /// Extends the goals' times: without a swarm they count from the last fault, and not from the end of the chaos.
+    fn deadlines(&mut self) {
+        let more = self.world.calm_from().since(self.world.last_fault());
+        let goals = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
+        let Some(Node { value: Value::Map(goals), .. }) = goals else { return };
+        for (_, within) in goals {
+            let length: Option<Duration> = within.text().and_then(|text| text.parse().ok());
+            if let Some(length) = length {
+                *within = scalar((length + more).to_string());
+            }
+        }
+    }
+
+    fn fault(&self, fault: &Fault) -> Node {
+        let since_start = |time: Time| scalar(time.since(Time::ZERO).to_string());
+        let (what, extras) = self.kind(&fault.kind);
+        let mut entries = vec![what, ("at", since_start(fault.at))];
+        entries.extend(fault.until.map(|until| ("until", since_start(until))));
+        entries.extend(extras);
+        let meets = self.may_meet_another(fault);
+        entries.extend(meets.then(|| ("regardless", scalar("true"))));
+        map(entries)
+    }
+
+    /// The kind of a fault with the nodes that it strikes, and its further keys.
+    fn kind(&self, kind: &FaultKind) -> (Said, Vec<Said>) {
+        let targets = match kind.targets() {
+            Targets::Sides(sides) => {
+                let sides: Vec<String> = sides.iter().map(|side| self.ends(side)).collect();
+                scalar(sides.join(" | "))
+            }
+            Targets::Link { from, to } => self.arrow(from, to),
+            Targets::Nodes(seats) => self.seats(seats),
+            Targets::Site(site) => scalar(site),
+            Targets::All => scalar("all"),
+        };
+        let further = match kind {
+            FaultKind::Link { link, .. } => travel(link),
+            FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
+            FaultKind::Jump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
+            FaultKind::Disk { ails: Ailment::Slow { fsync }, .. } => vec![("fsync", delay(*fsync))],
+            FaultKind::Disk { ails: Ailment::Rots { place }, .. } => {
+                vec![("place", scalar(place.to_string()))]
+            }
+            FaultKind::Corrupt { lie, .. } => {
+                let mut further = vec![("how", scalar(lie.how.name()))];
+                if let How::Late(late) = lie.how {
+                    further.push(("late", scalar(late.to_string())));
+                }
+                if let Some(nodes) = &lie.towards {
+                    let seats: Vec<Seat> = nodes.iter().map(|node| Seat(node.0)).collect();
+                    further.push(("towards", self.seats(&seats)));
+                }
+                further
+            }
+            FaultKind::Upgrade { .. } => unreachable!("no swarm draws an upgrade"),
+            _ => Vec::new(),
+        };
+        ((kind.family().name(), targets), further)
+    }
+
+    /// Whether one of the nodes may be down, paused, gone or not started when this fault strikes it.
+    fn may_meet_another(&self, fault: &Fault) -> bool {
+        let end = |fault: &Fault| fault.until.unwrap_or(Time::MAX);
+        outages(fault).iter().any(|seat| {
+            let meets = |other: &Fault| {
+                let overlaps = other.at <= end(fault) && fault.at <= end(other);
+                let leaves = other.kind.family() == Family::Leave;
+                (overlaps && outages(other).contains(seat))
+                    || (leaves && other.kind.seats().contains(seat))
+            };
+            let late = self.world.late.contains(&self.world.identity(*seat));
+            late || self.world.faults.iter().filter(|other| *other != fault).any(meets)
+        })
+    }
+
+    fn seats(&self, seats: &[Seat]) -> Node {
+        let ends: Vec<Endpoint> = seats.iter().map(|&seat| Endpoint::Seat(seat)).collect();
+        scalar(self.ends(&ends))
+    }
+
+    fn arrow(&self, from: &[Endpoint], to: &[Endpoint]) -> Node {
+        let all = (self.world.seats() + self.world.clients.count) as usize;
+        if from.len() == all && to.len() == all {
+            return scalar("all");
+        }
+        scalar(format!("{} -> {}", self.ends(from), self.ends(to)))
+    }
+
+    fn ends(&self, ends: &[Endpoint]) -> String {
+        let names = ends.iter().map(|&end| self.names.endpoint(end, self.world));
+        names.collect::<Vec<_>>().join(",")
+    }
+}
+
+/// The faults that the seed drew, in order.
+fn drawn<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
+    let mut planned = base.faults.iter().peekable();
+    let is_drawn = |fault: &&Fault| planned.next_if(|planned| planned == fault).is_none();
+    world.faults.iter().filter(is_drawn).collect()
+}
+
+/// The nodes whose processes a fault stops.
+fn outages(fault: &Fault) -> &[Seat] {
+    if fault.kind.family().outage() == Some(Outage::Begins) { fault.kind.seats() } else { &[] }
+}
+
+/// `+200ms`, `-200ms`.
+fn shift(nanos: i64) -> String {
+    let length = Duration::from_nanos(nanos.unsigned_abs());
+    format!("{}{length}", if nanos < 0 { "-" } else { "+" })
+}
+
+fn travel(link: &LinkSettings) -> Vec<(&'static str, Node)> {
+    vec![
+        ("latency", delay(link.latency)),
+        ("loss", scalar(link.loss.to_string())),
+        ("duplicate", scalar(link.duplicate.to_string())),
+        ("reorder", scalar(link.reorder.to_string())),
+    ]
+}
+
+fn disk(world: &World) -> Node {
+    map([
+        ("fsync", delay(world.disk.fsync)),
+        ("lose_unsynced", scalar(world.disk.lose_unsynced.to_string())),
+        ("torn_write", scalar(world.disk.torn_write.to_string())),
+    ])
+}
+
+/// A delay as a scenario writes it: a fixed one or a range as text, a distribution as a map.
+fn delay(delay: Delay) -> Node {
+    let mut parts = match delay {
+        Delay::Fixed(_) | Delay::Uniform { .. } => return scalar(delay.to_string()),
+        Delay::Exponential { mean, .. } => vec![("mean", mean)],
+        Delay::LogNormal { median, p99, .. } => vec![("median", median), ("p99", p99)],
+    };
+    if let Delay::Exponential { max, .. } | Delay::LogNormal { max, .. } = delay
+        && max != Duration::MAX
+    {
+        parts.push(("max", max));
+    }
+    map(parts.into_iter().map(|(key, length)| (key, scalar(length.to_string()))))
+}
+
+/// Whether an entry of `expect` is about a sweep, and not about each run.
+fn is_counted(key: Option<&str>) -> bool {
+    matches!(key, Some("sometimes" | "often" | "measured"))
+}

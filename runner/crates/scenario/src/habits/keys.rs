@@ -1,0 +1,115 @@
+//! Keys that belong elsewhere, and names that other tools have for ours.
+
+use std::ops::Range;
+use std::sync::OnceLock;
+
+use sim_core::Duration;
+use sim_yaml::Node;
+
+use crate::remedy::{Remedy, cut, replace, set, set_at, write};
+use crate::schema::Document;
+use crate::shape::{Shape, shape_of};
+
+/// The error in a key that a map does not have, and its remedy.
+pub(super) fn misplaced(
+    text: &str,
+    (map, key): (&Node, &str),
+    above: &[String],
+    span: &Range<usize>,
+) -> Option<(String, Remedy)> {
+    let (_, value) = map.entry(key).filter(|(entry, _)| entry.span == *span)?;
+    let above: Vec<&str> = above.iter().map(String::as_str).collect();
+    match above[..] {
+        [] if key == "flaw" => {
+            let name = value.text().unwrap_or("NAME");
+            Some(("a flaw belongs to `config`".into(), set_at(["config", "flaw"], name).and(cut())))
+        }
+        ["network", "links"] => {
+            let rest = text.get(span.start..)?.split_once(':')?.0;
+            let is_cut = rest[key.len()..].starts_with(',') && rest.contains("->");
+            let quoted = replace(span.start..span.start + rest.len(), &format!("\"{rest}\""));
+            is_cut.then(|| ("a comma ends a key inside { }".into(), quoted))
+        }
+        ["faults", _] => of_a_fault(map, key, value),
+        ["faults", _, "when"] if key == "receiver" => {
+            let node = value.text().unwrap_or("B");
+            let link = format!("`link: SENDER -> {node}` changes all messages between two nodes");
+            let help = format!("in `crash: receiver` it is the receiver of the message; {link}");
+            Some((String::from("`when` has no `receiver`"), help.into()))
+        }
+        _ => {
+            let names =
+                NAMES.iter().find(|(section, theirs, _)| above == *section && *theirs == key);
+            if let Some((.., ours)) = names {
+                return Some((format!("there is no key `{key}`"), called(ours)));
+            }
+            elsewhere(&above, key, text.get(value.span.clone()).filter(|_| value.text().is_some()))
+        }
+    }
+}
+
+/// The names of other tools for keys, each with its section and our name.
+const NAMES: [(&[&str], &str, &str); 6] = [
+    (&["run"], "duration", "for"),
+    (&["run"], "length", "for"),
+    (&["run"], "time", "for"),
+    (&[], "servers", "nodes"),
+    (&[], "cluster", "nodes"),
+    (&[], "invariants", "expect"),
+];
+
+/// The same for faults.
+const FAULTS: [(&str, &str); 5] = [
+    ("kill", "crash"),
+    ("stop", "crash"),
+    ("split", "partition"),
+    ("begin", "at"),
+    ("end", "until"),
+];
+
+fn called(name: &str) -> Remedy {
+    write(name).in_words(format!("the key is `{name}`"))
+}
+
+fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Remedy)> {
+    let what = format!("a fault has no `{key}`");
+    if let Some((_, here)) = FAULTS.iter().find(|(theirs, _)| *theirs == key) {
+        return Some((what, called(here)));
+    }
+    if !["for", "duration", "length"].contains(&key) {
+        return None;
+    }
+    if fault.get("when").is_some() {
+        return Some((what, called("lasting")));
+    }
+    let time = |node: &Node| node.text()?.parse::<Duration>().ok();
+    let end = time(fault.get("at")?)?.as_nanos().checked_add(time(value)?.as_nanos())?;
+    let until = set("until", Duration::from_nanos(end).to_string());
+    let words = format!("{until}, the time of its end");
+    Some((what, until.and(cut()).in_words(words)))
+}
+
+/// A key of another section.
+fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String, Remedy)> {
+    static SHAPE: OnceLock<Shape> = OnceLock::new();
+    let document = SHAPE.get_or_init(shape_of::<Document>);
+    let has = |shape: &Shape| shape.keys.iter().any(|(known, _)| *known == key);
+    let is_known = match here {
+        [] => has(document),
+        [section] => {
+            let section = document.keys.iter().find(|(name, _)| name == section);
+            section.is_none_or(|(_, shape)| has(shape) || shape.keys.is_empty())
+        }
+        _ => true,
+    };
+    let mut sections = document.keys.iter().filter(|(_, shape)| has(shape)).map(|(name, _)| *name);
+    let (section, None) = (sections.next()?, sections.next()) else { return None };
+    if is_known {
+        return None;
+    }
+    let what = format!("`{key}` is a key of `{section}`");
+    let Some(written) = written else { return Some((what, "write it there".into())) };
+    let there = set_at([section, key], written);
+    let words = there.to_string();
+    Some((what, there.and(cut()).in_words(words)))
+}

@@ -1,0 +1,154 @@
+//! The JSON schema of scenarios, for editors.
+//!
+//! Keys and values follow from the types that read them, and names from the vocabulary of each protocol, so a new one
+//! is never missing. `compile` checks more than a schema can say.
+
+use serde_json::{Map, Value, json};
+use sim_core::check::builtin;
+use sim_core::engine::{Facts, Tense, Terms};
+
+use super::schema::Document;
+use super::shape::{Shape, shape_of, shape_read_by};
+use super::vocabulary::{ALWAYS_JUDGED, COMMON};
+
+/// A name and its description.
+type Word = [&'static str; 2];
+
+/// The schema of scenarios of these protocols, with the parts that depend on the protocol.
+pub fn of_scenarios(protocols: &[Word], parts: impl Iterator<Item = Value>) -> Value {
+    let mut schema = of_shape(&shape_of::<Document>());
+    schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
+    schema["title"] = "A scenario of sim".into();
+    schema["properties"]["protocol"] = one_of(protocols);
+    let (mut all, mut definitions) = (Vec::new(), Map::new());
+    for mut part in parts {
+        if let Some(Value::Object(own)) = part.as_object_mut().and_then(|part| part.remove(NAMED)) {
+            definitions.extend(own);
+        }
+        all.push(part);
+    }
+    schema["allOf"] = all.into();
+    schema[NAMED] = definitions.into();
+    schema
+}
+
+/// The key for schemas that others refer to by name.
+const NAMED: &str = "definitions";
+
+/// The schema of the parts of a scenario that depend on this protocol.
+pub fn of_protocol(facts: &Facts, terms: &mut dyn Terms) -> Value {
+    let config = shape_read_by(|offer| {
+        drop(terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));
+    });
+    let mut config = of_shape(&config);
+    let flaws = facts.flaws.iter().map(|flaw| [flaw.name, flaw.about]);
+    let flaws: Vec<Word> = flaws.chain([["none", "the correct protocol"]]).collect();
+    config["properties"]["flaw"] = one_of(&flaws);
+    // A swarm has a list or a range of values for each key.
+    let mut turned = config.clone();
+    for (_, value) in turned["properties"].as_object_mut().into_iter().flatten() {
+        *value = Value::Bool(true);
+    }
+    let properties = |are_goals: bool| -> Vec<Word> {
+        let properties = facts.properties.iter();
+        let some = properties.filter(|it| (it.tense == Tense::Eventually) == are_goals);
+        some.map(|it| [it.name, it.about]).collect()
+    };
+    let (invariants, goals) = (properties(false), properties(true));
+    let judged = ALWAYS_JUDGED.map(|name| [name, "judged in every run"]);
+    let always = [&invariants[..], &judged].concat();
+    let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
+    let points: Vec<Word> = facts.points.iter().map(|point| [point.name, point.about]).collect();
+    let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
+    let quantities: Vec<Word> = quantities.chain(COMMON).collect();
+    let measured = [&quantities[..], &points].concat();
+    let named = |what: &str| format!("{}.{what}", facts.name);
+    let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });
+    let timed = json!({ "const": builtin::ANSWERED_WITHIN });
+    let all = json!({ "const": "all", "description": "every invariant of the protocol" });
+    let but = json!({ "type": "string", "pattern": "^not " });
+    json!({
+        NAMED: {
+            named("always"): one_of(&always),
+            named("eventually"): one_of(&eventually),
+            named("points"): one_of(&points),
+            named("quantities"): one_of(&quantities),
+        },
+        "if": { "properties": { "protocol": { "const": facts.name } }, "required": ["protocol"] },
+        "then": { "properties": {
+            "config": config,
+            "swarm": { "properties": { "config": turned } },
+            "measure": one_or_more(&[one("quantities"), one("points")]),
+            "run": { "properties": { "until": one_or_more(&[one("points")]) } },
+            "expect": { "properties": {
+                "always": one_or_more(&[one("always"), all, but]),
+                "eventually": keys(&eventually),
+                "sometimes": one_or_more(&[one("points")]),
+                "often": keys(&points),
+                "measured": keys(&measured),
+                "violated": one_or_more(&[one("always"), one("eventually"), timed]),
+            } },
+        } },
+    })
+}
+
+fn one_of(words: &[Word]) -> Value {
+    let words = words.iter().map(|[name, about]| json!({ "const": name, "description": about }));
+    json!({ "anyOf": words.collect::<Vec<_>>() })
+}
+
+/// One of these values, or a list of them.
+fn one_or_more(values: &[Value]) -> Value {
+    let list = json!({ "type": "array", "items": { "anyOf": values } });
+    let either = [values, &[list]].concat();
+    json!({ "anyOf": either })
+}
+
+/// A map with these keys.
+fn keys(words: &[Word]) -> Value {
+    let keys = words.iter().map(|[name, about]| ((*name).into(), json!({ "description": about })));
+    json!({ "properties": keys.collect::<Map<_, _>>(), "additionalProperties": false })
+}
+
+fn of_shape(shape: &Shape) -> Value {
+    if shape.is_any {
+        return Value::Bool(true);
+    }
+    let mut schema = Map::new();
+    let mut kinds = Vec::new();
+    if shape.is_scalar {
+        kinds.extend(["string", "number", "boolean"]);
+    } else if shape.is_text {
+        kinds.push("string");
+        kinds.extend(shape.is_whole_number.then_some("number"));
+    } else if shape.is_whole_number || shape.is_number {
+        kinds.extend(["number", "string"]);
+        // `1_000` is a text to other readers of YAML.
+        schema.insert("pattern".into(), "^[0-9][0-9_]*([.][0-9]+)?$".into());
+    } else if shape.is_truth {
+        kinds.extend(["boolean", "string"]);
+        schema.insert("pattern".into(), "^([Yy]es|[Nn]o|[Oo]n|[Oo]ff|YES|NO|ON|OFF)$".into());
+    }
+    if let Some(items) = &shape.items {
+        kinds.push("array");
+        schema.insert("items".into(), of_shape(items));
+    }
+    if let Some(value) = &shape.any_key {
+        kinds.push("object");
+        schema.insert("additionalProperties".into(), of_shape(value));
+    } else if !shape.keys.is_empty() {
+        kinds.push("object");
+        let keys = shape.keys.iter().map(|(key, value)| ((*key).into(), of_shape(value)));
+        schema.insert("properties".into(), keys.collect::<Map<_, _>>().into());
+        schema.insert("additionalProperties".into(), false.into());
+    }
+    if !shape.words.is_empty() {
+        schema.insert("enum".into(), shape.words.clone().into());
+    } else if !kinds.is_empty() {
+        schema.insert("type".into(), kinds.into());
+    }
+    if let Some(about) = &shape.about {
+        schema.insert("description".into(), about.as_str().into());
+    }
+    schema.into()
+}

@@ -1,0 +1,147 @@
+//! Config values that each seed sets anew, to one of their extremes.
+
+use sim_core::chance::Chance;
+use sim_core::hash::content;
+use sim_core::rng::{Key, Keys};
+use sim_yaml::{Node, Value, scalar};
+
+/// The entries of `swarm: { config: … }`: config keys, and the values that each may take.
+#[derive(Clone, Default, Debug)]
+pub struct Knobs {
+    keep_each: Chance,
+    knobs: Vec<Knob>,
+}
+
+#[derive(Clone, Debug)]
+struct Knob {
+    key: Node,
+    values: Vec<Node>,
+}
+
+impl Knobs {
+    /// The knobs of a scenario.
+    pub(super) fn of(tree: &Node) -> Self {
+        let Some(swarm) = tree.get("swarm") else { return Self::default() };
+        let keep_each = swarm.get("keep_each").and_then(|keep| keep.text()?.parse().ok());
+        let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
+        let knobs = entries.map(|(key, value)| Knob { key: key.clone(), values: extremes(value) });
+        Self { keep_each: keep_each.unwrap_or(Chance::ALWAYS), knobs: knobs.collect() }
+    }
+
+    /// One config for each value of each knob, with only that knob set.
+    pub(super) fn singly(&self) -> Vec<Node> {
+        let each = self.knobs.iter().flat_map(|knob| knob.values.iter().map(move |it| (knob, it)));
+        each.map(|(knob, value)| map(vec![(knob.key.clone(), value.clone())])).collect()
+    }
+
+    /// The number of combinations, including the one that sets none.
+    pub(super) fn ways(&self) -> usize {
+        let ways = self.knobs.iter().map(|knob| knob.values.len() + 1);
+        ways.fold(1, usize::saturating_mul)
+    }
+
+    /// The config values of a combination.
+    pub(super) fn set(&self, way: usize) -> Node {
+        let mut rest = way;
+        let mut entries = Vec::new();
+        for Knob { key, values } in &self.knobs {
+            let turned = rest % (values.len() + 1);
+            rest /= values.len() + 1;
+            let value = turned.checked_sub(1).map(|place| values[place].clone());
+            entries.extend(value.map(|value| (key.clone(), value)));
+        }
+        map(entries)
+    }
+
+    /// The config values that a seed sets.
+    pub(crate) fn drawn(&self, seed: u64) -> Node {
+        self.set(self.way(seed))
+    }
+
+    /// The config values that a seed sets, in words: `max_batch 1, noop false`.
+    #[doc(hidden)]
+    pub fn said(&self, seed: u64) -> String {
+        let drawn = self.drawn(seed);
+        let word = |node: &Node| node.text().unwrap_or("…").to_owned();
+        let each =
+            drawn.entries().iter().map(|(key, value)| format!("{} {}", word(key), word(value)));
+        each.collect::<Vec<_>>().join(", ")
+    }
+
+    /// The combination of a seed. Each knob is set with the chance `keep_each`, as each setting of a swarm is.
+    pub(crate) fn way(&self, seed: u64) -> usize {
+        let keys = Keys::new(seed).swarm.about(content("config"));
+        let (mut way, mut place) = (0, 1);
+        for Knob { key, values } in &self.knobs {
+            way +=
+                place * turned(keys.about(content(key.text().unwrap_or_default())), self, values);
+            place *= values.len() + 1;
+        }
+        way
+    }
+}
+
+/// 0 if the knob stays as it is, otherwise the number of a value, counted from 1.
+fn turned(key: Key, knobs: &Knobs, values: &[Node]) -> usize {
+    let mut draw = key.draw();
+    let is_turned = !values.is_empty() && draw.chance(knobs.keep_each);
+    let pick = |place| usize::try_from(place).expect("below a length") + 1;
+    if is_turned { pick(draw.below(values.len() as u64)) } else { 0 }
+}
+
+/// The values of a list, or the two ends of a range.
+fn extremes(value: &Node) -> Vec<Node> {
+    if let Value::List(values) = &value.value {
+        return values.clone();
+    }
+    match value.text().and_then(|text| text.split_once("..")) {
+        Some((from, to)) => {
+            let end = |text: &str| Node { span: value.span.clone(), ..scalar(text) };
+            vec![end(from), end(to)]
+        }
+        None => vec![value.clone()],
+    }
+}
+
+fn map(entries: Vec<(Node, Node)>) -> Node {
+    Node { value: Value::Map(entries), span: 0..0, borrowed: false }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tree_of;
+    use super::*;
+
+    fn knobs() -> Knobs {
+        let text = "swarm: { keep_each: 50%, config: { batch: 1..64, pace: [5ms..9ms, 1s] } }";
+        Knobs::of(&tree_of(text))
+    }
+
+    fn said(config: &Node) -> Vec<String> {
+        let entries = config.entries().iter();
+        let words = entries.map(|(key, value)| [key, value].map(|it| it.text().unwrap_or("?")));
+        words.map(|words| words.join(" ")).collect()
+    }
+
+    #[test]
+    fn a_range_is_its_ends_and_a_list_its_values() {
+        let knobs = knobs();
+        assert_eq!(knobs.ways(), 9);
+        let singly: Vec<String> = knobs.singly().iter().flat_map(said).collect();
+        assert_eq!(singly, ["batch 1", "batch 64", "pace 5ms..9ms", "pace 1s"]);
+        assert_eq!(said(&knobs.set(0)), [""; 0]);
+        assert_eq!(said(&knobs.set(5)), ["batch 64", "pace 5ms..9ms"]);
+    }
+
+    #[test]
+    fn each_way_comes_about_in_its_share_of_seeds() {
+        let knobs = knobs();
+        let mut seen = [0; 9];
+        (0..1_600).for_each(|seed| seen[knobs.way(seed)] += 1);
+        // 400 ± 17 as written, 200 ± 13 with one of the two, 100 ± 10 with both (one sigma).
+        for (way, seeds) in seen.into_iter().enumerate() {
+            let expected = 400 >> u32::from(way % 3 > 0) >> u32::from(way / 3 > 0);
+            assert!((expected * 2 / 3..expected * 4 / 3).contains(&seeds), "{seen:?}");
+        }
+    }
+}

@@ -1,0 +1,443 @@
+//! Scenarios: a YAML file becomes a world that can run, or a list of all errors in it.
+//!
+//! The stages are `source` (bytes to text, and `--set`), `yaml` (text to a tree with positions), `schema` through `de`
+//! (tree to keys and quantities) and `compile` (names to numbers, and every check). The protocol's name decides the
+//! type of `config`, so it is read first.
+//!
+//! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
+
+#![forbid(unsafe_code)]
+
+mod added;
+mod built_in;
+mod compile;
+mod corrected;
+mod counterexample;
+mod de;
+mod error;
+mod explicit;
+mod fault_spec;
+mod habits;
+pub mod json_schema;
+mod knobs;
+pub mod lines;
+mod matrix;
+mod overrides;
+mod program_file;
+pub mod quantities;
+pub mod quantity;
+pub mod released;
+mod remedy;
+pub mod schedule_entry;
+mod schema;
+pub mod seeds;
+mod shape;
+mod source;
+mod splice;
+
+pub mod vocabulary;
+mod warnings;
+
+mod yaml;
+
+use std::fmt;
+use std::ops::Range;
+
+use serde::de::DeserializeOwned;
+use sim_core::chance::Chance;
+use sim_core::client::Scripted;
+use sim_core::engine::{ConfigId, Facts, ResultId, TaskId, Terms, TermsOf};
+use sim_core::explore::Budget;
+use sim_core::id::{NodeId, Seat};
+use sim_core::protocol::Cluster;
+use sim_core::schedule::Chosen;
+use sim_core::subject::{ConfigOf, Subject, TaskOf, ToldOf};
+use sim_core::swarm::Swarm;
+use sim_core::time::{Duration, Time};
+use sim_core::world::{Traffic, World};
+use sim_yaml::{Node, Value};
+
+pub use self::added::{Added, LISTS};
+pub use self::built_in::BuiltIn;
+pub use self::compile::{Kind, Operand, Roles};
+#[doc(hidden)]
+pub use self::corrected::{corrected, messages};
+pub use self::counterexample::retell;
+pub use self::error::Problem;
+pub use self::error::ScenarioErrors;
+pub use self::explicit::{explicit, place, spelt_faults};
+pub use self::knobs::Knobs;
+pub use self::matrix::{Cell as MatrixCell, Matrix};
+pub use self::program_file::pinned;
+use self::quantity::Expected;
+pub use self::remedy::Remedy;
+use self::remedy::{choose, meant, set_at, write};
+pub use self::seeds::Seeds;
+pub use self::source::Source;
+pub use self::source::files_below;
+use sim_text::names::Names;
+use sim_text::suggest;
+use sim_text::words::many;
+
+/// A scenario that is ready to run.
+pub struct Scenario<S: Subject> {
+    /// Everything that does not depend on the protocol's types.
+    pub outline: Outline,
+    /// The nodes' configs.
+    pub configs: Configs<ConfigOf<S>>,
+    /// The nodes' configs for each combination of the [knobs](Outline::knobs); empty without knobs.
+    pub turned: Vec<Configs<ConfigOf<S>>>,
+    /// The scripted requests of clients beside nodes, in order of time.
+    pub script: Vec<Scripted<TaskOf<S>, ToldOf<S>>>,
+    /// The scripted requests of each client of the workload, in order of time; empty if none is scripted.
+    pub asks: Vec<Vec<Ask<TaskOf<S>>>>,
+}
+
+/// A scenario that is ready to run, with the protocol's own values as ids of its [`Terms`].
+pub struct Compiled {
+    pub outline: Outline,
+    pub configs: Configs<ConfigId>,
+    /// The configs for each combination of the knobs; empty without knobs.
+    pub(crate) turned: Vec<Configs<ConfigId>>,
+    /// The scripted requests of clients beside nodes, in order of time.
+    pub script: Vec<Scripted<TaskId, ResultId>>,
+    /// The scripted requests of each client of the workload, in order of time; empty if none is scripted.
+    pub asks: Vec<Vec<Ask<TaskId>>>,
+    /// The limits of links and nodes.
+    pub traffic: Traffic,
+    /// The time in which every request is answered, whatever faults there are.
+    pub answered_within: Option<Duration>,
+    /// Whether requests wait for their client, and count from their beginning.
+    pub queue: bool,
+    /// The expected values of measured quantities.
+    pub measured: Vec<Expected>,
+    /// The nodes that no drawn fault strikes.
+    pub spared: Vec<Seat>,
+}
+
+/// The parts of a scenario that do not depend on the protocol's types.
+#[derive(Clone, Debug)]
+pub struct Outline {
+    /// The author's description; may be empty.
+    pub about: String,
+    /// The names of the nodes, as many as a swarm may draw.
+    pub names: Names,
+    /// The world, before a swarm draws anything.
+    pub world: World,
+    /// The ranges that each seed draws from, if there are any.
+    pub swarm: Option<Swarm>,
+    /// The config values that each seed sets anew.
+    pub knobs: Knobs,
+    /// Decisions that are fixed instead of drawn.
+    pub schedule: Vec<Decision>,
+    /// The limits of an exhaustive search, if the scenario has them.
+    pub explore: Option<Explore>,
+    /// The faults that wait for the protocol: the line of each, and its description.
+    pub traps: Vec<(usize, String)>,
+    /// The seeds to run; never empty.
+    pub seeds: Range<u64>,
+    /// The points and quantities to measure.
+    pub measure: Vec<&'static str>,
+    /// The expected properties and points.
+    pub expect: Expect,
+    /// Whether a quorum is up and connected at some time after the last planned fault.
+    pub quorum_remains: bool,
+}
+
+/// The limits of an exhaustive search over all runs.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Explore {
+    /// Which faults may happen, and how often.
+    pub budget: Budget,
+    /// The most steps of a run; no limit if `None`.
+    pub depth: Option<u32>,
+}
+
+/// A scripted request of a client of the workload.
+#[derive(Clone, Debug)]
+pub struct Ask<T> {
+    /// The time at which it is sent.
+    pub at: Time,
+    /// The operation.
+    pub task: T,
+}
+
+/// A fixed decision, and where it is written.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Decision {
+    /// The line of the scenario, with overrides in place, counted from 1.
+    pub line: usize,
+    /// The decision's name as written, such as `message: A -> B Vote#3`.
+    pub anchor: String,
+    /// Its outcome.
+    pub chosen: Chosen,
+}
+
+/// The nodes' configs: the cluster's, those of single nodes, and those of upgrades.
+#[derive(Clone, Debug)]
+pub struct Configs<C> {
+    usual: C,
+    own: Vec<(NodeId, C)>,
+    upgrades: Vec<C>,
+}
+
+/// The expectations of a scenario, by the names of properties and points.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct Expect {
+    /// Invariants, which hold in every run.
+    pub always: Vec<&'static str>,
+    /// Liveness goals, which every run reaches within this time after the last fault.
+    pub eventually: Vec<(&'static str, Duration)>,
+    /// Points that at least one run of a sweep reaches.
+    pub sometimes: Vec<&'static str>,
+    /// Points that at least this many runs of a sweep reach.
+    pub often: Vec<(&'static str, Least)>,
+    /// Properties that at least one run violates: the scenario demonstrates a failure.
+    pub violated: Vec<&'static str>,
+}
+
+/// The least number of runs of a sweep that must reach a point.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Least {
+    /// This many runs.
+    Runs(u32),
+    /// This share of the runs.
+    Share(Chance),
+}
+
+impl Least {
+    /// Whether `runs` out of `of` runs are enough.
+    #[must_use]
+    pub fn is_met(self, runs: u64, of: u64) -> bool {
+        match self {
+            Self::Runs(least) => runs >= u64::from(least),
+            Self::Share(share) => {
+                let needed = u128::from(of) * u128::from(share.ppm());
+                u128::from(runs) * u128::from(Chance::ALWAYS.ppm()) >= needed
+            }
+        }
+    }
+}
+
+impl fmt::Display for Least {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Runs(least) => f.write_str(&many(u64::from(*least), "run")),
+            Self::Share(share) => write!(f, "{share} of the runs"),
+        }
+    }
+}
+
+impl Expect {
+    /// Whether a property is judged in every run: expected to hold, or to be violated.
+    #[must_use]
+    pub fn judges(&self, property: &str) -> bool {
+        self.always.contains(&property) || self.violated.contains(&property)
+    }
+
+    /// The time that a goal has after the last fault, if it is expected.
+    #[must_use]
+    pub fn within(&self, goal: &str) -> Option<Duration> {
+        self.eventually.iter().find(|(name, _)| *name == goal).map(|(_, within)| *within)
+    }
+}
+
+impl<C> Configs<C> {
+    fn map<D>(&self, to: impl Fn(&C) -> D) -> Configs<D> {
+        Configs {
+            usual: to(&self.usual),
+            own: self.own.iter().map(|(node, own)| (*node, to(own))).collect(),
+            upgrades: self.upgrades.iter().map(&to).collect(),
+        }
+    }
+}
+
+impl<C: Clone> Configs<C> {
+    /// The configs of a cluster of this many nodes.
+    #[must_use]
+    pub fn cluster(&self, nodes: u32) -> Cluster<C> {
+        Cluster::new((0..nodes).map(|node| self.of(NodeId(node)).clone()).collect())
+    }
+
+    /// One node's config.
+    #[must_use]
+    pub fn of(&self, node: NodeId) -> &C {
+        self.own.iter().find(|(whose, _)| *whose == node).map_or(&self.usual, |(_, own)| own)
+    }
+
+    /// The configs of upgrades, by the number that the fault gives.
+    #[must_use]
+    pub fn upgrades(&self) -> &[C] {
+        &self.upgrades
+    }
+}
+
+impl<S: Subject> Scenario<S> {
+    /// The nodes' configs in the run of a seed.
+    #[must_use]
+    pub fn configs_of(&self, seed: u64) -> &Configs<ConfigOf<S>> {
+        configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
+    }
+}
+
+impl Compiled {
+    /// The nodes' configs in the run of a seed.
+    pub fn configs_of(&self, seed: u64) -> &Configs<ConfigId> {
+        configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
+    }
+
+    /// Replaces ids by the protocol's own values.
+    fn typed<S: Subject>(self, terms: &TermsOf<S>) -> Scenario<S> {
+        let typed =
+            |configs: &Configs<ConfigId>| configs.map(|config| terms.config_of(*config).clone());
+        let ask = |ask: &Ask<TaskId>| Ask { at: ask.at, task: terms.task_of(ask.task).clone() };
+        Scenario {
+            configs: typed(&self.configs),
+            turned: self.turned.iter().map(typed).collect(),
+            script: self.script.iter().map(|line| terms.scripted(line)).collect(),
+            asks: self.asks.iter().map(|asks| asks.iter().map(ask).collect()).collect(),
+            outline: self.outline,
+        }
+    }
+}
+
+fn configs_of<'a, C>(
+    usual: &'a Configs<C>,
+    turned: &'a [Configs<C>],
+    knobs: &Knobs,
+    seed: u64,
+) -> &'a Configs<C> {
+    match turned {
+        [] => usual,
+        turned => &turned[knobs.way(seed)],
+    }
+}
+
+impl<S: Subject> fmt::Debug for Scenario<S> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Scenario")
+            .field("outline", &self.outline)
+            .field("configs", &self.configs)
+            .field("script", &self.script)
+            .field("asks", &self.asks)
+            .finish_non_exhaustive()
+    }
+}
+
+/// A scenario whose text was parsed.
+pub struct Parsed<'s> {
+    source: &'s Source,
+    tree: Node,
+}
+
+impl<'s> Parsed<'s> {
+    /// Parses the text of a scenario: a map of keys and values.
+    pub fn new(source: &'s Source) -> Result<Self, ScenarioErrors> {
+        let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
+        let problem = match tree.value {
+            Value::Map(_) => return Ok(Self { source, tree }),
+            Value::Null => Problem::new("the scenario is empty")
+                .help(set_at(["protocol"], "raft").because("a scenario begins so")),
+            Value::Scalar { .. } | Value::List(_) => {
+                let what = "a scenario must be a map of keys and values";
+                Problem::at(tree.span, what).help("begin with `protocol: raft`")
+            }
+        };
+        Err(source.errors(vec![problem]))
+    }
+
+    /// The protocol that the scenario names, one of these.
+    pub fn protocol(&self, known: &[&str], built_in: BuiltIn) -> Result<&str, ScenarioErrors> {
+        let list = suggest::list(known.iter().copied(), "or");
+        let problem = match self.tree.get("protocol") {
+            None => {
+                let what = "the scenario names no `protocol`";
+                match misspelt(&self.tree, "protocol") {
+                    Some(key) => Problem::at(key.span.clone(), what)
+                        .help(write("protocol").in_words("the key is `protocol`")),
+                    None => {
+                        let first = known.first().copied().unwrap_or("raft");
+                        let help = set_at(["protocol"], first);
+                        let help = help.in_words(format!("write `protocol: NAME`: {list}"));
+                        Problem::new(what).help(help)
+                    }
+                }
+            }
+            Some(node) => match node.text() {
+                Some(name) if known.contains(&name) => return Ok(name),
+                Some(name) => {
+                    let meant = meant(name, known.iter().copied(), "The protocols are");
+                    let mut help = meant.to_string();
+                    if built_in.has_protocol(name) {
+                        help += ". This program was built without the others, as \
+                                 `--no-default-features` does";
+                    } else if suggest::closest(name, known.iter().copied()).is_none() {
+                        help += ". A protocol of your own is run by the program of its crate: \
+                                 there, `cargo run --` takes the place of `sim`";
+                    }
+                    Problem::at(node.span.clone(), format!("there is no protocol `{name}`"))
+                        .help(meant.in_words(help))
+                }
+                None => Problem::at(node.span.clone(), "`protocol` must be a name")
+                    .help(choose(known.iter().copied(), format!("the protocols are {list}"))),
+            },
+        };
+        Err(self.source.errors(vec![problem]))
+    }
+}
+
+/// The protocol that a scenario names.
+///
+/// # Errors
+/// If the text is not YAML or names no known protocol.
+pub fn protocol_of(source: &Source, known: &[&str]) -> Result<String, ScenarioErrors> {
+    Parsed::new(source)?.protocol(known, released::shipped_or(BuiltIn::NONE)).map(String::from)
+}
+
+/// A key that looks like a misspelling of this one.
+fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
+    let similar = |text: &str| suggest::closest(text, [key]).is_some();
+    tree.entries().iter().map(|(key, _)| key).find(|key| key.text().is_some_and(similar))
+}
+
+/// Reads a scenario of this protocol.
+///
+/// # Errors
+/// All errors in the scenario.
+pub fn load<S>(source: &Source) -> Result<Scenario<S>, ScenarioErrors>
+where
+    S: Subject,
+    ConfigOf<S>: DeserializeOwned + Default,
+{
+    let mut terms = TermsOf::<S>::default();
+    let compiled = compile(&Parsed::new(source)?, &Facts::of::<S>(), &mut terms)?;
+    let Compiled { traffic, answered_within, asks, queue, measured, .. } = &compiled;
+    let waits = *queue && asks.is_empty();
+    let is_judged = answered_within.is_some() || !measured.is_empty();
+    if *traffic != Traffic::default() || is_judged || waits {
+        let what = "a `Scenario` has no limits of links and nodes, no `answered_within`, no `measured` and no `queue`";
+        return Err(source.errors(vec![Problem::new(what).help("run it by a `Catalogue`")]));
+    }
+    Ok(compiled.typed(&terms))
+}
+
+/// Reads a scenario of the protocol with these facts; `terms` read the protocol's own values.
+pub fn compile(
+    parsed: &Parsed<'_>,
+    facts: &Facts,
+    terms: &mut dyn Terms,
+) -> Result<Compiled, ScenarioErrors> {
+    let Parsed { source, tree } = parsed;
+    let (compiled, found) = compile::scenario(&source.text, tree, facts, terms)
+        .map_err(|problems| source.errors(habits::recognized(&source.text, tree, problems)))?;
+    warnings::print(source, found);
+    Ok(compiled)
+}
+
+/// Parses a text that was read as a scenario before.
+///
+/// # Panics
+/// If it is not YAML.
+pub fn tree_of(text: &str) -> Node {
+    yaml::parse(text).expect("it was read before")
+}

@@ -1,0 +1,217 @@
+//! A grid of values, with one scenario for each of its cells.
+//!
+//! A cell replaces some values of the scenario, as `--set` does. So each cell can be run and replayed by itself, and
+//! its errors are those of an ordinary scenario.
+
+use std::ops::Range;
+
+use sim_yaml::{Node, Value, in_brackets};
+
+use super::error::{Problem, ScenarioErrors};
+use super::source::Source;
+use super::splice::{self, Splice};
+use super::{overrides, yaml};
+
+/// A cell of a grid.
+#[derive(Clone, Debug)]
+pub struct Cell {
+    /// Its label on each axis.
+    pub labels: Vec<String>,
+    /// The values that it replaces, as `key=value`.
+    pub overrides: Vec<String>,
+    /// The place of each in the text.
+    places: Vec<Range<usize>>,
+}
+
+/// The grid of a scenario.
+#[derive(Clone, Debug)]
+pub struct Matrix {
+    /// The names of the axes.
+    pub axes: Vec<String>,
+    /// All cells, those of the last axis side by side.
+    pub cells: Vec<Cell>,
+}
+
+impl Matrix {
+    /// The grid of a scenario, if it has one.
+    ///
+    /// # Errors
+    /// All errors in the grid, except those in the values of its cells.
+    pub fn of(source: &Source) -> Result<Option<Self>, ScenarioErrors> {
+        // The reader of the scenario reports text that is not YAML, and with more detail.
+        let Ok(tree) = yaml::parse(&source.text) else { return Ok(None) };
+        let Some(grid) = tree.get("matrix").filter(|grid| grid.value != Value::Null) else {
+            return Ok(None);
+        };
+        let mut problems = Vec::new();
+        let matrix = matrix(grid, &mut problems);
+        if problems.is_empty() { Ok(Some(matrix)) } else { Err(source.errors(problems)) }
+    }
+
+    /// The scenario of each cell, without the grid: to read it in each cell would take quadratic time.
+    ///
+    /// # Errors
+    /// If a value cannot be put in its place.
+    pub fn scenarios(&self, source: &Source) -> Result<Vec<Source>, ScenarioErrors> {
+        let plain = Source { text: without_grid(&source.text), ..source.clone() };
+        self.cells.iter().map(|cell| cell.scenario(source, plain.clone())).collect()
+    }
+}
+
+impl Cell {
+    fn scenario(&self, written: &Source, plain: Source) -> Result<Source, ScenarioErrors> {
+        let mut source = plain;
+        for (given, place) in self.overrides.iter().zip(&self.places) {
+            source.text =
+                overrides::apply(&source.text, given).map_err(|refusal| {
+                    let (overrides::Refusal::Override(problem)
+                    | overrides::Refusal::Scenario(problem)) = refusal;
+                    written.errors(vec![problem.placed(place.clone())])
+                })?;
+            source.overrides.push(given.clone());
+        }
+        Ok(source)
+    }
+}
+
+/// The text without its grid. All other lines keep their numbers.
+fn without_grid(text: &str) -> String {
+    let Ok(tree) = yaml::parse(text) else { return text.into() };
+    let grid = splice::set(text, &tree, &["matrix"], "~");
+    let Ok(Splice { at, with }) = grid else { return text.into() };
+    let lines = "\n".repeat(text[at.clone()].matches('\n').count());
+    format!("{}{with}{lines}{}", &text[..at.start], &text[at.end..])
+}
+
+fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
+    let mut matrix = Matrix {
+        axes: Vec::new(),
+        cells: vec![Cell { labels: Vec::new(), overrides: Vec::new(), places: Vec::new() }],
+    };
+    if grid.entries().is_empty() {
+        problems
+            .push(Problem::at(grid.span.clone(), "a grid needs at least one axis").help(EXAMPLE));
+    }
+    for (name, values) in grid.entries() {
+        let name = name.text().unwrap_or_default();
+        let choices = choices(name, values, problems);
+        if matrix.cells.len().saturating_mul(choices.len()) > MOST_CELLS {
+            let what = "this grid has too many cells";
+            problems.push(Problem::at(grid.span.clone(), what).help("the limit is 1_000"));
+            return matrix;
+        }
+        let with = |cell: &Cell, choice: &Cell| Cell {
+            labels: [&cell.labels[..], &choice.labels].concat(),
+            overrides: [&cell.overrides[..], &choice.overrides].concat(),
+            places: [&cell.places[..], &choice.places].concat(),
+        };
+        let cells = matrix.cells.iter();
+        matrix.cells =
+            cells.flat_map(|cell| choices.iter().map(move |choice| with(cell, choice))).collect();
+        matrix.axes.push(name.into());
+    }
+    matrix
+}
+
+/// The choices on an axis: values of the key that names the axis, or named groups of several keys.
+fn choices(axis: &str, values: &Node, problems: &mut Vec<Problem>) -> Vec<Cell> {
+    let choices: Vec<Cell> = match &values.value {
+        Value::List(values) => values.iter().map(|value| plain(axis, value)).collect(),
+        Value::Map(named) => {
+            named.iter().map(|(name, keys)| together(name, keys, problems)).collect()
+        }
+        Value::Null | Value::Scalar { .. } => Vec::new(),
+    };
+    if choices.is_empty() {
+        let what = format!("`{axis}` has no values to choose from");
+        problems.push(Problem::at(values.span.clone(), what).help(EXAMPLE));
+    }
+    choices
+}
+
+fn plain(key: &str, value: &Node) -> Cell {
+    let (place, value) = (value.span.clone(), in_brackets(value));
+    Cell { overrides: vec![format!("{key}={value}")], labels: vec![value], places: vec![place] }
+}
+
+fn together(name: &Node, keys: &Node, problems: &mut Vec<Problem>) -> Cell {
+    let label = name.text().unwrap_or_default();
+    if !matches!(keys.value, Value::Map(_) | Value::Null) {
+        let what = format!("`{label}` sets no keys");
+        let help = format!("write keys and their values: {label}: {{ network.loss: 5% }}");
+        problems.push(Problem::at(keys.span.clone(), what).help(help));
+    }
+    let set = |(key, value): &(Node, Node)| {
+        format!("{}={}", key.text().unwrap_or_default(), in_brackets(value))
+    };
+    Cell {
+        labels: vec![label.into()],
+        overrides: keys.entries().iter().map(set).collect(),
+        places: keys.entries().iter().map(|(key, _)| key.span.clone()).collect(),
+    }
+}
+
+const MOST_CELLS: usize = 1_000;
+const EXAMPLE: &str = "write a key and its values: matrix: { network.loss: [0%, 5%, 10%] }";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn cells(grid: &str) -> Result<Vec<String>, String> {
+        let source = Source::new("x.yaml", format!("protocol: raft\nmatrix: {grid}\n"));
+        let matrix = Matrix::of(&source).map_err(|errors| errors.to_string())?;
+        let cells = matrix.expect("it has one").cells.into_iter();
+        Ok(cells.map(|it| format!("{}: {}", it.labels.join(" "), it.overrides.join(" "))).collect())
+    }
+
+    #[test]
+    fn each_value_meets_each_of_the_others() {
+        let grid =
+            "{ network.loss: [0%, 5%], danger: { none: {}, crash: { faults: [{ crash: A }] } } }";
+        assert_eq!(
+            cells(grid).unwrap(),
+            [
+                "0% none: network.loss=0%",
+                "0% crash: network.loss=0% faults=[{ crash: A }]",
+                "5% none: network.loss=5%",
+                "5% crash: network.loss=5% faults=[{ crash: A }]",
+            ]
+        );
+    }
+
+    #[test]
+    fn a_cell_has_its_values_and_no_grid() {
+        let text = "a: 1\nmatrix:\n  # both\n  a: [2, \"x\\ny\"]\nb: 2\n";
+        let source = Source::new("x.yaml", text);
+        let matrix = Matrix::of(&source).expect("right").expect("it has one");
+        let scenarios = matrix.scenarios(&source).unwrap_or_else(|errors| panic!("{errors}"));
+        let texts: Vec<&str> = scenarios.iter().map(|source| source.text.as_str()).collect();
+        assert_eq!(texts, ["a: 2\nmatrix: ~\n\n\nb: 2\n", "a: \"x\\ny\"\nmatrix: ~\n\n\nb: 2\n"]);
+    }
+
+    #[test]
+    fn a_value_that_has_no_place_is_marked_in_the_grid() {
+        let source = Source::new("x.yaml", "a: 1\nmatrix: { a.b: [2] }\n");
+        let matrix = Matrix::of(&source).expect("right").expect("it has one");
+        let errors = matrix.scenarios(&source).expect_err("`a` has no keys").to_string();
+        assert!(errors.starts_with("x.yaml:2:17: `a` is `1`, which has no keys"), "{errors}");
+    }
+
+    #[test]
+    fn a_grid_without_values_is_refused() {
+        for (grid, what) in [
+            ("{}", "at least one axis"),
+            ("{ nodes: 3 }", "`nodes` has no values"),
+            ("{ nodes: [] }", "`nodes` has no values"),
+            ("{ danger: { loss: 5% } }", "`loss` sets no keys"),
+        ] {
+            let errors = cells(grid).unwrap_err();
+            assert!(errors.contains(what), "{errors}");
+        }
+        let many: Vec<String> = (0..40).map(|number| number.to_string()).collect();
+        let many = many.join(", ");
+        let errors = cells(&format!("{{ a: [{many}], b: [{many}] }}")).unwrap_err();
+        assert!(errors.contains("too many cells"), "{errors}");
+    }
+}

@@ -1,0 +1,131 @@
+//! The sorts of measured quantities, and the values that a scenario expects of them.
+
+#![expect(clippy::float_arithmetic, reason = "these are statistics")]
+
+use sim_core::chance::Chance;
+use sim_core::engine::{Facts, QuantityFacts, Unit};
+use sim_core::time::Duration;
+use sim_core::units::Between;
+
+use super::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
+
+/// A sort of quantity.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Sort {
+    /// Whether and when a point is reached: a share of the runs, and the time.
+    Point,
+    /// A share of something else.
+    Share,
+    /// A number, on average.
+    Number,
+    /// Durations.
+    Lengths,
+}
+
+impl Sort {
+    /// The sort of a point or a quantity.
+    #[doc(hidden)]
+    pub fn of(name: &str, facts: &Facts) -> Self {
+        match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
+            (Some(QuantityFacts { is_number: true, .. }), _) => Self::Number,
+            (Some(QuantityFacts { unit: Unit::Share, .. }), _) => Self::Share,
+            (Some(QuantityFacts { unit: Unit::Lengths, .. }), _) => Self::Lengths,
+            (None, MESSAGES | ROUND_TRIPS) => Self::Number,
+            (None, ANSWERED) => Self::Share,
+            (None, LATENCY | STALENESS) => Self::Lengths,
+            (None, _) => Self::Point,
+        }
+    }
+}
+
+/// The values that a scenario expects of a quantity: a share, a number, or a mean duration in seconds.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Expected {
+    /// The name of the quantity.
+    pub name: &'static str,
+    /// The least and the greatest value.
+    ends: [f64; 2],
+    /// The values as written: `30%..45%`.
+    pub text: String,
+}
+
+impl Expected {
+    /// Reads the values of a quantity of this sort.
+    ///
+    /// # Errors
+    /// The mistake and, after a semicolon, its remedy.
+    pub fn read(name: &'static str, sort: Sort, text: &str) -> Result<Self, String> {
+        let ends = match sort {
+            Sort::Point => chances(text),
+            // A share, such as the messages for each comparison, may be more than the whole.
+            Sort::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
+            Sort::Lengths => ends(text, |it: Duration| it.as_nanos() as f64 / 1e9),
+            Sort::Number => numbers(text, ""),
+        };
+        Ok(Self { name, ends: ends?, text: text.into() })
+    }
+
+    /// Whether a measured value is among them.
+    pub fn includes(&self, value: f64) -> bool {
+        let [least, greatest] = self.ends;
+        // A mean that is exactly an end may have been rounded to the other side of it.
+        let rounding = value.abs() * 1e-12;
+        (least - rounding..=greatest + rounding).contains(&value)
+    }
+}
+
+fn ends<T>(text: &str, in_units: impl Fn(T) -> f64) -> Result<[f64; 2], String>
+where
+    Between<T>: std::str::FromStr<Err: ToString>,
+{
+    let Between { from, to } = text.parse::<Between<T>>().map_err(|error| error.to_string())?;
+    Ok([from, to].map(in_units))
+}
+
+fn chances(text: &str) -> Result<[f64; 2], String> {
+    ends(text, |it: Chance| f64::from(it.ppm()) / 1e6)
+}
+
+fn percentages(text: &str) -> Option<[f64; 2]> {
+    Some(numbers(text, "%").ok().filter(|[least, _]| *least >= 0.0)?.map(|end| end / 100.0))
+}
+
+fn numbers(text: &str, unit: &str) -> Result<[f64; 2], String> {
+    let (from, to) = text.split_once("..").unwrap_or((text, text));
+    let number =
+        |text: &str| text.trim().strip_suffix(unit)?.trim().replace('_', "").parse::<f64>().ok();
+    match number(from).zip(number(to)) {
+        Some((from, to)) if from <= to => Ok([from, to]),
+        Some((from, to)) => Err(format!("the range is reversed; write `{to}..{from}`")),
+        None => Err(format!("`{text}` is no range of numbers; two numbers with two dots: `4..8`")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn expected_values_have_the_unit_of_their_quantity() {
+        let read = |sort, text| Expected::read("x", sort, text);
+        let includes = |sort, text, value| read(sort, text).map(|it| it.includes(value));
+        assert_eq!(includes(Sort::Share, "30%..45%", 0.3), Ok(true));
+        assert_eq!(includes(Sort::Share, "90%..400%", 4.0), Ok(true));
+        assert_eq!(includes(Sort::Point, "30%..45%", 0.451), Ok(false));
+        assert_eq!(includes(Sort::Number, "4..8.5", 8.5), Ok(true));
+        assert_eq!(includes(Sort::Number, "1_000", 1_000.0), Ok(true));
+        assert_eq!(includes(Sort::Lengths, "10ms..20ms", 0.021), Ok(false));
+        assert_eq!(includes(Sort::Lengths, "300ms", 0.1 + 0.2), Ok(true));
+        assert_eq!(includes(Sort::Lengths, "300ms", 0.300_000_001), Ok(false));
+        for (sort, text) in [
+            (Sort::Share, "0.3..0.45"),
+            (Sort::Point, "400%"),
+            (Sort::Number, "30%"),
+            (Sort::Number, "8..4"),
+            (Sort::Number, "NaN"),
+            (Sort::Lengths, "10..20"),
+        ] {
+            assert!(read(sort, text).is_err_and(|why| why.contains("; ")), "{text}");
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! Entries of a schedule: single decisions, as a scenario writes them.
+
+use sim_core::Duration;
+use sim_core::decide::{Left, Parcel, Sent};
+use sim_core::id::{NodeId, Seat};
+use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::world::Endpoint;
+use sim_yaml::{Node, map, scalar};
+
+use sim_text::names::{self, Names};
+
+/// A decision as an entry of a schedule: `message: A -> B Vote#3`, `delay: 5ms`.
+pub type Entry = Vec<(&'static str, String)>;
+
+/// The writes that survived a crash: the number `kept`, and `torn` if a torn one follows.
+fn left(left: &Left) -> Entry {
+    let torn = left.torn.then(|| ("torn", String::from("true")));
+    [("kept", left.kept.to_string())].into_iter().chain(torn).collect()
+}
+
+/// The entry of a decision.
+pub fn entry_of(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> Entry {
+    let node = |seat: &Seat| names.node(NodeId(seat.0));
+    let end = |end: Endpoint| match end {
+        Endpoint::Seat(seat) => node(&seat),
+        Endpoint::Client(client) => client.to_string(),
+    };
+    match chosen {
+        Chosen::Message { sent: Sent { from, to, what }, nth, fate } => {
+            let what = match what {
+                Parcel::Message(kind) => names::message(messages, *kind),
+                Parcel::Request => "request",
+                Parcel::Reply => "reply",
+            };
+            let mut entry =
+                vec![("message", format!("{} -> {} {what}#{nth}", end(*from), end(*to)))];
+            match fate {
+                ChosenFate::Lost => entry.push(("drop", String::from("true"))),
+                ChosenFate::Arrives { after, copy } => {
+                    entry.extend(after.map(|after| ("delay", after.to_string())));
+                    entry.extend(copy.map(|copy| ("copy", copy.to_string())));
+                }
+            }
+            entry
+        }
+        Chosen::Timer { seat, timer, nth, is } => {
+            vec![("choice", format!("{} {timer}#{nth}", node(seat))), ("is", is.to_string())]
+        }
+        Chosen::Choice { seat, nth, is } => {
+            vec![("choice", format!("{}#{nth}", node(seat))), ("is", is.to_string())]
+        }
+        Chosen::Sync { seat, nth, is } => {
+            vec![("sync", format!("{}#{nth}", node(seat))), ("is", is.to_string())]
+        }
+        Chosen::Left { seat, nth, is } => {
+            let mut entry = vec![("left", format!("{}#{nth}", node(seat)))];
+            entry.extend(left(is));
+            entry
+        }
+        Chosen::Crash { seat, nth, crash, .. } => {
+            vec![("crash", node(seat)), ("when", format!("#{nth}, after {}", crash.after))]
+        }
+        Chosen::Gap { client, nth, is } => {
+            vec![("gap", format!("{client}#{nth}")), ("is", is.to_string())]
+        }
+    }
+}
+
+/// A map of these keys and texts.
+pub fn as_node(pairs: &[(&str, String)]) -> Node {
+    map(pairs.iter().map(|(key, text)| (*key, scalar(text.as_str()))))
+}
+
+/// The entry that crashes a node in the middle of a step, after this many of its effects.
+pub fn mid_step_crash(node: &str, step: &str, after: usize, lasting: Option<Duration>) -> Node {
+    let when = map([("step", scalar(step)), ("after_effect", scalar(after.to_string()))]);
+    let mut crash = map([("crash", scalar(node))]);
+    crash.set("when", Some(when));
+    crash.set("lasting", lasting.map(|lasting| scalar(lasting.to_string())));
+    crash
+}

@@ -1,0 +1,115 @@
+//! Ranges of seeds: half-open, `0..1_000`, or a number of seeds from zero on, `1_000`.
+
+use std::ops::Range;
+use std::str::FromStr;
+
+use serde::de::{Deserialize, Deserializer, Error};
+
+/// A range of seeds, never empty.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Seeds(pub Range<u64>);
+
+/// The forms in which a scenario or the command line gives seeds.
+pub enum Written {
+    /// A number of seeds.
+    Count(u64),
+    /// A range, which may be empty.
+    Range(Range<u64>),
+}
+
+/// Why a text is not a number.
+pub enum NoNumber {
+    TooLarge,
+    Other,
+}
+
+/// A whole number: digits, and `_` between them.
+pub fn number(text: &str) -> Result<u64, NoNumber> {
+    let looks_right = text.starts_with(|c: char| c.is_ascii_digit())
+        && text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_');
+    match text.replace('_', "").parse() {
+        Ok(number) if looks_right => Ok(number),
+        Err(_) if looks_right => Err(NoNumber::TooLarge),
+        _ => Err(NoNumber::Other),
+    }
+}
+
+/// Parses a number or a range of seeds. The error contains the remedy, after a semicolon.
+pub fn parse(text: &str) -> Result<Written, String> {
+    let number = |text: &str| {
+        number(text).map_err(|wrong| match wrong {
+            NoNumber::TooLarge => {
+                format!("`{text}` is too large for a seed; the limit is 2^64 - 1: `18446744073709551615`")
+            }
+            NoNumber::Other => format!("`{text}` is not a number of seeds; {FORMS}"),
+        })
+    };
+    let Some((from, to)) = text.split_once("..") else {
+        return number(text.trim()).map(Written::Count);
+    };
+    let (from, to) = (from.trim(), to.trim());
+    if let Some(to) = to.strip_prefix('=') {
+        let (from, end) = (number(from)?, number(to)?.saturating_add(1));
+        return Err(format!("`{text}` is not a range of seeds; write `{from}..{end}`"));
+    }
+    let (from, to) = (number(from)?, number(to)?);
+    if from > to {
+        return Err(format!("the range {from}..{to} is reversed; write `{to}..{from}`"));
+    }
+    Ok(Written::Range(from..to))
+}
+
+impl FromStr for Seeds {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match parse(text)? {
+            Written::Count(0) => Err(format!("this selects no seeds; {FORMS}")),
+            Written::Count(count) => Ok(Self(0..count)),
+            Written::Range(range) if range.is_empty() => Err(format!(
+                "the range {0}..{0} is empty; its end is not included: `{0}..{1}`",
+                range.start,
+                range.end.saturating_add(1)
+            )),
+            Written::Range(range) => Ok(Self(range)),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Seeds {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        String::deserialize(deserializer)?.parse().map_err(D::Error::custom)
+    }
+}
+
+const FORMS: &str = "write a number of seeds, `1_000`, or a range, `0..1_000`";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn seeds_are_half_open_and_never_empty() {
+        assert_eq!("0..1_000".parse(), Ok(Seeds(0..1_000)));
+        assert_eq!("7".parse(), Ok(Seeds(0..7)));
+        assert_eq!(" 0 .. 9 ".parse(), Ok(Seeds(0..9)));
+        assert_eq!("0..18446744073709551615".parse(), Ok(Seeds(0..u64::MAX)));
+        for text in [
+            "0",
+            "3..3",
+            "4..3",
+            "",
+            "..",
+            "1..",
+            "-1",
+            "1..=2",
+            "a..b",
+            "2e3",
+            "_5",
+            "1 000",
+            "99999999999999999999",
+        ] {
+            assert!(text.parse::<Seeds>().is_err(), "{text}");
+        }
+    }
+}

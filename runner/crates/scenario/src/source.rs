@@ -1,0 +1,436 @@
+//! The text of a scenario, and its file.
+
+use std::fs::File;
+use std::io::{self, ErrorKind, Read as _};
+use std::path::{Path, PathBuf};
+
+use serde::de::DeserializeOwned;
+
+use super::error::{Problem, ScenarioErrors};
+use super::splice::follow;
+use super::{BuiltIn, de, overrides, released, warnings, yaml};
+use sim_text::{paths, suggest};
+
+/// The text of a scenario, with all overrides in place.
+#[derive(Clone, Debug)]
+pub struct Source {
+    /// The file.
+    pub path: PathBuf,
+    /// The path below a folder `scenarios`, without the ending: `raft/swarm`.
+    pub name: String,
+    /// The content of the file, with the overrides.
+    pub text: String,
+    /// The overrides in the text, as given.
+    pub overrides: Vec<String>,
+}
+
+impl Source {
+    /// A scenario without a file.
+    #[must_use]
+    pub fn new(path: impl Into<PathBuf>, text: impl Into<String>) -> Self {
+        let path = path.into();
+        Self { name: name(&path), path, text: text.into(), overrides: Vec::new() }
+    }
+
+    /// Reads a file. If it does not exist, takes the file of this name in the folder `scenarios`, `mine` for
+    /// `scenarios/mine.yaml`, or else the built-in scenario: `partition`, `raft/swarm`, or the same as a path,
+    /// `scenarios/raft/swarm.yaml`.
+    ///
+    /// # Errors
+    /// If the file cannot be read; says why, and what to do.
+    pub fn read(path: impl AsRef<Path>) -> Result<Self, ScenarioErrors> {
+        Self::find(path, released::shipped_or(BuiltIn::NONE))
+    }
+
+    /// Like [`read`](Self::read), with these built-in scenarios.
+    #[doc(hidden)]
+    pub fn find(path: impl AsRef<Path>, built_in: BuiltIn) -> Result<Self, ScenarioErrors> {
+        let path = path.as_ref();
+        let named = in_scenarios(path);
+        let is_name = path.is_relative() && !path.exists() && named.is_file();
+        let path = if is_name { &named } else { path };
+        warnings::expect_of(path);
+        if let Some((name, text)) = built_in.find(path).filter(|_| !path.exists()) {
+            return Ok(Self { name: name.to_owned(), ..Self::new(path, text) });
+        }
+        let shown = paths::shown(path);
+        let bytes =
+            bytes(path, built_in).map_err(|problem| ScenarioErrors::file(&shown, problem))?;
+        Self::from_bytes(path, bytes)
+    }
+
+    /// The same scenario with its path below this folder as its name, unless it lies below a folder `scenarios`.
+    #[doc(hidden)]
+    pub fn named_below(self, folder: &Path) -> Self {
+        let is_named = paths::absolute(&self.path).iter().any(|part| part == "scenarios");
+        match self.path.strip_prefix(folder) {
+            Ok(below) if !is_named => {
+                Self { name: paths::shown(&below.with_extension("")), ..self }
+            }
+            _ => self,
+        }
+    }
+
+    /// Whether there is such a file or built-in scenario.
+    #[doc(hidden)]
+    pub fn exists(path: &Path, built_in: BuiltIn) -> bool {
+        path.is_file() || built_in.find(path).is_some()
+    }
+
+    /// Decodes the content of a file.
+    #[doc(hidden)]
+    pub fn from_bytes(path: &Path, bytes: Vec<u8>) -> Result<Self, ScenarioErrors> {
+        match decode(bytes) {
+            Ok(text) => Ok(Self::new(path, text)),
+            Err(problem) => Err(ScenarioErrors::file(&paths::shown(path), problem)),
+        }
+    }
+
+    /// The same scenario with some values replaced, each `path=value`.
+    ///
+    /// # Errors
+    /// If an override is malformed, or its path leads to no place for a value.
+    pub fn with_overrides(self, overrides: &[String]) -> Result<Self, ScenarioErrors> {
+        let mut source = self;
+        for given in overrides {
+            match overrides::apply(&source.text, given) {
+                Ok(text) => source.text = text,
+                Err(overrides::Refusal::Override(problem)) => {
+                    return Err(ScenarioErrors::file(&format!("--set {given}"), problem));
+                }
+                Err(overrides::Refusal::Scenario(problem)) => {
+                    return Err(source.errors(vec![problem]));
+                }
+            }
+            source.overrides.push(given.clone());
+        }
+        Ok(source)
+    }
+
+    /// The same with requests that wait for their client, if it has any: `clients: { queue: true }`.
+    #[doc(hidden)]
+    pub fn queued(self) -> Self {
+        let has_load = yaml::parse(&self.text).is_ok_and(|tree| {
+            tree.get("clients").is_some_and(|clients| clients.get("count").is_some())
+        });
+        match overrides::apply(&self.text, "clients.queue=true") {
+            Ok(text) if has_load => Self { text, ..self },
+            // Errors of the scenario are reported when it is read.
+            _ => self,
+        }
+    }
+
+    /// Reads a file that is no scenario, with the same errors; `what` names it in them.
+    #[doc(hidden)]
+    pub fn read_as<T: DeserializeOwned>(&self, what: &str) -> Result<T, ScenarioErrors> {
+        let tree = yaml::parse(&self.text).map_err(|problem| self.errors(vec![problem]))?;
+        let mut problems = Vec::new();
+        let read =
+            de::read_part(&tree, what, &mut problems, |part| erased_serde::deserialize(part));
+        read.filter(|_| problems.is_empty()).ok_or_else(|| self.errors(problems))
+    }
+
+    /// Whether its runs consist of chaos and calm.
+    #[doc(hidden)]
+    pub fn has_swarm(&self) -> bool {
+        self.has(&["swarm"])
+    }
+
+    /// Whether the scenario has something under these keys.
+    #[doc(hidden)]
+    pub fn has(&self, keys: &[&str]) -> bool {
+        yaml::parse(&self.text).is_ok_and(|tree| follow(&tree, keys).is_some())
+    }
+
+    pub(super) fn errors(&self, problems: Vec<Problem>) -> ScenarioErrors {
+        let path = paths::shown(&self.path);
+        ScenarioErrors::new(&path, &self.text, problems).with_overrides(&self.overrides)
+    }
+}
+
+/// The file that a name means in the folder `scenarios`.
+fn in_scenarios(name: &Path) -> PathBuf {
+    let mut file = Path::new("scenarios").join(name).into_os_string();
+    if !is_yaml(name) {
+        file.push(".yaml");
+    }
+    file.into()
+}
+
+fn name(path: &Path) -> String {
+    let without_ending = paths::absolute(path).with_extension("");
+    let parts: Vec<String> =
+        without_ending.iter().map(|part| part.to_string_lossy().into_owned()).collect();
+    let below = parts.iter().rposition(|part| part == "scenarios").map(|folder| folder + 1);
+    let last = parts.len().saturating_sub(1);
+    parts[below.filter(|&below| below < parts.len()).unwrap_or(last)..].join("/")
+}
+
+/// The content of a file, or of a pipe that a shell made of a command.
+fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
+    if path.is_dir() {
+        return Err(directory(path));
+    }
+    if is_named_pipe(path) {
+        let help = "reading it may block for ever: write its content to a file first";
+        return Err(Problem::new("this is a named pipe, not a file").help(help));
+    }
+    let mut bytes = Vec::new();
+    // Some files, such as /dev/zero, have no end.
+    let most = LARGEST + 1;
+    match File::open(path).and_then(|file| file.take(most).read_to_end(&mut bytes)) {
+        Ok(_) if bytes.len() as u64 == most => {
+            let help = "the limit is 4 MB; is this the right file?";
+            Err(Problem::new("this file is too large").help(help))
+        }
+        Ok(_) => Ok(bytes),
+        // A browser has no files at all.
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::Unsupported) => {
+            Err(missing(path, built_in))
+        }
+        Err(error) if error.kind() == ErrorKind::PermissionDenied => {
+            let help = "it exists: ask its owner for read access";
+            Err(Problem::new("you may not read this file").help(help))
+        }
+        Err(error) => {
+            let help = "a scenario is a file of YAML";
+            Err(Problem::new(format!("cannot read it: {error}")).help(help))
+        }
+    }
+}
+
+/// Whether a path leads to a named pipe. The pipe that a shell makes for `<(…)` has no path in the file system: its
+/// command writes to it, so it can be read.
+#[cfg(unix)]
+fn is_named_pipe(path: &Path) -> bool {
+    use std::os::unix::fs::FileTypeExt as _;
+    let is_pipe = std::fs::metadata(path).is_ok_and(|found| found.file_type().is_fifo());
+    is_pipe && path.canonicalize().is_ok()
+}
+
+#[cfg(not(unix))]
+const fn is_named_pipe(_: &Path) -> bool {
+    false
+}
+
+fn decode(bytes: Vec<u8>) -> Result<String, Problem> {
+    let text = match bytes[..] {
+        [0xff, 0xfe, ref units @ ..] => from_utf16(units, u16::from_le_bytes)?,
+        [0xfe, 0xff, ref units @ ..] => from_utf16(units, u16::from_be_bytes)?,
+        _ => String::from_utf8(bytes).map_err(|error| {
+            let at = error.utf8_error().valid_up_to();
+            let line = 1 + error.as_bytes()[..at].iter().filter(|&&byte| byte == b'\n').count();
+            Problem::new(format!("not UTF-8: byte {at}, in line {line}")).help("save it as UTF-8")
+        })?,
+    };
+    let text = text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text);
+    // Text copied from a web page may contain non-breaking spaces, which YAML does not treat as blanks.
+    let text = with_plain_lines(text.replace('\u{a0}', " "));
+    if text.trim().is_empty() {
+        return Err(Problem::new("this file is empty").help("begin with protocol: raft"));
+    }
+    Ok(text)
+}
+
+/// Decodes a file that begins with the byte order mark of UTF-16, as Windows PowerShell writes it for `>`.
+fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem> {
+    let (pairs, rest) = bytes.as_chunks();
+    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
+    let text = String::from_utf16(&units).ok().filter(|_| rest.is_empty());
+    text.ok_or_else(|| {
+        Problem::new("this file begins as UTF-16, but is not valid UTF-16").help("save it as UTF-8")
+    })
+}
+
+/// Replaces each lone carriage return by a line feed, because only YAML counts it as a line break.
+fn with_plain_lines(text: String) -> String {
+    const ELSEWHERE: &str = "\r\n";
+    if !text.contains('\r') {
+        return text;
+    }
+    let lines = text.split(ELSEWHERE).map(|line| line.replace('\r', "\n"));
+    lines.collect::<Vec<_>>().join(ELSEWHERE)
+}
+
+fn directory(path: &Path) -> Problem {
+    let problem = Problem::new("this is a folder, not a scenario");
+    match &entries(path, is_yaml)[..] {
+        [] => problem.help("name a file in it"),
+        [.., one] => {
+            problem.help(format!("name a file in it, such as {}", path.join(one).display()))
+        }
+    }
+}
+
+/// The error about a path that leads nowhere. A file beside it, a built-in scenario or another folder may be meant.
+fn missing(path: &Path, built_in: BuiltIn) -> Problem {
+    let folder = paths::folder_of(path);
+    let name = |path: &Path| path.file_name().map(|name| name.to_string_lossy().into_owned());
+    let near = entries(folder, is_yaml);
+    let wanted = stem(&name(path).unwrap_or_default());
+    let problem = match folder.is_dir() {
+        true => Problem::new("there is no such file"),
+        false => Problem::new(format!("there is no folder {}", folder.display())),
+    };
+    let stems: Vec<String> = near.iter().map(|name| stem(name)).collect();
+    if let Some(meant) = suggest::closest(&wanted, stems.iter().map(String::as_str))
+        && let Some(meant) = near.iter().find(|name| stem(name) == meant)
+    {
+        return problem.help(format!("did you mean {}?", folder.join(meant).display()));
+    }
+    let typed = stem(&paths::shown(path));
+    let typed = typed.trim_start_matches("./").trim_start_matches("scenarios/");
+    if let Some(help) = built_in_beside(typed, built_in) {
+        return Problem::new("there is no such scenario").help(help);
+    }
+    if !folder.is_dir() {
+        let above =
+            folder.parent().filter(|above| above.is_dir()).unwrap_or_else(|| Path::new("."));
+        let folders = entries(above, Path::is_dir);
+        let wanted = name(folder).unwrap_or_default();
+        let names = built_in.names();
+        return match suggest::closest(&wanted, folders.iter().map(String::as_str)) {
+            Some(meant) => problem.help(format!("did you mean {}?", above.join(meant).display())),
+            None => match suggest::closest(typed, names) {
+                Some(meant) => problem.help(did_you_mean_built_in(meant)),
+                None => problem.help("`sim list` shows the scenarios that come with the tool"),
+            },
+        };
+    }
+    if near.is_empty() {
+        return problem.help(format!("there are no scenarios in {}", folder.display()));
+    }
+    let list = suggest::list(near.iter().map(String::as_str), "and");
+    problem.help(format!("in {} are {list}", folder.display()))
+}
+
+fn stem(name: &str) -> String {
+    name.trim_end_matches(".yaml").trim_end_matches(".yml").to_owned()
+}
+
+/// The built-in scenario that a misspelt name probably means, or all in its folder.
+fn built_in_beside(typed: &str, built_in: BuiltIn) -> Option<String> {
+    let folder = |name: &str| name.rsplit_once('/').map(|(folder, _)| folder.to_owned());
+    let wanted = folder(typed);
+    let names = || built_in.names();
+    let siblings: Vec<&str> = names().filter(|name| folder(name) == wanted).collect();
+    if let Some(meant) = suggest::closest(typed, siblings.iter().copied()) {
+        return Some(did_you_mean_built_in(meant));
+    }
+    let protocols = names().filter_map(|name| name.split_once('/')).map(|(protocol, _)| protocol);
+    if wanted.is_none()
+        && let Some(meant) = suggest::closest(&typed.replace('-', "_"), protocols)
+    {
+        return Some(format!(
+            "did you mean `{meant}`, whose built-in scenarios `sim list {meant}` names?"
+        ));
+    }
+    // `raft/partition` is `partition`, and `cap` is `dynamo/cap`.
+    let last = |name: &str| name.rsplit('/').next().map(str::to_owned);
+    let same = names().filter(|name| last(name) == last(typed));
+    if let Some(meant) = same.min_by_key(|name| name.matches('/').count()) {
+        return Some(did_you_mean_built_in(meant));
+    }
+    let folder = wanted.filter(|_| !siblings.is_empty())?;
+    let own = siblings.iter().map(|name| &name[folder.len() + 1..]);
+    Some(format!("the built-in scenarios of {folder} are {}", suggest::list(own, "and")))
+}
+
+fn did_you_mean_built_in(name: &str) -> String {
+    format!("did you mean `{name}`, a built-in scenario?")
+}
+
+/// Every YAML file in a folder and below it, in the order of the paths. Hidden folders are left out, and symbolic links
+/// to folders are not followed, because they may form a cycle.
+pub fn files_below(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        let path = entry.path();
+        if !entry.file_type()?.is_dir() {
+            files.extend(is_yaml(&path).then_some(path));
+        } else if !entry.file_name().as_encoded_bytes().starts_with(b".") {
+            files.extend(files_below(&path)?);
+        }
+    }
+    files.sort();
+    Ok(files)
+}
+
+/// The wanted names in a folder, sorted.
+fn entries(folder: &Path, wanted: impl Fn(&Path) -> bool) -> Vec<String> {
+    let Ok(entries) = std::fs::read_dir(folder) else { return Vec::new() };
+    let paths = entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| wanted(path));
+    let names = paths.filter_map(|path| Some(path.file_name()?.to_str()?.to_owned()));
+    let mut names: Vec<String> = names.collect();
+    names.sort();
+    names
+}
+
+fn is_yaml(path: &Path) -> bool {
+    path.extension().is_some_and(|ending| ending == "yaml" || ending == "yml")
+}
+
+const LARGEST: u64 = 4_000_000;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_scenario_is_called_by_its_path_below_scenarios() {
+        assert_eq!(name(Path::new("scenarios/partition.yaml")), "partition");
+        assert_eq!(name(Path::new("/x/scenarios/raft/swarm.yaml")), "raft/swarm");
+        assert_eq!(name(Path::new("elsewhere/mine.yml")), "mine");
+        assert_eq!(name(Path::new("scenarios")), "scenarios");
+        assert_eq!(name(Path::new("./scenarios/../scenarios/./raft/swarm.yaml")), "raft/swarm");
+        assert_eq!(name(Path::new("scenarios/../mine.yaml")), "mine");
+    }
+
+    #[test]
+    fn a_scenario_that_comes_with_the_tool_needs_no_file() {
+        released::ship(&[("raft/figure_8", "protocol: raft\n")]);
+        for typed in ["raft/figure_8", "scenarios/raft/figure_8.yaml", "./raft/figure_8.yaml"] {
+            let source = Source::read(typed).unwrap_or_else(|errors| panic!("{errors}"));
+            assert_eq!(source.name, "raft/figure_8");
+            assert!(source.text.contains("protocol: raft"));
+            let without = super::super::protocol_of(&source, &["bracha"]).expect_err("no Raft");
+            assert!(without.to_string().contains("built without"), "{without}");
+        }
+    }
+
+    fn refused(path: &Path) -> String {
+        Source::read(path).map_or_else(|errors| errors.to_string(), |source| source.text)
+    }
+
+    #[test]
+    fn files_that_cannot_be_read_say_why() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let at = |name: &str| folder.path().join(name);
+        let write = |name: &str, bytes: &[u8]| std::fs::write(at(name), bytes).expect("written");
+        write("partition.yaml", b"\xef\xbb\xbfprotocol: raft\n");
+        write("blank.yaml", b" \n\n");
+        write("latin.yaml", b"a: 1\nb: \xe9\n");
+        write("wide.yaml", b"\xff\xfea\0\x00");
+        write("mac.yaml", b"a: 1\rb: 2\r\n\rc: 3\r");
+        assert_eq!(refused(&at("mac.yaml")), "a: 1\nb: 2\r\n\nc: 3\n", "each where it was");
+        std::fs::remove_file(at("mac.yaml")).expect("it was there");
+        assert_eq!(
+            refused(&at("partition.yaml")),
+            "protocol: raft\n",
+            "a byte order mark is no text"
+        );
+        let says = |name: &str, part: &str| {
+            let said = refused(&at(name)).split_whitespace().collect::<Vec<_>>().join(" ");
+            assert!(said.contains(part), "{name}: {said}");
+        };
+        says("blank.yaml", "this file is empty");
+        says("latin.yaml", "not UTF-8: byte 8, in line 2");
+        says("wide.yaml", "is not valid UTF-16");
+        says("partion.yaml", "partition.yaml?");
+        says("partition", "partition.yaml?");
+        says("swarm.yaml", "are blank.yaml, latin.yaml, partition.yaml and wide.yaml");
+        says("nowhere/swarm.yaml", "there is no folder");
+        says("", "name a file in it");
+    }
+}

@@ -1,0 +1,100 @@
+//! The vocabulary of a protocol: all names that a scenario can use and a table can list.
+
+use sim_core::check::builtin;
+use sim_core::engine::{Facts, Tense};
+use sim_core::subject::{Point, Subject};
+
+/// The quantities that can be measured of every protocol, each with its description.
+pub const COMMON: [[&str; 2]; 5] = [
+    [LATENCY, "time until a request was answered"],
+    [MESSAGES, "all messages between nodes, divided by the answered requests"],
+    [ROUND_TRIPS, "message round trips that an answered request waited for"],
+    [ANSWERED, "the share of the requests that were answered"],
+    [
+        STALENESS,
+        "time for which the value of a read had been overwritten; zero if it was the latest",
+    ],
+];
+
+pub const LATENCY: &str = "latency";
+pub const MESSAGES: &str = "messages_per_request";
+pub const ROUND_TRIPS: &str = "round_trips";
+pub const ANSWERED: &str = "answered";
+pub const STALENESS: &str = "staleness";
+
+/// The names of a protocol, and those that all protocols share.
+#[derive(Clone, Default, Debug)]
+pub struct Vocabulary {
+    /// The name of the protocol.
+    pub protocol: &'static str,
+    /// The roles of a node.
+    pub roles: &'static [&'static str],
+    /// The kinds of messages, by the protocol's number.
+    pub messages: &'static [&'static str],
+    /// The names of timers; empty if the protocol does not list them.
+    pub timers: &'static [&'static str],
+    /// The operations of clients, beginning with those of the default workload.
+    pub operations: &'static [&'static str],
+    /// The number of operations in the default workload.
+    pub usual_operations: usize,
+    /// The coverage points.
+    pub points: Vec<&'static str>,
+    /// The quantities that can be measured, besides how often a run reaches its points.
+    pub quantities: Vec<&'static str>,
+    /// The sites of `buggify`, where the protocol can do something that is allowed but unlikely.
+    pub sites: Vec<&'static str>,
+    /// The ways to forge its messages.
+    pub forgeries: Vec<&'static str>,
+    /// The adversarial schedulers, which delay its messages.
+    pub schedulers: Vec<&'static str>,
+    /// The flaws that its config can switch on.
+    pub flaws: Vec<&'static str>,
+    /// The invariants.
+    pub always: Vec<&'static str>,
+    /// The liveness goals.
+    pub eventually: Vec<&'static str>,
+}
+
+/// The properties of every protocol that are judged in each run, without being named.
+pub(crate) const ALWAYS_JUDGED: [&str; 3] =
+    [builtin::NO_PANIC, builtin::NO_RUNAWAY, builtin::SCRIPT];
+
+impl Vocabulary {
+    /// The vocabulary of a subject.
+    #[must_use]
+    pub fn of<S: Subject>() -> Self {
+        Self::new(&Facts::of::<S>())
+    }
+
+    #[doc(hidden)]
+    pub fn new(facts: &Facts) -> Self {
+        let (mut always, mut eventually) = (Vec::new(), Vec::new());
+        for property in &facts.properties {
+            match property.tense {
+                Tense::Eventually => eventually.push(property.name),
+                Tense::EachStep | Tense::History => always.push(property.name),
+            }
+        }
+        always.extend(ALWAYS_JUDGED);
+        eventually.push(builtin::REPLY);
+        let names = |points: &[Point]| points.iter().map(|point| point.name).collect();
+        let firsts = |words: &[[&'static str; 2]]| words.iter().map(|[name, _]| *name).collect();
+        let own = facts.quantities.iter().map(|quantity| quantity.name);
+        Self {
+            protocol: facts.name,
+            roles: facts.roles,
+            messages: facts.messages,
+            timers: facts.timers,
+            operations: facts.operations,
+            usual_operations: facts.usual_operations,
+            points: names(facts.points),
+            quantities: own.chain(COMMON.map(|[name, _]| name)).collect(),
+            sites: names(facts.sites),
+            forgeries: firsts(&facts.forgeries),
+            schedulers: firsts(&facts.schedulers),
+            flaws: facts.flaws.iter().map(|flaw| flaw.name).collect(),
+            always,
+            eventually,
+        }
+    }
+}

@@ -1,0 +1,90 @@
+//! Runs a seed twice, and finds the first event at which the runs differ.
+
+use sim_record::run::prepared::Prepared;
+use sim_record::run::watch;
+
+/// The first difference between two runs of a seed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Parting {
+    /// The number of the first event that differs, counted from 1.
+    pub event: usize,
+    /// The event in the first run, with the effect that differs; `None` if that run had ended.
+    pub first: Option<String>,
+    /// The same for the second run.
+    pub second: Option<String>,
+}
+
+/// Runs a seed twice; returns the first difference, if there is one, and if no signal leaves too little time.
+pub fn parting(scenario: &dyn Prepared, seed: u64) -> Option<Parting> {
+    let twice = || (scenario.fingerprints(seed), scenario.fingerprints(seed));
+    let (first, second) = watch::in_time(twice)?;
+    let longest = first.len().max(second.len());
+    let event = (0..longest).find(|&event| {
+        let fingerprint = |run: &[(u64, String)]| run.get(event).map(|entry| entry.0);
+        fingerprint(&first) != fingerprint(&second)
+    })?;
+    let lines = |run: &[(u64, String)]| -> Option<Vec<String>> {
+        run.get(event).map(|entry| entry.1.lines().map(String::from).collect())
+    };
+    let (first, second) = (lines(&first), lines(&second));
+    // Usually the event itself is the same, and one of its effects differs.
+    let of = |run: &Option<Vec<String>>, line: usize| {
+        run.as_ref().and_then(|run| run.get(line).cloned())
+    };
+    let most = [&first, &second].into_iter().flatten().map(Vec::len).max().unwrap_or(0);
+    let line = (0..most).find(|&line| of(&first, line) != of(&second, line)).unwrap_or(0);
+    let shown = |run: &Option<Vec<String>>| -> Option<String> {
+        let cause = run.as_ref()?.first()?;
+        match (line, of(run, line)) {
+            (0, _) => Some(cause.clone()),
+            (_, Some(what)) => Some(format!("{cause}: {what}")),
+            (_, None) => Some(format!("{cause}: no further effect")),
+        }
+    };
+    let (first, second) = (shown(&first), shown(&second));
+    let common = match (&first, &second) {
+        (Some(first), Some(second)) => {
+            first.chars().zip(second.chars()).take_while(|(one, other)| one == other).count()
+        }
+        _ => 0,
+    };
+    let cut = |line: Option<String>| line.map(|line| around(&line, common));
+    Some(Parting { event: event + 1, first: cut(first), second: cut(second) })
+}
+
+/// The beginning of a line, and the part around the place where it differs from another.
+fn around(line: &str, place: usize) -> String {
+    const BEGINNING: usize = 80;
+    const BEFORE: usize = 40;
+    const AFTER: usize = 40;
+    let end = place.max(BEGINNING) + AFTER;
+    let letters: Vec<char> = line.chars().collect();
+    let part = |from: usize, to: usize| letters[from..to.min(letters.len())].iter().collect();
+    let mut text: String = match place.checked_sub(BEFORE) {
+        Some(from) if from > BEGINNING => {
+            let (beginning, rest): (String, String) = (part(0, BEGINNING), part(from, end));
+            format!("{beginning} … {rest}")
+        }
+        _ => part(0, end),
+    };
+    if letters.len() > end {
+        text.push_str(" …");
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_lines_are_cut_to_the_place_where_they_differ() {
+        assert_eq!(around("short", 3), "short");
+        let line: String =
+            (0..1_000).map(|number| char::from(b'a' + (number % 26) as u8)).collect();
+        let shown = around(&line, 500);
+        assert_eq!(shown.chars().count(), 80 + 3 + 80 + 2);
+        assert!(shown.starts_with(&line[..80]) && shown.contains(&line[460..540]));
+        assert_eq!(around(&line, 30), format!("{} …", &line[..120]));
+    }
+}

@@ -1,0 +1,178 @@
+//! The terms that a verdict is about, each with a weight: the fewer steps mention a term, the more it counts (Spärck
+//! Jones 1972).
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim_record::chronicle::{Chronicle, Operation};
+
+/// Words that say nothing about a step.
+const EMPTY_WORDS: [&str; 40] = [
+    "a", "after", "an", "and", "are", "as", "at", "but", "by", "fit", "fits", "for", "from", "had",
+    "has", "have", "in", "is", "it", "its", "key", "last", "longest", "ms", "no", "not", "of",
+    "on", "or", "order", "other", "that", "the", "these", "this", "to", "told", "was", "which",
+    "with",
+];
+
+/// The words of a text: names, numbers, versions such as `1/A`, and operations such as `c1#7`.
+fn words(text: &str) -> impl Iterator<Item = String> + '_ {
+    let is_word = |letter: char| letter.is_alphanumeric() || "#/.@".contains(letter);
+    let words = text.split(move |letter| !is_word(letter)).map(|word| word.trim_matches('.'));
+    words.filter(|word| !word.is_empty() && !EMPTY_WORDS.contains(word)).flat_map(stems)
+}
+
+/// The number of letters by which words are compared.
+const STEM: usize = 4;
+
+/// The stems of a word, so that `voted` in a verdict finds `RequestVote`, and `drops` finds `Dropped`.
+fn stems(word: &str) -> Vec<String> {
+    if !word.bytes().all(|letter| letter.is_ascii_alphabetic()) {
+        return vec![word.to_lowercase()];
+    }
+    let parts = word.as_bytes().chunk_by(|_, next| next.is_ascii_lowercase());
+    parts
+        .map(|part| String::from_utf8_lossy(&part[..part.len().min(STEM)]).to_lowercase())
+        .collect()
+}
+
+/// A small number means little without the word before it.
+fn is_small_number(word: &str) -> bool {
+    word.parse::<u16>().is_ok_and(|number| number < 1_000)
+}
+
+/// The terms of a text: its words, and each small number with the word before it, as in `slot 9`.
+fn terms(text: &str) -> BTreeSet<String> {
+    let words: Vec<String> = words(text).collect();
+    let pairs = words.windows(2).filter(|it| is_small_number(&it[1]) && !is_small_number(&it[0]));
+    let pairs: Vec<String> = pairs.map(|pair| pair.join(" ")).collect();
+    words.into_iter().chain(pairs).collect()
+}
+
+/// The number of a term.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Term(usize);
+
+/// The terms of a run.
+#[derive(Default)]
+pub(super) struct Terms {
+    numbers: BTreeMap<String, Term>,
+    entries: Vec<Entry>,
+    /// The number of steps.
+    steps: u32,
+}
+
+#[derive(Clone)]
+struct Entry {
+    text: String,
+    /// The number of steps that mention it.
+    steps: u32,
+    /// Zero unless the verdict is about it.
+    weight: f64,
+}
+
+impl Terms {
+    /// The terms of a text of the run.
+    pub(super) fn read(&mut self, text: &str) -> Vec<Term> {
+        let number = |text: String| {
+            *self.numbers.entry(text).or_insert_with_key(|text| {
+                self.entries.push(Entry { text: text.clone(), steps: 0, weight: 0.0 });
+                Term(self.entries.len() - 1)
+            })
+        };
+        terms(text).into_iter().map(number).collect()
+    }
+
+    /// Counts a step that mentions these terms.
+    pub(super) fn count(&mut self, mentioned: BTreeSet<Term>) {
+        self.steps += 1;
+        mentioned.into_iter().for_each(|term| self.entries[term.0].steps += 1);
+    }
+
+    /// The weight of a thing that so many steps have.
+    pub(super) fn rarity(&self, steps: u32) -> f64 {
+        (f64::from(self.steps + 1) / f64::from(steps.max(1))).ln().max(0.0)
+    }
+
+    /// Gives weight to the terms of a verdict, and of the operations that it names.
+    pub(super) fn ask(&mut self, run: &Chronicle, verdict: &str) {
+        // The engine puts the deadline of a missed goal first: `not within 5s of the last fault: `.
+        let unmet = verdict.strip_prefix("not ").and_then(|rest| rest.split_once(": "));
+        let verdict = unmet.map_or(verdict, |(_, unmet)| unmet);
+        // The lines between have operations, and compare with others.
+        let reasons = verdict.lines().skip_while(|line| *line != "because");
+        for line in verdict.lines().take(1).chain(reasons) {
+            terms(line).iter().for_each(|term| self.add(term, 1.0));
+        }
+        let blamed: Vec<&Operation> = run.operations.iter().filter(|it| it.is_blamed).collect();
+        let mut operations: BTreeMap<String, usize> = BTreeMap::new();
+        for operation in &blamed {
+            self.add(&operation.id.to_string(), 1.0);
+            let told = operation.told.as_deref().unwrap_or_default();
+            for term in &terms(&operation.asked) | &terms(told) {
+                *operations.entry(term).or_default() += 1;
+            }
+        }
+        // Two results contradict each other by what they do not have in common.
+        for (term, times) in operations {
+            let is_common = times == blamed.len() && times > 1;
+            self.add(&term, if is_common { 0.1 } else { 0.6 });
+        }
+    }
+
+    /// Gives weight to the versions and timestamps among these terms, such as `1/A` and `@7`.
+    pub(super) fn follow_versions(&mut self, terms: &[Term]) {
+        for term in terms {
+            let text = self.entries[term.0].text.clone();
+            if text.contains(['/', '@']) && !text.contains(' ') {
+                self.add(&text, 0.5);
+            }
+        }
+    }
+
+    fn add(&mut self, text: &str, share: f64) {
+        let Some(&Term(number)) = self.numbers.get(text) else { return };
+        let share = if is_small_number(text) { share * 0.4 } else { share };
+        let weight = self.rarity(self.entries[number].steps) * share;
+        let entry = &mut self.entries[number];
+        if entry.weight <= 0.0 {
+            entry.weight = weight;
+        }
+    }
+
+    /// Whether a term identifies one thing, as a version or an operation does.
+    pub(super) fn is_identifier(&self, term: Term) -> bool {
+        let text = &self.entries[term.0].text;
+        text.contains(['/', '@', '#']) && !text.contains(' ')
+    }
+
+    /// Whether a term is a value that some step brought into the run.
+    pub(super) fn is_value(&self, term: Term) -> bool {
+        let text = &self.entries[term.0].text;
+        text.contains(|letter: char| letter.is_ascii_digit()) && !is_small_number(text)
+    }
+
+    /// The values that the verdict is about, the weightiest first.
+    pub(super) fn rarest_values(&self, most: usize) -> Vec<Term> {
+        let all = (0..self.entries.len()).map(Term);
+        let mut values: Vec<Term> =
+            all.filter(|it| self.weight(*it) > 0.0 && self.is_value(*it)).collect();
+        values.sort_by(|one, other| self.weight(*other).total_cmp(&self.weight(*one)));
+        values.truncate(most);
+        values
+    }
+
+    pub(super) fn weight(&self, term: Term) -> f64 {
+        self.entries[term.0].weight
+    }
+
+    /// The weight of each part of a text between its spaces.
+    pub(super) fn of_parts(&self, text: &str) -> Vec<f64> {
+        let weight = |text: &String| self.numbers.get(text).map_or(0.0, |term| self.weight(*term));
+        let parts: Vec<&str> = text.split(' ').collect();
+        let of_part = |place: usize| {
+            let with_previous = terms(&parts[place.saturating_sub(1)..=place].join(" "));
+            let previous = if place > 0 { terms(parts[place - 1]) } else { BTreeSet::new() };
+            with_previous.difference(&previous).map(weight).sum()
+        };
+        (0..parts.len()).map(of_part).collect()
+    }
+}

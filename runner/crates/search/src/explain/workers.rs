@@ -1,0 +1,78 @@
+//! Runs one seed with variations, on all cores.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use sim_core::Time;
+
+use super::ExplainOptions;
+use crate::budget::Deadline;
+use crate::progress::Spinner;
+use crate::threads::in_parallel;
+use sim_record::outcome::Verdict;
+use sim_record::run::prepared::{Prepared, Worker};
+use sim_record::variation::Variation;
+
+/// Runs the seed again and again.
+pub(super) struct Workers<'a> {
+    pub(super) scenario: &'a dyn Prepared,
+    pub(super) seed: u64,
+    /// The property that the seed violates.
+    property: &'static str,
+    jobs: usize,
+    pub(super) deadline: Deadline<'a>,
+    /// The number of runs so far.
+    runs: AtomicU64,
+    pub(super) progress: &'a Spinner,
+}
+
+/// The result of a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum RunResult {
+    /// It passed.
+    Passed,
+    /// It violated the same property, at this time.
+    Broke(Time),
+    /// It violated another property, or was inconclusive.
+    Other,
+}
+
+impl<'a> Workers<'a> {
+    pub(super) fn new(options: &ExplainOptions<'a>) -> Self {
+        let ExplainOptions { scenario, seed, property, jobs, progress, .. } = *options;
+        let deadline = Deadline::new(options.time, options.stop);
+        Self { scenario, seed, property, jobs, deadline, runs: AtomicU64::new(0), progress }
+    }
+
+    /// Runs one variation; `None` if the search must end.
+    pub(super) fn attempt(&self, variation: &Variation) -> Option<RunResult> {
+        (!self.deadline.is_over()).then(|| self.run(&mut *self.scenario.worker(), variation))
+    }
+
+    /// Runs variations in parallel, and returns the results in order, up to the first that is enough. If the time runs
+    /// out, it returns the results before the first variation that did not run.
+    pub(super) fn attempt_all(
+        &self,
+        variations: &[Variation],
+        is_enough: impl Fn(RunResult) -> bool + Sync,
+    ) -> Vec<RunResult> {
+        let worker = || {
+            let mut worker = self.scenario.worker();
+            move |number: usize| {
+                (!self.deadline.is_over()).then(|| self.run(&mut *worker, &variations[number]))
+            }
+        };
+        let results = in_parallel(self.jobs, variations.len(), worker, |how| is_enough(*how));
+        results.into_iter().map_while(|how| how).collect()
+    }
+
+    fn run(&self, worker: &mut dyn Worker, variation: &Variation) -> RunResult {
+        let outcome = worker.run_otherwise(self.seed, variation);
+        let runs = self.runs.fetch_add(1, Ordering::Relaxed) + 1;
+        self.progress.tried(runs, self.deadline.elapsed());
+        match &outcome.verdict {
+            Verdict::Passed => RunResult::Passed,
+            Verdict::Violated(it) if it.property == self.property => RunResult::Broke(it.time),
+            Verdict::Violated(_) | Verdict::Inconclusive { .. } => RunResult::Other,
+        }
+    }
+}

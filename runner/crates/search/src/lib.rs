@@ -1,0 +1,16 @@
+//! Searches, which turn many runs into one answer.
+//!
+//! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
+
+#![forbid(unsafe_code)]
+
+pub mod budget;
+pub mod determinism;
+pub mod explain;
+pub mod explore;
+pub mod fuzz_checks;
+pub mod progress;
+pub mod shrink;
+pub mod sweep;
+mod threads;
+pub mod zoo;

@@ -1,0 +1,266 @@
+//! The progress of a sweep, on standard error: a bar on a terminal, and a line every ten seconds elsewhere. The thread
+//! that adds up the results draws it, at most ten times a second, so it slows no run.
+
+use std::io::{self, IsTerminal, Write};
+
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use sim_core::Duration;
+
+use crate::budget::Budget;
+use crate::sweep::{SweepEvent, UnderWay, taking_long};
+use sim_record::run::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
+use sim_record::summary::Summary;
+use sim_text::durations::spent;
+use sim_text::words::{grouped, many};
+
+/// A line about long work: it is redrawn on a terminal, and printed every ten seconds elsewhere.
+pub struct StatusLine {
+    /// The line on a terminal.
+    bar: Option<ProgressBar>,
+    is_quiet: bool,
+    clock: Stopwatch,
+    shown_at: Duration,
+}
+
+const BETWEEN_DRAWS: Duration = Duration::from_millis(100);
+const BETWEEN_LINES: Duration = Duration::from_secs(10);
+
+impl StatusLine {
+    /// The line of work of unknown length.
+    pub fn new(is_quiet: bool) -> Self {
+        Self::drawn_as(spinner, is_quiet)
+    }
+
+    fn drawn_as(bar: impl FnOnce() -> ProgressBar, is_quiet: bool) -> Self {
+        let bar = (!is_quiet && is_drawable()).then(bar);
+        Self { bar, is_quiet, clock: Stopwatch::start(), shown_at: Duration::ZERO }
+    }
+
+    /// The elapsed time, if an update is due: often on a terminal, rarely elsewhere.
+    fn due(&mut self) -> Option<Duration> {
+        if self.is_quiet {
+            return None;
+        }
+        let gap = if self.bar.is_some() { BETWEEN_DRAWS } else { BETWEEN_LINES };
+        let now = self.clock.elapsed();
+        (now >= self.shown_at.saturating_add(gap)).then(|| {
+            self.shown_at = now;
+            now
+        })
+    }
+
+    /// Shows a text, given the elapsed time, if an update is due.
+    pub fn update(&mut self, text: impl FnOnce(Duration) -> String) {
+        let Some(text) = self.due().map(text) else { return };
+        match &self.bar {
+            Some(bar) => {
+                bar.set_prefix(text);
+                bar.tick();
+            }
+            // If standard error is closed, there is no progress to show.
+            None => drop(writeln!(io::stderr(), "{text}")),
+        }
+    }
+
+    /// Removes the line; returns the elapsed time.
+    pub fn over(&self) -> Duration {
+        if let Some(bar) = &self.bar {
+            bar.finish_and_clear();
+        }
+        self.clock.elapsed()
+    }
+}
+
+/// Shows the progress of a sweep.
+pub struct Progress {
+    line: StatusLine,
+    what: String,
+    budget: Budget,
+}
+
+impl Progress {
+    /// The progress of a number of seeds; `what` names the work, such as `run` or `run again`.
+    pub fn new(what: impl Into<String>, seeds: u64, is_quiet: bool, budget: Budget) -> Self {
+        Self { line: StatusLine::drawn_as(|| bar(seeds), is_quiet), what: what.into(), budget }
+    }
+
+    /// Handles an event of the sweep.
+    pub fn update(&mut self, summary: &Summary, news: &SweepEvent<'_>) {
+        match news {
+            SweepEvent::Counted(_) => self.seen(summary, &[]),
+            SweepEvent::Waits(under_way) => self.seen(summary, under_way),
+            SweepEvent::Overdue(_) => {}
+        }
+    }
+
+    /// Shows the progress, and the seeds that take long.
+    fn seen(&mut self, summary: &Summary, under_way: &[UnderWay]) {
+        let Some(now) = self.line.due() else { return };
+        let all = (!summary.is_endless()).then(|| summary.seeds.end - summary.seeds.start);
+        let failed = failed(summary);
+        let long = taking_long(under_way);
+        let speed = grouped(speed_up(summary.simulated_ns, now));
+        // Without a finished seed there is no estimate.
+        let estimate = all.filter(|_| summary.ran > 0).map(|all| left(now, summary.ran, all));
+        let left = estimate.into_iter().chain(self.budget.left()).min();
+        let left = left.map(|left| format!("{} left", in_seconds(left)));
+        let (ran, what) = (so_far(summary), &self.what);
+        let long = (!long.is_empty()).then(|| format!("at {long}"));
+        if let Some(bar) = &self.line.bar {
+            let width = all.map_or(0, |all| many(all, "seed").len() + grouped(all).len() + 4);
+            bar.set_prefix(format!("{ran:>width$} {what}"));
+            let pace = long.unwrap_or_else(|| format!("{}  {speed}x", pace(summary.ran, "", now)));
+            let parts = [Some(failed), Some(pace), left];
+            bar.set_message(parts.into_iter().flatten().collect::<Vec<_>>().join("  "));
+            if all.is_none() {
+                bar.set_length(1_000);
+            }
+            bar.set_position(all.map_or_else(|| self.budget.spent(), |_| summary.ran));
+        } else {
+            let pace = format!("{}, {speed} simulated s/s", pace(summary.ran, " seeds", now));
+            let parts = [Some(failed), Some(pace), left, long];
+            let parts = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
+            // If standard error is closed, there is no progress to show.
+            let _ = writeln!(io::stderr(), "{ran} {what}, {parts}");
+        }
+    }
+
+    /// Removes the bar; returns the elapsed time.
+    pub fn over(&self) -> Duration {
+        self.line.over()
+    }
+}
+
+/// Shows how many tasks are done.
+pub struct Tally {
+    line: StatusLine,
+    what: &'static str,
+    all: u64,
+    done: u64,
+}
+
+impl Tally {
+    /// No task is done yet; `what` names a task, such as `search`.
+    pub fn new(what: &'static str, all: u64, is_quiet: bool) -> Self {
+        Self { line: StatusLine::drawn_as(|| bar(all), is_quiet), what, all, done: 0 }
+    }
+
+    /// Counts a task as done, and shows a word about it.
+    pub fn seen(&mut self, about: &str) {
+        self.done += 1;
+        if self.line.bar.is_some() || self.line.due().is_some() {
+            self.show(about);
+        }
+    }
+
+    /// Shows how far the next task is.
+    pub fn is_at(&mut self, what: impl FnOnce() -> String) {
+        if self.line.due().is_some() {
+            self.show(&what());
+        }
+    }
+
+    fn show(&self, about: &str) {
+        let left = match self.done {
+            0 => String::new(),
+            done => format!("{} left", in_seconds(left(self.line.clock.elapsed(), done, self.all))),
+        };
+        let done = format!("{} of {}", grouped(self.done), many(self.all, self.what));
+        if let Some(bar) = &self.line.bar {
+            bar.set_prefix(done);
+            bar.set_message(format!("{left}  {about}"));
+            bar.set_position(self.done);
+        } else {
+            let comma = if left.is_empty() { "" } else { ", " };
+            let _ = writeln!(io::stderr(), "{done}{comma}{left}, {about}");
+        }
+    }
+
+    /// Removes the bar.
+    pub fn over(&self) {
+        self.line.over();
+    }
+}
+
+/// Whether standard error is a terminal that can redraw a line.
+fn is_drawable() -> bool {
+    io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb")
+}
+
+/// A progress line for work of unknown length.
+fn spinner() -> ProgressBar {
+    let style = ProgressStyle::with_template("{spinner} {prefix}  {msg}");
+    let target = ProgressDrawTarget::stderr_with_hz(10);
+    ProgressBar::with_draw_target(None, target)
+        .with_style(style.expect("the template is well formed"))
+}
+
+/// Shows the progress of a search of unknown length, on a terminal only.
+pub struct Spinner {
+    bar: Option<ProgressBar>,
+}
+
+impl Spinner {
+    /// Starts with this text.
+    pub fn new(is_quiet: bool, with: &'static str) -> Self {
+        let bar = || spinner().with_prefix(with);
+        Self { bar: (!is_quiet && is_drawable()).then(bar) }
+    }
+
+    /// Shows the best result so far, or the current step.
+    pub fn is_at(&self, what: impl FnOnce() -> String) {
+        if let Some(bar) = &self.bar {
+            bar.set_prefix(what());
+        }
+    }
+
+    /// Shows the number of runs.
+    pub fn tried(&self, runs: u64, elapsed: Duration) {
+        if let Some(bar) = &self.bar {
+            bar.set_message(format!("{}, {}", many(runs, "run"), spent(elapsed)));
+            bar.tick();
+        }
+    }
+
+    /// Shows the time of a work whose runs are not counted here.
+    pub fn waited(&self, elapsed: Duration) {
+        if let Some(bar) = &self.bar {
+            bar.set_message(spent(elapsed));
+            bar.tick();
+        }
+    }
+
+    /// Removes the line.
+    pub fn over(&self) {
+        if let Some(bar) = &self.bar {
+            bar.finish_and_clear();
+        }
+    }
+}
+
+fn bar(seeds: u64) -> ProgressBar {
+    let style = ProgressStyle::with_template("{prefix} {bar:12} {msg}");
+    let style = style.expect("the template is well formed").progress_chars("━╸ ");
+    let target = ProgressDrawTarget::stderr_with_hz(10);
+    ProgressBar::with_draw_target(Some(seeds), target).with_style(style)
+}
+
+/// The number of seeds that ran: `120 of 500 seeds`.
+pub fn so_far(summary: &Summary) -> String {
+    if summary.is_endless() {
+        return many(summary.ran, "seed");
+    }
+    let all = summary.seeds.end - summary.seeds.start;
+    format!("{} of {}", grouped(summary.ran), many(all, "seed"))
+}
+
+fn failed(summary: &Summary) -> String {
+    let failed = summary.failures.iter().filter(|(property, _)| !summary.is_lesson(property));
+    format!("{} failed", grouped(failed.map(|(_, failures)| failures.count).sum()))
+}
+
+/// The estimated remaining time.
+fn left(elapsed: Duration, done: u64, all: u64) -> Duration {
+    let nanos = u128::from(elapsed.as_nanos()) * u128::from(all - done) / u128::from(done.max(1));
+    Duration::from_nanos(u64::try_from(nanos).unwrap_or(u64::MAX))
+}

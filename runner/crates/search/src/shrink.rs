@@ -1,0 +1,412 @@
+//! Shrinks a failing run to the smallest scenario that fails in the same way.
+//!
+//! A candidate is a scenario: it is written as text, read by the ordinary loader, and run. It counts if it violates the
+//! same property, and passes without the flaw. So nothing here depends on a protocol, and every result can be written
+//! to a file.
+//!
+//! The first phase removes parts of the scenario. It tries a few seeds besides the failing one, because removing
+//! something may change the remaining random choices. The second phase replaces random choices by a schedule of
+//! decisions ([`pins`]). The run then fails on every seed, and everything is tried again.
+
+mod budget;
+mod draft;
+mod lists;
+mod nodes;
+mod opening;
+mod pins;
+mod reason;
+mod recount;
+mod requests;
+mod search;
+mod settings;
+mod size;
+mod times;
+mod trial;
+
+use std::sync::atomic::AtomicBool;
+use std::sync::{Mutex, PoisonError};
+
+use sim_core::Duration;
+use sim_core::check::builtin;
+use sim_yaml::{Node, list, map, scalar};
+
+use crate::budget::Deadline;
+use crate::progress::Spinner;
+use sim_record::outcome::Outcome;
+use sim_record::run::catalogue::Catalogue;
+
+use self::budget::Budget;
+use self::draft::Draft;
+use self::reason::{Detail, Reason};
+use self::search::Search;
+use self::trial::{Judge, Seeds};
+
+pub use self::opening::{Opening, Origin};
+pub use self::size::Size;
+
+/// The run to shrink, and the limits of the search.
+pub struct ShrinkOptions<'a> {
+    pub catalogue: &'a Catalogue,
+    /// The scenario of this one run, with the world of its seed written out.
+    pub text: String,
+    pub seed: u64,
+    /// The result of that run.
+    pub outcome: Outcome,
+    /// The violated property.
+    pub property: &'a str,
+    /// The number of threads.
+    pub jobs: usize,
+    /// Whether the result must pass without its faults, if the run does.
+    pub needs_faults: bool,
+    pub time: Duration,
+    pub runs: u64,
+    pub stop: &'a AtomicBool,
+    pub progress: &'a Spinner,
+    pub known: &'a Known,
+}
+
+/// The result so far, for a caller that cannot wait for the end.
+#[derive(Default)]
+pub struct Known(Mutex<Option<Shrunk>>);
+
+impl Known {
+    /// Takes the smallest scenario so far.
+    pub fn take(&self) -> Option<Shrunk> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
+    }
+}
+
+/// The result of shrinking.
+pub struct Shrunk {
+    found: Found,
+    /// The size of the original run.
+    pub before: Size,
+    /// The number of runs that the search took.
+    pub runs: u64,
+    /// The real time that it took.
+    pub elapsed: Duration,
+    /// Why it ended.
+    pub ending: Ending,
+    /// Of the first [`SAMPLE`] seeds, the number on which it fails; `None` if random choices have no influence, or there
+    /// was no time to count.
+    pub failing_seeds: Option<u64>,
+    /// Whether its clients draw their requests because a script cannot express them.
+    pub has_unwritten_requests: bool,
+}
+
+/// The number of seeds that show how often a scenario with random choices fails.
+pub const SAMPLE: u64 = 40;
+
+/// The result of one strategy.
+#[derive(Clone)]
+struct Found {
+    draft: Draft,
+    /// The result of its run.
+    outcome: Outcome,
+    size: Size,
+    /// Whether it fails on every seed that was tried.
+    needs_no_chance: bool,
+}
+
+/// Why a search ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Ending {
+    /// Nothing more can be removed.
+    Smallest,
+    /// The time or the number of runs is used up.
+    BudgetSpent,
+    /// The user stopped it.
+    Interrupted,
+}
+
+/// A strategy. Only trying them shows which one leads to the smallest scenario.
+struct Way {
+    /// Whether ranges are fixed before anything else is removed, and not after.
+    fixes_first: bool,
+    /// The first of the other seeds that are tried.
+    others_from: u64,
+}
+
+const WAYS: [Way; 4] = [
+    Way { fixes_first: true, others_from: 0 },
+    Way { fixes_first: false, others_from: 0 },
+    Way { fixes_first: true, others_from: 1_000 },
+    Way { fixes_first: false, others_from: 1_000 },
+];
+
+/// The number of other seeds that are tried, while random choices remain.
+const OTHERS: u64 = 24;
+
+/// Shrinks a run. Tries the strategies until one leads to a small scenario, and returns the smallest.
+pub fn shrink(options: &ShrinkOptions<'_>) -> Shrunk {
+    let mut search = Search::of(options);
+    let (first, outcome) = (search.best.clone(), search.outcome.clone());
+    for way in &WAYS {
+        if search.is_over() {
+            break;
+        }
+        search.seeds = Seeds::Own;
+        (search.best, search.outcome) = (first.clone(), outcome.clone());
+        remove_parts(&mut search, way);
+        pin_chance(&mut search);
+        let found = Found::of(&search);
+        let is_small = found.needs_no_chance && found.size.is_small();
+        search.smallest = Some(search.smaller_of(found));
+        if is_small {
+            break;
+        }
+    }
+    let found = search.smallest.take().unwrap_or_else(|| Found::of(&search));
+    search.end(found)
+}
+
+/// Removes settings and decisions that a run needs not in order to fail, and keeps its requests and faults: the run is
+/// as short as possible already.
+pub fn tidy(options: &ShrinkOptions<'_>) -> Shrunk {
+    let mut search = Search::of(options);
+    let whole = search.best.clone();
+    if search.first_of(pins::EVERY, &[whole]).is_some() {
+        search.seeds = pins::EVERY;
+    }
+    loop {
+        let mut changed = lists::drop_entries(&mut search, "schedule");
+        changed |= settings::drop_settings(&mut search);
+        changed |= settings::fix_ranges(&mut search);
+        if !changed || search.is_over() {
+            break;
+        }
+    }
+    let found = Found::of(&search);
+    search.end(found)
+}
+
+impl<'a> Search<'a> {
+    fn of(options: &ShrinkOptions<'a>) -> Self {
+        let first = Draft::new(&options.text, options.seed);
+        let deadline = Deadline::new(options.time, options.stop);
+        let judge = Judge {
+            catalogue: options.catalogue,
+            property: options.property,
+            reason: Reason::of(&options.outcome, Detail::Kind),
+            control_seeds: 0,
+            needs_faults: false,
+            most_events: 4 * options.outcome.counters.events + 10_000,
+            deadline: deadline.of_the_search(),
+        };
+        let mut search = Self {
+            judge,
+            budget: Budget::new(judge.deadline, options.runs),
+            deadline,
+            progress: options.progress,
+            known: options.known,
+            before: Size::of(&first, &options.outcome),
+            smallest: None,
+            no_larger: Found::new(&first, &options.outcome, Seeds::Own),
+            jobs: options.jobs,
+            seeds: Seeds::Own,
+            drawn: settings::ranges(&first).into_iter().map(|(path, _)| path).collect(),
+            best: first,
+            outcome: options.outcome.clone(),
+            cannot_write_requests: false,
+        };
+        // The runs of the controls may take long.
+        search.note();
+        if let Some((correct, outcome)) = judge.without_idle_flaw(&search.best) {
+            (search.best, search.outcome) = (correct, outcome);
+        }
+        search.judge.control_seeds = judge.control_seeds(&search.best);
+        search.judge.needs_faults = options.needs_faults && judge.needs_faults(&search.best);
+        search.judge = search.judge.without_control(&search.best, &search.outcome);
+        search
+    }
+
+    /// The smaller one of this result and that of earlier strategies.
+    fn smaller_of(&self, found: Found) -> Found {
+        let known = self.smallest.as_ref().filter(|known| known.weight() <= found.weight());
+        known.cloned().unwrap_or(found)
+    }
+
+    /// The result of a search that ends early. On its way, a search may take another seed whose run has more requests.
+    fn unfinished(&self, found: Found) -> Found {
+        if found.size.is_within(&self.before) { found } else { self.no_larger.clone() }
+    }
+
+    /// Notes the smallest scenario so far.
+    fn note(&self) {
+        let known = Shrunk {
+            found: self.unfinished(self.smaller_of(Found::of(self))),
+            before: self.before,
+            runs: self.budget.spent(),
+            elapsed: self.deadline.elapsed(),
+            ending: Ending::Interrupted,
+            failing_seeds: None,
+            has_unwritten_requests: false,
+        };
+        *self.known.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(known);
+    }
+
+    /// Ends the search with this result.
+    fn end(&self, found: Found) -> Shrunk {
+        self.progress.over();
+        let ending = match (self.deadline.is_interrupted(), self.is_over()) {
+            (true, _) => Ending::Interrupted,
+            (false, true) => Ending::BudgetSpent,
+            (false, false) => Ending::Smallest,
+        };
+        let found = if ending == Ending::Smallest { found } else { self.unfinished(found) };
+        let failing_seeds = match found.needs_no_chance {
+            true => None,
+            false => self.judge.failing_seeds(&found.draft, SAMPLE, &self.deadline),
+        };
+        let (runs, elapsed) = (self.budget.spent(), self.deadline.elapsed());
+        let has_unwritten_requests = self.cannot_write_requests && found.draft.has("clients");
+        let before = self.before;
+        Shrunk { found, before, runs, elapsed, ending, failing_seeds, has_unwritten_requests }
+    }
+}
+
+impl Found {
+    fn of(search: &Search<'_>) -> Self {
+        Self::new(&search.best, &search.outcome, search.seeds)
+    }
+
+    fn new(draft: &Draft, outcome: &Outcome, seeds: Seeds) -> Self {
+        Self {
+            draft: draft.clone(),
+            outcome: outcome.clone(),
+            size: Size::of(draft, outcome),
+            needs_no_chance: matches!(seeds, Seeds::Every(_)),
+        }
+    }
+
+    /// A scenario that fails on every seed is better than any that does not.
+    const fn weight(&self) -> (bool, u64) {
+        (!self.needs_no_chance, self.size.weight())
+    }
+}
+
+impl Shrunk {
+    /// The seed to run.
+    pub const fn seed(&self) -> u64 {
+        self.found.draft.seed
+    }
+
+    /// The result of its run.
+    pub const fn outcome(&self) -> &Outcome {
+        &self.found.outcome
+    }
+
+    /// The size of its run.
+    pub const fn after(&self) -> &Size {
+        &self.found.size
+    }
+
+    /// Whether it fails on every seed that was tried.
+    pub const fn needs_no_chance(&self) -> bool {
+        self.found.needs_no_chance
+    }
+
+    /// Whether it switches a flaw on.
+    pub fn has_flaw(&self) -> bool {
+        self.found.draft.flaw().is_some()
+    }
+
+    /// The text of the scenario. It expects the property to hold or, for a lesson, to be violated.
+    pub fn text(&self, about: &str, is_lesson: bool) -> String {
+        let mut draft = self.found.draft.with("about", Some(scalar(about)));
+        if is_lesson && let Some(expect) = draft.get("expect").cloned() {
+            draft = draft.with("expect", Some(as_lesson(&expect)));
+        }
+        draft.tidied().text()
+    }
+}
+
+/// Removes everything that the run does not need in order to fail, on this seed or on others.
+fn remove_parts(search: &mut Search<'_>, way: &Way) {
+    expect_only_the_property(search);
+    pins::resolve_traps(search);
+    times::end_sooner(search);
+    search.seeds = Seeds::Any { from: way.others_from, others: OTHERS };
+    loop {
+        let mut changed = requests::drop_workload(search);
+        changed |= way.fixes_first && settings::fix_ranges(search);
+        changed |= settings::lower_numbers(search);
+        changed |= lists::drop_entries(search, "faults");
+        changed |= lists::drop_entries(search, "schedule");
+        changed |= times::end_sooner(search);
+        changed |= settings::drop_settings(search);
+        changed |= nodes::drop_nodes(search);
+        changed |= requests::spell_out(search);
+        changed |= requests::drop_requests(search);
+        changed |= requests::move_beside_nodes(search);
+        changed |= settings::fix_ranges(search);
+        changed |= times::close_gaps(search);
+        changed |= search.shortest_of(SHORTEST_OF);
+        if !changed || search.is_over() {
+            return;
+        }
+    }
+}
+
+/// The number of seeds from which the one with the shortest run is taken.
+const SHORTEST_OF: u64 = 200;
+
+/// Replaces random choices by decisions, and then removes everything that still can be removed.
+fn pin_chance(search: &mut Search<'_>) {
+    pins::pin_crashes(search);
+    if !search.judge.must_recover() {
+        // A fixed delay may be longer than any that would be drawn: a goal that is missed because of it shows nothing.
+        pins::pin_decisions(search);
+    }
+    loop {
+        let mut changed = lists::drop_entries(search, "schedule");
+        changed |= requests::drop_workload(search);
+        changed |= lists::drop_entries(search, "faults");
+        changed |= requests::drop_requests(search);
+        changed |= requests::move_beside_nodes(search);
+        changed |= nodes::drop_nodes(search);
+        changed |= settings::drop_settings(search);
+        changed |= settings::fix_ranges(search);
+        changed |= settings::lower_numbers(search);
+        changed |= times::end_sooner(search);
+        changed |= times::close_gaps(search);
+        changed |= times::round(search);
+        changed |= settings::round_lengths(search);
+        changed |= requests::unify_operations(search);
+        changed |= requests::shorten_operations(search);
+        if !changed || search.is_over() {
+            break;
+        }
+    }
+    nodes::rename_nodes(search);
+    times::leave_time(search);
+}
+
+/// Expects only this property, because the scenario may violate others too.
+fn expect_only_the_property(search: &mut Search<'_>) {
+    let property = search.judge.property;
+    let Some(expect) = search.best.get("expect").cloned() else { return };
+    let goal = expect.get("eventually").and_then(|goals| goals.get(property)).cloned();
+    let alone = match goal {
+        Some(within) => map([("eventually", map([(property, within)]))]),
+        None if property == builtin::ANSWERED_WITHIN => {
+            let within = expect.get(property).cloned().expect("it is judged with this time");
+            map([(property, within)])
+        }
+        None => map([("always", list(vec![scalar(property)]))]),
+    };
+    search.takes(search.best.with("expect", Some(alone)));
+}
+
+/// Expects the property to be violated instead of kept.
+fn as_lesson(expect: &Node) -> Node {
+    let mut lesson = expect.clone();
+    let always = lesson.get("always").cloned();
+    let goal = lesson.get("eventually").and_then(|goals| goals.entries().first()).cloned();
+    let timed = lesson.get(builtin::ANSWERED_WITHIN).map(|_| scalar(builtin::ANSWERED_WITHIN));
+    let property = goal.map(|(goal, _)| goal).or(timed).map(|property| list(vec![property]));
+    let property = always.or(property);
+    lesson.set("always", None);
+    lesson.set("violated", property);
+    lesson
+}

@@ -1,0 +1,34 @@
+//! The budget of a search: real time and runs.
+
+use crate::budget::Deadline;
+
+/// The limits of a search, and what it has used.
+pub(super) struct Budget<'a> {
+    pub(super) deadline: Deadline<'a>,
+    /// The number of runs that may be used.
+    runs: u64,
+    spent: u64,
+}
+
+impl<'a> Budget<'a> {
+    pub(super) const fn new(deadline: Deadline<'a>, runs: u64) -> Self {
+        Self { deadline, runs, spent: 0 }
+    }
+
+    /// Whether no further trial may begin. Every thread checks it.
+    pub(super) fn is_over(&self) -> bool {
+        self.spent >= self.runs || self.deadline.is_over()
+    }
+
+    /// Uses this many runs; false if fewer are left. Only runs that were needed count, not those that other threads
+    /// tried beyond them, so `--runs` does not depend on the number of threads.
+    pub(super) const fn take(&mut self, runs: u64) -> bool {
+        self.spent = self.spent.saturating_add(runs);
+        self.spent <= self.runs
+    }
+
+    /// The number of runs that were used.
+    pub(super) fn spent(&self) -> u64 {
+        self.spent.min(self.runs)
+    }
+}

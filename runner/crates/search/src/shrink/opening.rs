@@ -1,0 +1,108 @@
+//! The comment at the top of a shrunk scenario: what it shows, how it was obtained, and the line that replays it.
+
+use sim_core::subject::Flaw;
+
+use sim_text::words::wrapped;
+
+use super::size::Size;
+use super::{Ending, SAMPLE, Shrunk};
+
+/// The data for this comment.
+pub struct Opening<'a> {
+    pub property: &'a str,
+    /// The violation, in the protocol's words.
+    pub message: &'a str,
+    /// The flaw that the scenario switches on.
+    pub flaw: Option<&'a Flaw>,
+    /// The original scenario, and its overrides.
+    pub from: &'a str,
+    pub overrides: &'a [String],
+    pub origin: Origin,
+    /// The command that replays it.
+    pub replay: &'a str,
+}
+
+/// How the failing run was found.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Origin {
+    /// It was shrunk from the run of this seed.
+    Seed(u64),
+    /// An exhaustive search found it, and no run with fewer steps fails.
+    Search {
+        /// The number of its steps.
+        steps: u32,
+    },
+}
+
+/// The width of the comment.
+const WIDTH: usize = 98;
+
+impl Opening<'_> {
+    /// A sentence that describes the scenario.
+    pub fn about(&self) -> String {
+        let property = self.property;
+        match self.flaw {
+            Some(Flaw { about, .. }) => format!("Breaks {property}: {about}."),
+            None => format!("Breaks {property}: {}", self.said().0),
+        }
+    }
+
+    /// The first line of the violation, and its indented details.
+    fn said(&self) -> (String, Vec<String>) {
+        let mut lines = self.message.lines();
+        let first = lines.next().unwrap_or_default().trim_end_matches('.');
+        let details: Vec<String> =
+            lines.take_while(|line| line.starts_with(' ')).map(String::from).collect();
+        let stop = if details.is_empty() { "." } else { ":" };
+        (format!("{first}{stop}"), details)
+    }
+
+    /// The text of the comment.
+    pub fn comment(&self, shrunk: &Shrunk) -> String {
+        let under =
+            self.flaw.map(|flaw| format!(" under the flaw {}", flaw.name)).unwrap_or_default();
+        let (message, details) = self.said();
+        let what = format!("{} does not hold{under}: {message}", self.property);
+        let with = match self.overrides {
+            [] => String::new(),
+            overrides => format!(" with {}", overrides.join(" and ")),
+        };
+        let chance = match shrunk.failing_seeds {
+            _ if shrunk.needs_no_chance() => String::from("It fails on every seed."),
+            None => String::from("Some choices are random: other seeds may pass."),
+            Some(failing) => {
+                format!(
+                    "Some choices are random: it fails on {failing} of the first {SAMPLE} seeds."
+                )
+            }
+        };
+        let size = |label: &str, size: &Size| format!("  {label} {}", size.in_a_line());
+        let (how, sizes) = match self.origin {
+            Origin::Seed(seed) => {
+                let less = match shrunk.ending {
+                    Ending::Smallest => "",
+                    Ending::BudgetSpent | Ending::Interrupted => " (not to the end)",
+                };
+                let how = format!("Shrunk{less} from seed {seed} of {}{with}:", self.from);
+                (how, vec![size("from", &shrunk.before), size("to  ", shrunk.after())])
+            }
+            Origin::Search { steps } => {
+                let how = format!(
+                    "Found by a search through all runs of {}{with}. No run fails in fewer than \
+                     {steps} steps.",
+                    self.from
+                );
+                (how, Vec::new())
+            }
+        };
+        let lines = [
+            wrapped(&what, WIDTH),
+            details,
+            wrapped(&how, WIDTH),
+            sizes,
+            wrapped(&chance, WIDTH),
+            vec![format!("  {}", self.replay)],
+        ];
+        lines.concat().iter().map(|line| format!("# {line}\n")).collect()
+    }
+}

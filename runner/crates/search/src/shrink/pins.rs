@@ -1,0 +1,117 @@
+//! Moves random choices into a schedule of decisions, so that they stay while other parts change. Most of these
+//! decisions can be removed afterwards.
+
+use std::collections::BTreeMap;
+
+use sim_core::{Duration, Time};
+use sim_yaml::Node;
+
+use sim_record::spelt_out::Cut;
+use sim_scenario::schedule_entry::{as_node, mid_step_crash};
+
+use super::draft::{Draft, length};
+use super::search::Search;
+use super::settings::{MOST_LENGTHS, without_chance};
+use super::trial::Seeds;
+
+/// The number of seeds on which a run without random choices must fail.
+pub(super) const EVERY: Seeds = Seeds::Every(32);
+
+/// Replaces triggered faults by their effects: faults with times, and decisions.
+pub(super) fn resolve_traps(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let waits = |fault: &Node| fault.get("when").is_some();
+    if !best.list("faults").iter().any(waits) {
+        return false;
+    }
+    let Some(scenario) = search.judge.load(&best) else { return false };
+    let spelt = scenario.spell_out(best.seed);
+    let mut faults = best.list("faults").to_vec();
+    faults.retain(|fault| !waits(fault));
+    faults.extend(spelt.sprung);
+    let mut schedule = best.list("schedule").to_vec();
+    schedule.extend(spelt.tampered.iter().map(|entry| as_node(entry)));
+    schedule.extend(spelt.trapped.iter().map(|(cut, lasting)| crash(cut, *lasting)));
+    let spelt = best.with_list("faults", faults).with_list("schedule", schedule);
+    search.first_of(Seeds::Own, &[spelt]).is_some()
+}
+
+/// Lets processes crash in the middle of the same steps as before, instead of steps that are drawn.
+pub(super) fn pin_crashes(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let mid_step = |fault: &Node| fault.get("mid_step").is_some();
+    if !best.list("faults").iter().any(mid_step) {
+        return false;
+    }
+    let Some(scenario) = search.judge.load(&best) else { return false };
+    let cuts = scenario.spell_out(best.seed).cuts;
+    let mut faults = best.list("faults").to_vec();
+    let mut schedule = best.list("schedule").to_vec();
+    for cut in cuts {
+        let place = faults.iter().rposition(|fault| mid_step(fault) && is_cause(fault, &cut));
+        if let Some(place) = place {
+            let fault = faults.remove(place);
+            let until = time(fault.get("until"));
+            schedule.push(crash(&cut, until.map(|until| until.since(cut.at))));
+        }
+    }
+    let pinned = best.with_list("faults", faults).with_list("schedule", schedule);
+    search.first_of(Seeds::Own, &[pinned]).is_some()
+}
+
+/// Moves all random choices into the schedule, unless the run fails on every seed without that. From here on a
+/// candidate must fail on every seed.
+pub(super) fn pin_decisions(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let mut candidates = vec![best.clone()];
+    candidates.extend(pinned(search, &best));
+    let is_pinned = search.first_of(EVERY, &candidates).is_some();
+    if is_pinned {
+        search.seeds = EVERY;
+    }
+    is_pinned
+}
+
+/// The same run without random choices: every range becomes one of its lengths, and decisions undo what that changes.
+fn pinned(search: &Search<'_>, draft: &Draft) -> Vec<Draft> {
+    let Some(scenario) = search.judge.load(draft) else { return Vec::new() };
+    let (_, recording) = scenario.record(&draft.text(), draft.seed);
+    let fixed_to = |which: usize| {
+        let fixed = without_chance(draft, which);
+        let scenario = search.judge.load(&fixed)?;
+        // Other seeds show which choices are random. A coin has the same result on half of them.
+        let mut drawn: BTreeMap<(&str, String), Vec<(&str, String)>> = BTreeMap::new();
+        for other in (0..COINS).filter(|other| *other != draft.seed) {
+            if search.is_over() {
+                return None;
+            }
+            let retraced = scenario.retrace(other, &recording).ok()?;
+            let entries = retraced.entries.into_iter();
+            drawn.extend(entries.filter_map(|entry| Some((entry.first()?.clone(), entry))));
+        }
+        let mut schedule = fixed.list("schedule").to_vec();
+        schedule.extend(drawn.values().map(|entry| as_node(entry)));
+        Some(fixed.with_list("schedule", schedule))
+    };
+    (0..MOST_LENGTHS).filter_map(fixed_to).collect()
+}
+
+/// The number of seeds that are compared: all of them rarely throw the same coin alike.
+const COINS: u64 = 8;
+
+/// Whether a fault caused this crash.
+fn is_cause(fault: &Node, cut: &Cut) -> bool {
+    let names = fault.get("crash").and_then(Node::text).unwrap_or_default();
+    let begins = time(fault.get("at")).unwrap_or(Time::MAX);
+    let ends = time(fault.get("until")).unwrap_or(Time::MAX);
+    names == cut.node && begins <= cut.at && cut.at < ends
+}
+
+/// The decision that causes this crash.
+fn crash(cut: &Cut, lasting: Option<Duration>) -> Node {
+    mid_step_crash(&cut.node, &cut.step, cut.after, lasting)
+}
+
+fn time(node: Option<&Node>) -> Option<Time> {
+    Some(Time::ZERO + length(node)?)
+}

@@ -1,0 +1,229 @@
+//! Removes requests. They are written line by line into a script, and removed there; the rest is moved to clients
+//! beside a node, whose messages use no link.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim_yaml::{Node, scalar};
+
+use sim_scenario::schedule_entry::as_node;
+
+use super::draft::{Draft, entry, path};
+use super::lists::drop_entries;
+use super::search::Search;
+use super::trial::Seeds;
+
+/// Removes all requests, or those of the script, or those of the workload.
+pub(super) fn drop_workload(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let without = |keys: &[&str]| {
+        let has_any = keys.iter().any(|key| best.has(key));
+        has_any.then(|| keys.iter().fold(best.clone(), |draft, key| draft.with(key, None)))
+    };
+    let none = [without(&["clients", "script"]), without(&["clients"]), without(&["script"])];
+    let candidates: Vec<Draft> = none.into_iter().flatten().collect();
+    search.first_of(search.seeds, &candidates).is_some()
+}
+
+/// Writes the workload into the script, where its requests can be removed one by one.
+pub(super) fn spell_out(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let Some(clients) = best.get("clients").filter(|_| !has_client_requests(&best)) else {
+        return false;
+    };
+    let Some(scenario) = search.judge.load(&best) else { return false };
+    let Some(asked) = scenario.spell_out(best.seed).asked else {
+        search.cannot_write_requests = true;
+        return false;
+    };
+    let mut script = best.list("script").to_vec();
+    script.extend(asked.into_iter().map(|asked| {
+        let at = asked.at.since(sim_core::Time::ZERO).to_string();
+        as_node(&[("at", at), ("by", asked.by), ("do", asked.what)])
+    }));
+    let mut quiet = clients.clone();
+    for key in ["rate", "think", "mix", "from", "until", "keys"] {
+        quiet.set(key, None);
+    }
+    if clients.get("rate").is_some() && clients.get("queue").is_none() {
+        quiet.set("queue", Some(scalar("false")));
+    }
+    let spelt = best.with("clients", Some(quiet)).with_list("script", script);
+    search.first_of(Seeds::Own, &[spelt]).is_some()
+}
+
+/// Removes requests, and clients that send none.
+pub(super) fn drop_requests(search: &mut Search<'_>) -> bool {
+    let dropped = drop_entries(search, "script");
+    let renumbered = renumbered(&search.best);
+    dropped | renumbered.is_some_and(|draft| search.takes(draft))
+}
+
+/// Moves requests to clients beside nodes: all beside one node, or one after another.
+pub(super) fn move_beside_nodes(search: &mut Search<'_>) -> bool {
+    let mut changed = move_lines(search, None);
+    let mut number = 0;
+    while number < search.best.list("script").len() && !search.is_over() {
+        changed |= move_lines(search, Some(number));
+        number += 1;
+    }
+    changed
+}
+
+/// Moves one line of the script, or all lines, from clients of the workload to a client beside a node.
+fn move_lines(search: &mut Search<'_>, number: Option<usize>) -> bool {
+    let best = search.best.clone();
+    let lines = best.list("script").iter().enumerate();
+    let mut moved =
+        lines.filter(|(line, _)| number.is_none_or(|number| number == *line)).map(|(_, line)| line);
+    if !moved.any(|line| line.get("by").is_some()) {
+        return false;
+    }
+    let nodes = best.nodes();
+    // Decisions about the messages of clients may prevent that.
+    search
+        .first(2 * nodes.len(), |candidate| {
+            let draft = match candidate < nodes.len() {
+                true => best.clone(),
+                false => without_decisions_about_clients(&best)?,
+            };
+            Some(beside(&draft, number, &nodes[candidate % nodes.len()]))
+        })
+        .is_some()
+}
+
+/// The same without decisions about requests and replies; `None` if there are none.
+fn without_decisions_about_clients(draft: &Draft) -> Option<Draft> {
+    let schedule = draft.list("schedule");
+    let is_about_one = |entry: &&Node| {
+        let message = entry.get("message").and_then(Node::text).unwrap_or_default();
+        [" request#", " reply#"].iter().any(|word| message.contains(word))
+    };
+    let left: Vec<Node> = schedule.iter().filter(|it| !is_about_one(it)).cloned().collect();
+    (left.len() < schedule.len()).then(|| draft.with_list("schedule", left))
+}
+
+/// Shortens operations: numbers their values, and uses a single key.
+pub(super) fn shorten_operations(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let renamed = |shorter: &mut dyn FnMut(&str, usize) -> Option<String>| {
+        let mut draft = best.clone();
+        for number in 0..best.list("script").len() {
+            let path = entry("script", number, "do");
+            let Some(text) = best.text_at(&path) else { continue };
+            let words = text.split(' ').enumerate();
+            let words =
+                words.map(|(place, word)| shorter(word, place).unwrap_or_else(|| word.into()));
+            draft = draft.with_text(&path, words.collect::<Vec<_>>().join(" "));
+        }
+        draft
+    };
+    let mut values = BTreeMap::new();
+    let counted = renamed(&mut |word, place| {
+        let is_value = place > 0 && word.parse::<u64>().is_ok();
+        let next = values.len() + 1;
+        is_value.then(|| values.entry(word.to_owned()).or_insert(next).to_string())
+    });
+    let mut key = None;
+    let one_key = renamed(&mut |word, place| {
+        let is_key =
+            place == 1 && word.parse::<u64>().is_err() && !best.nodes().contains(&word.into());
+        is_key.then(|| key.get_or_insert_with(|| word.to_owned()).clone())
+    });
+    let candidates: Vec<Draft> =
+        [one_key, counted].into_iter().filter(|shorter| shorter.text() != best.text()).collect();
+    search.first_of(search.seeds, &candidates).is_some()
+}
+
+/// Gives all requests the same operation, or at least shorter ones.
+pub(super) fn unify_operations(search: &mut Search<'_>) -> bool {
+    let tasks = |draft: &Draft| {
+        let tasks = draft.list("script").iter().filter_map(|line| line.get("do")?.text());
+        let mut tasks: Vec<String> = tasks.map(str::to_owned).collect();
+        tasks.sort_by_key(|task| (task.split(' ').count(), task.len(), task.clone()));
+        tasks.dedup();
+        tasks
+    };
+    let mut changed = false;
+    let best = search.best.clone();
+    let known = tasks(&best);
+    if known.len() > 1 {
+        let same = |number: usize| {
+            let lines = 0..best.list("script").len();
+            Some(lines.fold(best.clone(), |draft, line| {
+                draft.with_text(&entry("script", line, "do"), known[number].as_str())
+            }))
+        };
+        changed |= search.first(known.len(), same).is_some();
+    }
+    let mut line = 0;
+    while line < search.best.list("script").len() && !search.is_over() {
+        let best = search.best.clone();
+        let path = entry("script", line, "do");
+        let task = best.text_at(&path).unwrap_or_default().to_owned();
+        let words = |task: &str| task.split(' ').count();
+        let shorter: Vec<String> =
+            tasks(&best).into_iter().filter(|other| words(other) < words(&task)).collect();
+        let other = |number: usize| Some(best.with_text(&path, shorter[number].as_str()));
+        changed |= search.first(shorter.len(), other).is_some();
+        line += 1;
+    }
+    changed
+}
+
+/// Whether the script contains requests of the workload's clients.
+fn has_client_requests(draft: &Draft) -> bool {
+    draft.list("script").iter().any(|line| line.get("by").is_some())
+}
+
+/// The same with one request, or all, sent by a client beside a node.
+fn beside(draft: &Draft, number: Option<usize>, node: &str) -> Draft {
+    let mut script = draft.list("script").to_vec();
+    for (line, asked) in script.iter_mut().enumerate() {
+        if number.is_none_or(|number| number == line) && asked.get("by").is_some() {
+            *asked = in_order(asked, node);
+        }
+    }
+    without_idle_clients(&draft.with_list("script", script))
+}
+
+/// A line with its keys in the usual order.
+fn in_order(line: &Node, node: &str) -> Node {
+    let text = |key: &str| line.get(key).and_then(Node::text).unwrap_or_default().to_owned();
+    as_node(&[("at", text("at")), ("through", node.into()), ("do", text("do"))])
+}
+
+/// The same without `clients`, if none of them sends a request.
+fn without_idle_clients(draft: &Draft) -> Draft {
+    if has_client_requests(draft) {
+        return draft.clone();
+    }
+    renumbered(draft).unwrap_or_else(|| draft.with("clients", None))
+}
+
+/// The same with only those clients that send requests; `None` if there are no others. Clients beside a node are
+/// numbered after them, and so get other numbers.
+fn renumbered(draft: &Draft) -> Option<Draft> {
+    let script = draft.list("script");
+    let count = path(&["clients", "count"]);
+    let known: usize = draft.text_at(&count)?.parse().ok()?;
+    let is_scripted =
+        ["rate", "think"].iter().all(|key| draft.at(&path(&["clients", key])).is_none());
+    let texts = |key: &'static str| {
+        script.iter().filter_map(move |line| line.get(key).and_then(Node::text).map(str::to_owned))
+    };
+    let asking: BTreeSet<String> = texts("by").collect();
+    if !is_scripted || asking.len() >= known {
+        return None;
+    }
+    let beside: BTreeSet<String> = texts("through").collect();
+    let clients = (1..=known).map(|number| format!("c{number}"));
+    let clients = clients.filter(|client| asking.contains(client));
+    let all = clients.chain((1..=beside.len()).map(|number| format!("c{}", known + number)));
+    let names: BTreeMap<String, String> =
+        all.zip(1..).map(|(client, number)| (client, format!("c{number}"))).collect();
+    let draft = draft.renamed(&names);
+    Some(match asking.len() {
+        0 => draft.with("clients", None),
+        some => draft.with_text(&count, some.to_string()),
+    })
+}

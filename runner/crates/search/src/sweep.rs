@@ -1,0 +1,348 @@
+//! A sweep: one scenario on many seeds, on all cores.
+//!
+//! Threads take blocks of seeds, and one thread puts the outcomes back in order. So the result does not depend on the
+//! number of threads, or on which seed ends first. Counted outcomes are dropped, and no thread runs far ahead of the
+//! slowest, so memory does not grow with the number of seeds.
+
+use std::collections::BTreeMap;
+use std::ops::{ControlFlow, Range};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::thread;
+
+use sim_core::{Duration, Time};
+
+use sim_record::outcome::{Outcome, Verdict};
+use sim_record::run::prepared::{Notes, Prepared};
+use sim_record::run::signals;
+use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
+use sim_record::run::watch::{self, Position};
+use sim_record::summary::Summary;
+use sim_text::durations::rough;
+use sim_text::words::{listed, many};
+
+/// The settings of a sweep.
+pub struct Plan<'a> {
+    /// The seeds to run.
+    pub seeds: Range<u64>,
+    /// The number of threads.
+    pub jobs: usize,
+    /// Whether to end with the first failing seed.
+    pub fail_fast: bool,
+    /// The number of failing seeds to remember for each property.
+    pub remembered: usize,
+    /// Further data to record of each run.
+    pub notes: Notes,
+    /// Set from outside to stop the sweep.
+    pub stop: &'a AtomicBool,
+}
+
+/// The number of seeds that a thread takes at a time: few enough that threads end together, and enough that handing
+/// them over costs nothing.
+const BLOCK: u64 = 8;
+
+/// The number of blocks for each thread that may be running, or waiting for an earlier one.
+const AHEAD: usize = 32;
+
+/// How long a thread keeps outcomes to itself, and how often the caller is called while nothing new is counted.
+const TICK: Duration = Duration::from_millis(100);
+
+/// A seed that runs this long is reported.
+const LONG: Duration = Duration::from_secs(1);
+
+/// Runs every seed and adds up the outcomes; `seen` gets them in the order of the seeds.
+///
+/// Ends early when `plan.stop` is set or `seen` breaks off. The summary then covers the seeds before the first that did
+/// not run.
+pub fn sweep(
+    scenario: &dyn Prepared,
+    plan: &Plan<'_>,
+    mut seen: impl FnMut(&Summary, &Outcome) -> ControlFlow<()>,
+) -> Summary {
+    watched(scenario, plan, |summary, news| match news {
+        SweepEvent::Counted(outcome) => seen(summary, outcome),
+        SweepEvent::Waits(_) | SweepEvent::Overdue(_) => ControlFlow::Continue(()),
+    })
+}
+
+/// An event of a sweep.
+#[doc(hidden)]
+pub enum SweepEvent<'a> {
+    /// A seed was counted.
+    Counted(&'a Outcome),
+    /// No seed was counted for a while; these are running.
+    Waits(&'a [UnderWay]),
+    /// The sweep was interrupted some seconds ago, and these seeds are still running. If the caller returns, the sweep
+    /// waits for them.
+    Overdue(&'a [UnderWay]),
+}
+
+/// A seed that is running.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+pub struct UnderWay {
+    pub(crate) seed: u64,
+    /// Its real time so far.
+    pub(crate) elapsed: Duration,
+    /// The simulated time that it has reached, and its number of events.
+    pub(crate) at: Time,
+    pub(crate) events: u64,
+}
+
+/// The seeds that have been running for long, in words: `seed 3, for 24s (1.2s simulated, 3,120,000 events)`. Empty if
+/// there are none.
+#[doc(hidden)]
+pub fn taking_long(under_way: &[UnderWay]) -> String {
+    const NAMED: usize = 8;
+    let long: Vec<&UnderWay> = under_way.iter().filter(|it| it.elapsed >= LONG).collect();
+    let Some(longest) = long.first() else { return String::new() };
+    let mut seeds: Vec<String> = long.iter().map(|it| it.seed.to_string()).take(NAMED).collect();
+    if long.len() > NAMED {
+        seeds.push(format!("{} more", long.len() - NAMED));
+    }
+    let elapsed = in_seconds(longest.elapsed);
+    match &long[..] {
+        [UnderWay { at, events, .. }] => {
+            let at = rough(at.since(Time::ZERO));
+            format!("seed {}, for {elapsed} ({at} simulated, {})", seeds[0], many(*events, "event"))
+        }
+        _ => format!("seeds {}, for up to {elapsed}", listed(&seeds)),
+    }
+}
+
+/// Runs a [`sweep`] for a caller that also wants to know which seeds it waits for.
+#[doc(hidden)]
+pub fn watched(
+    scenario: &dyn Prepared,
+    plan: &Plan<'_>,
+    mut on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
+) -> Summary {
+    let mut summary = scenario.summary(plan.seeds.clone(), plan.remembered);
+    let work = Work::new(plan);
+    thread::scope(|threads| {
+        let (send, receive) = mpsc::channel();
+        for running in &work.running {
+            let (send, work) = (send.clone(), &work);
+            threads.spawn(move || {
+                let position = Arc::clone(&running.position);
+                let watch = move |at| {
+                    position.store(at);
+                    ControlFlow::Continue(())
+                };
+                watch::watched(watch, || work.run_blocks(scenario, running, &send));
+            });
+        }
+        drop(send);
+        let _over = SetOnDrop(&work.over);
+        let mut early = BTreeMap::new();
+        let mut reported = work.clock.elapsed();
+        let mut interrupted_at = None;
+        loop {
+            match receive.recv_timeout(real(TICK)) {
+                Ok(done) => drop(early.insert(done.first, done)),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return,
+            }
+            while let Some(done) = early.remove(&work.counted()) {
+                for outcome in &done.outcomes {
+                    let failed = matches!(outcome.verdict, Verdict::Violated(_));
+                    summary.add(outcome);
+                    let enough = on_event(&summary, SweepEvent::Counted(outcome)).is_break();
+                    if enough || plan.fail_fast && failed && summary.has_failed() {
+                        return;
+                    }
+                }
+                if !done.complete {
+                    return;
+                }
+                work.count(done.outcomes.len() as u64);
+                reported = work.clock.elapsed();
+            }
+            let now = work.clock.elapsed();
+            if now < reported.saturating_add(TICK) {
+                continue;
+            }
+            reported = now;
+            let under_way = work.under_way();
+            signals::waits_for(taking_long(&under_way));
+            if plan.stop.load(Ordering::Relaxed) {
+                let since = *interrupted_at.get_or_insert(now);
+                if now >= since.saturating_add(signals::GRACE) {
+                    let _ = on_event(&summary, SweepEvent::Overdue(&under_way));
+                }
+            } else if on_event(&summary, SweepEvent::Waits(&under_way)).is_break() {
+                return;
+            }
+        }
+    });
+    signals::waits_for(String::new());
+    summary
+}
+
+/// The data that the threads of a sweep share.
+struct Work<'a> {
+    plan: &'a Plan<'a>,
+    clock: Stopwatch,
+    /// The seed that each thread runs.
+    running: Vec<Running>,
+    /// The next block that no thread has taken.
+    next: AtomicU64,
+    /// The number of blocks.
+    blocks: u64,
+    /// Whether the threads must end.
+    over: AtomicBool,
+    /// The number of seeds that were counted.
+    counted: Mutex<u64>,
+    moved: Condvar,
+}
+
+/// The seed that a thread runs, and its start, in nanoseconds of the sweep's clock.
+struct Running {
+    /// [`NONE`](Self::NONE) between two seeds.
+    seed: AtomicU64,
+    since: AtomicU64,
+    position: Arc<Reached>,
+}
+
+/// The position of a run, as its thread last saw it.
+#[derive(Default)]
+struct Reached {
+    nanos: AtomicU64,
+    events: AtomicU64,
+}
+
+impl Reached {
+    fn store(&self, Position { now, events, .. }: Position) {
+        self.nanos.store(now.as_nanos(), Ordering::Relaxed);
+        self.events.store(events, Ordering::Relaxed);
+    }
+}
+
+impl Running {
+    /// No seed has this number: a half-open range cannot contain it.
+    const NONE: u64 = u64::MAX;
+}
+
+/// The outcomes of a block, or of a part of it.
+struct Done {
+    /// The position of its first seed in the sweep.
+    first: u64,
+    outcomes: Vec<Outcome>,
+    /// Whether all its seeds ran.
+    complete: bool,
+}
+
+impl<'a> Work<'a> {
+    fn new(plan: &'a Plan<'a>) -> Self {
+        let idle = |_| Running {
+            seed: AtomicU64::new(Running::NONE),
+            since: AtomicU64::new(0),
+            position: Arc::default(),
+        };
+        Self {
+            plan,
+            clock: Stopwatch::start(),
+            running: (0..plan.jobs).map(idle).collect(),
+            next: AtomicU64::new(0),
+            blocks: plan.seeds.end.saturating_sub(plan.seeds.start).div_ceil(BLOCK),
+            over: AtomicBool::new(false),
+            counted: Mutex::new(0),
+            moved: Condvar::new(),
+        }
+    }
+
+    /// The work of a thread: runs blocks until none is left.
+    fn run_blocks(&self, scenario: &dyn Prepared, running: &Running, send: &mpsc::Sender<Done>) {
+        // If this thread panics, the sweep never gets its blocks: the flag then ends the other threads.
+        let stops_others = SetOnDrop(&self.over);
+        let mut worker = scenario.worker_noting(self.plan.notes);
+        'blocks: loop {
+            let block = self.next.fetch_add(1, Ordering::Relaxed);
+            if block >= self.blocks {
+                break;
+            }
+            self.wait_for_the_slowest(block);
+            let seeds = self.seeds(block);
+            let (end, mut first) = (seeds.end, block * BLOCK);
+            let mut outcomes = Vec::new();
+            let mut now = self.clock.elapsed();
+            let mut sent = now;
+            for seed in seeds {
+                if !self.goes_on() {
+                    let _ = send.send(Done { first, outcomes, complete: false });
+                    break 'blocks;
+                }
+                running.since.store(now.as_nanos(), Ordering::Relaxed);
+                running.seed.store(seed, Ordering::Relaxed);
+                outcomes.push(worker.run(seed));
+                running.seed.store(Running::NONE, Ordering::Relaxed);
+                // Outcomes of long runs do not wait for the rest of the block.
+                now = self.clock.elapsed();
+                if seed + 1 == end || now >= sent.saturating_add(TICK) {
+                    let count = outcomes.len() as u64;
+                    let outcomes = std::mem::take(&mut outcomes);
+                    if send.send(Done { first, outcomes, complete: true }).is_err() {
+                        break 'blocks;
+                    }
+                    (first, sent) = (first + count, now);
+                }
+            }
+        }
+        std::mem::forget(stops_others);
+    }
+
+    fn goes_on(&self) -> bool {
+        !self.plan.stop.load(Ordering::Relaxed) && !self.over.load(Ordering::Relaxed)
+    }
+
+    /// The running seeds, the longest first.
+    fn under_way(&self) -> Vec<UnderWay> {
+        let now = self.clock.elapsed().as_nanos();
+        let under_way = |running: &Running| {
+            let since = running.since.load(Ordering::Relaxed);
+            let seed = running.seed.load(Ordering::Relaxed);
+            let elapsed = Duration::from_nanos(now.saturating_sub(since));
+            let at = Time::from_nanos(running.position.nanos.load(Ordering::Relaxed));
+            let events = running.position.events.load(Ordering::Relaxed);
+            (seed != Running::NONE).then_some(UnderWay { seed, elapsed, at, events })
+        };
+        let mut seeds: Vec<UnderWay> = self.running.iter().filter_map(under_way).collect();
+        seeds.sort_by_key(|it| (std::cmp::Reverse(it.elapsed), it.seed));
+        seeds
+    }
+
+    fn seeds(&self, block: u64) -> Range<u64> {
+        let from = self.plan.seeds.start + block * BLOCK;
+        from..from.saturating_add(BLOCK).min(self.plan.seeds.end)
+    }
+
+    /// Makes a thread wait that is far ahead, because outcomes that wait for an earlier one take memory.
+    fn wait_for_the_slowest(&self, block: u64) {
+        let ahead = (self.plan.jobs * AHEAD) as u64;
+        let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);
+        while block >= *counted / BLOCK + ahead && self.goes_on() {
+            // Setting a flag does not wake this thread, so it checks the flags regularly.
+            let woken = self.moved.wait_timeout(counted, real(Duration::from_millis(50)));
+            counted = woken.unwrap_or_else(PoisonError::into_inner).0;
+        }
+    }
+
+    fn counted(&self) -> u64 {
+        *self.counted.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn count(&self, seeds: u64) {
+        *self.counted.lock().unwrap_or_else(PoisonError::into_inner) += seeds;
+        self.moved.notify_all();
+    }
+}
+
+/// Sets a flag when it is dropped, also by a panic.
+struct SetOnDrop<'a>(&'a AtomicBool);
+
+impl Drop for SetOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.store(true, Ordering::Relaxed);
+    }
+}

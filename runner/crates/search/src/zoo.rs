@@ -1,0 +1,321 @@
+//! The zoo searches for each known flaw several times, from different seeds, and runs the correct version on the same
+//! seeds. So it measures how much a passing sweep is worth.
+//!
+//! A search runs on one thread and does not depend on any other, so the results do not depend on the number of threads.
+
+mod replies;
+mod search;
+mod strategy;
+
+use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
+use std::sync::{Mutex, MutexGuard};
+
+use anyhow::{Context as _, bail};
+use sim_core::subject::Flaw;
+
+use crate::progress::Tally;
+use crate::threads::in_parallel;
+use sim_record::run::catalogue::{Catalogue, Entry};
+use sim_record::run::prepared::Prepared;
+use sim_scenario::{ScenarioErrors, Source};
+use sim_text::{paths, suggest};
+
+pub use replies::{Swapped, Swaps, swap, swaps};
+pub use search::{Found, Search};
+pub use strategy::Strategy;
+
+/// The number of searches, and their limits.
+pub struct ZooOptions<'a> {
+    /// The searches for each flaw with its own scenario.
+    pub searches: u64,
+    /// The searches for each flaw with a swarm, by each strategy.
+    pub swarm_searches: u64,
+    /// The most seeds of a search with the flaw's own scenario.
+    pub most: u64,
+    /// The most seeds of a search with a swarm.
+    pub swarm_most: u64,
+    /// The number of threads.
+    pub jobs: usize,
+    /// Set from outside to stop early.
+    pub stop: &'a AtomicBool,
+    /// Whether to show no progress.
+    pub is_quiet: bool,
+}
+
+/// A flaw, and the scenarios that search for it.
+pub struct Target {
+    pub(crate) flaw: &'static Flaw,
+    flawed: Box<dyn Prepared>,
+    correct: Box<dyn Prepared>,
+    /// Its swarm, for each strategy; empty if no swarm has what the flaw needs.
+    swarms: Vec<(Strategy, Box<dyn Prepared>)>,
+}
+
+/// The results of all searches for a flaw.
+pub struct FlawResult {
+    pub flaw: &'static Flaw,
+    /// The searches with its own scenario.
+    pub hunts: Vec<Search>,
+    /// The searches with its swarm, if it has one and they were requested.
+    pub swarms: Vec<(Strategy, Search)>,
+}
+
+/// The flaws of these names or of these protocols, or all flaws, each with its scenarios.
+pub fn targets(
+    catalogue: &Catalogue,
+    names: &[String],
+    folder: &Path,
+) -> anyhow::Result<Vec<Target>> {
+    let all = catalogue.entries();
+    let all = all.flat_map(|entry| entry.flaws().iter().map(move |flaw| (entry.name(), flaw)));
+    let all: Vec<(&'static str, &'static Flaw)> = all.collect();
+    let protocols = catalogue.entries().map(Entry::name);
+    let known: Vec<&str> = all.iter().map(|(_, flaw)| flaw.name).chain(protocols).collect();
+    if let Some(name) = names.iter().find(|name| !known.contains(&name.as_str())) {
+        bail!(
+            "there is no flaw `{name}`: {}",
+            suggest::did_you_mean(name, known.iter().copied(), "The flaws are")
+        );
+    }
+    let is_wanted = |(protocol, flaw): &(&str, &Flaw)| {
+        names.is_empty() || names.iter().any(|name| name == flaw.name || name == protocol)
+    };
+    let wanted = all.into_iter().filter(is_wanted);
+    wanted.map(|(_, flaw)| Target::new(catalogue, flaw, folder)).collect()
+}
+
+impl Target {
+    fn new(catalogue: &Catalogue, flaw: &'static Flaw, folder: &Path) -> anyhow::Result<Self> {
+        let prepare = |path: &Path, overrides: &[String]| -> Result<_, ScenarioErrors> {
+            let source = catalogue.read(path)?.with_overrides(overrides)?;
+            catalogue.prepare(&source)
+        };
+        let hunted_in = path_of(folder, flaw.scenario);
+        if !Source::exists(&hunted_in, catalogue.scenarios()) {
+            bail!(
+                "the scenario of the flaw {} is missing: {}. Name its folder with --scenarios DIR",
+                flaw.name,
+                paths::shown(&hunted_in)
+            );
+        }
+        let flawed = format!("config.flaw={}", flaw.name);
+        let about = || format!("cannot search for the flaw {}", flaw.name);
+        let swarms = flaw.swarm.iter().flat_map(|swarm| {
+            let (path, flawed) = (path_of(folder, swarm), &flawed);
+            Strategy::ALL.map(|strategy| {
+                let overrides = strategy.overrides().map(String::from);
+                let overrides: Vec<String> =
+                    overrides.into_iter().chain([flawed.clone()]).collect();
+                Ok((strategy, prepare(&path, &overrides).with_context(about)?))
+            })
+        });
+        let target = Self {
+            flaw,
+            flawed: prepare(&hunted_in, std::slice::from_ref(&flawed)).with_context(about)?,
+            correct: prepare(&hunted_in, &[]).with_context(about)?,
+            swarms: swarms.collect::<anyhow::Result<_>>()?,
+        };
+        let judged = target.flawed.expectations();
+        let is_judged = judged.always.contains(&flaw.breaks)
+            || judged.eventually.iter().any(|(goal, _)| *goal == flaw.breaks)
+            || sim_core::check::builtin::NO_PANIC == flaw.breaks;
+        if !is_judged {
+            bail!(
+                "the flaw {} breaks {}, which {} does not check",
+                flaw.name,
+                flaw.breaks,
+                flaw.scenario
+            );
+        }
+        Ok(target)
+    }
+}
+
+/// The path of a scenario in this folder.
+fn path_of(folder: &Path, name: &str) -> PathBuf {
+    folder.join(format!("{name}.yaml"))
+}
+
+/// A search: the index of its flaw, its strategy (`None` for the flaw's own scenario), and its number.
+type Task = (usize, Option<Strategy>, u64);
+
+/// The searches for all flaws, and their results so far.
+pub struct Hunt<'a> {
+    targets: &'a [Target],
+    options: &'a ZooOptions<'a>,
+    tasks: Vec<Task>,
+    done: Mutex<Vec<(Task, Search)>>,
+    progress: Mutex<Tally>,
+}
+
+impl<'a> Hunt<'a> {
+    pub fn new(targets: &'a [Target], options: &'a ZooOptions<'a>) -> Self {
+        let tasks = targets.iter().enumerate().flat_map(|(place, target)| {
+            let own = (0..options.searches).map(move |nth| (place, None, nth));
+            let swarms = target.swarms.iter().flat_map(move |(strategy, _)| {
+                (0..options.swarm_searches).map(move |nth| (place, Some(*strategy), nth))
+            });
+            own.chain(swarms)
+        });
+        let tasks: Vec<Task> = tasks.collect();
+        let progress = Tally::new("attempt", tasks.len() as u64, options.is_quiet);
+        Self { targets, options, tasks, done: Mutex::default(), progress: Mutex::new(progress) }
+    }
+
+    /// Searches for every flaw. A search that was stopped has no result.
+    pub fn run(&self) {
+        let search = |number: usize| {
+            let task @ (place, strategy, nth) = self.tasks[number];
+            let target = &self.targets[place];
+            let search = target.search(strategy, nth, self.options)?;
+            locked(&self.progress).seen(target.flaw.name);
+            locked(&self.done).push((task, search));
+            Some(())
+        };
+        in_parallel(self.options.jobs, self.tasks.len(), || search, |()| false);
+    }
+
+    /// The results so far, in the order of the flaws; without those for which no search has ended.
+    pub fn results(&self) -> Vec<FlawResult> {
+        locked(&self.progress).over();
+        let mut done = locked(&self.done).clone();
+        done.sort_by_key(|&(task, _)| task);
+        let mut results: Vec<FlawResult> = self.targets.iter().map(FlawResult::nothing).collect();
+        for ((place, strategy, _), search) in done {
+            let results = &mut results[place];
+            match strategy {
+                Some(strategy) => results.swarms.push((strategy, search)),
+                None => results.hunts.push(search),
+            }
+        }
+        results.retain(|result| !result.hunts.is_empty());
+        results
+    }
+}
+
+fn locked<T>(value: &Mutex<T>) -> MutexGuard<'_, T> {
+    value.lock().expect("no thread panics with the lock")
+}
+
+impl Target {
+    /// One search, on seeds of its own. `None` if it was stopped.
+    fn search(
+        &self,
+        strategy: Option<Strategy>,
+        nth: u64,
+        options: &ZooOptions<'_>,
+    ) -> Option<Search> {
+        let swarm = self.swarms.iter().find(|(known, _)| Some(*known) == strategy);
+        let (flawed, correct, most) = match swarm {
+            Some((_, swarm)) => (swarm, None, options.swarm_most),
+            None => (&self.flawed, Some(&*self.correct), options.most),
+        };
+        let from = nth * APART;
+        search::search(&**flawed, correct, self.flaw.trigger, from..from + most, options.stop)
+    }
+}
+
+/// The distance between the first seeds of two searches.
+const APART: u64 = 1_000_000;
+
+impl FlawResult {
+    fn nothing(target: &Target) -> Self {
+        Self { flaw: target.flaw, hunts: Vec::new(), swarms: Vec::new() }
+    }
+
+    /// The violations that its own scenario found.
+    pub fn finds(&self) -> impl Iterator<Item = &Found> {
+        self.hunts.iter().filter_map(|search| search.found.as_ref())
+    }
+
+    /// The number of searches whose first violation is the property that the flaw names.
+    pub fn as_named(&self) -> usize {
+        self.finds().filter(|found| found.property == self.flaw.breaks).count()
+    }
+
+    /// The number of seeds on which the correct version reached the line that the flaw breaks, and the number of all
+    /// seeds.
+    pub fn triggered(&self) -> (u64, u64) {
+        let sum = |of: fn(&Search) -> u64| self.hunts.iter().map(of).sum();
+        (sum(|search| search.triggered), sum(|search| search.seeds))
+    }
+
+    /// Every result that is not as expected.
+    pub fn wrong(&self) -> Vec<String> {
+        let Flaw { name, breaks, or_breaks, trigger, scenario, .. } = self.flaw;
+        let mut wrong = Vec::new();
+        for search in &self.hunts {
+            let from = search.from;
+            match &search.found {
+                None => wrong.push(format!(
+                    "{name} was not found by {scenario} in the {} seeds from {from} on",
+                    search.seeds
+                )),
+                Some(Found { property, seed, .. })
+                    if property != breaks && !or_breaks.contains(property) =>
+                {
+                    wrong.push(format!(
+                        "{name} broke {property} first, at seed {seed} of {scenario}, not {breaks}"
+                    ));
+                }
+                Some(_) => {}
+            }
+            if let Some((seed, property)) = search.innocent_failed {
+                wrong.push(format!("without {name}, seed {seed} of {scenario} breaks {property}"));
+            }
+        }
+        let found = self.finds().count();
+        if found > 0 && self.as_named() == 0 {
+            wrong.push(format!("{name} broke {breaks} first in none of {found} searches"));
+        }
+        let (triggered, seeds) = self.triggered();
+        if triggered < found as u64 {
+            wrong.push(format!(
+                "without {name}, {trigger} was reached in {triggered} of {seeds} seeds of {scenario}, \
+                 and the flaw was found in {found}"
+            ));
+        }
+        wrong
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FLAW: Flaw = Flaw {
+        name: "f",
+        about: "",
+        breaks: "named",
+        or_breaks: &["also"],
+        trigger: "t",
+        scenario: "s",
+        swarm: None,
+    };
+
+    fn found(property: &'static str, triggered: u64) -> Search {
+        let found = Some(Found { seed: 3, property });
+        let (seeds, simulated_ns, events, innocent_failed) = (4, 0, 0, None);
+        Search { from: 0, seeds, simulated_ns, events, found, triggered, innocent_failed }
+    }
+
+    fn wrong(hunts: Vec<Search>) -> String {
+        FlawResult { flaw: &FLAW, hunts, swarms: Vec::new() }.wrong().join("; ")
+    }
+
+    #[test]
+    fn whatever_is_not_as_it_should_be_is_said() {
+        assert_eq!(wrong(vec![found("named", 1), found("also", 1)]), "");
+        let none = "f broke named first in none of 1 searches";
+        assert_eq!(wrong(vec![found("also", 1)]), none);
+        let other = wrong(vec![found("named", 1), found("other", 1)]);
+        assert_eq!(other, "f broke other first, at seed 3 of s, not named");
+        let vacuous = "without f, t was reached in 1 of 8 seeds of s, and the flaw was found in 2";
+        assert_eq!(wrong(vec![found("named", 1), found("named", 0)]), vacuous);
+        let innocent = Search { innocent_failed: Some((2, "named")), ..found("named", 1) };
+        assert_eq!(wrong(vec![innocent]), "without f, seed 2 of s breaks named");
+        let missed = Search { found: None, ..found("named", 1) };
+        assert_eq!(wrong(vec![missed]), "f was not found by s in the 4 seeds from 0 on");
+    }
+}

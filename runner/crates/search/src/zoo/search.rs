@@ -1,0 +1,100 @@
+//! One search: runs seed after seed, until one violates a property.
+
+use std::ops::Range;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use sim_core::{Duration, Time};
+
+use sim_record::outcome::{Outcome, Verdict};
+use sim_record::run::prepared::Prepared;
+
+/// The result of one search.
+#[derive(Clone, Debug)]
+pub struct Search {
+    /// Its first seed.
+    pub from: u64,
+    /// The number of seeds that ran, including the one that failed.
+    pub seeds: u64,
+    /// The simulated time of all runs, in nanoseconds.
+    pub simulated_ns: u128,
+    /// The events of all runs.
+    pub events: u64,
+    /// The violation, if there was one.
+    pub found: Option<Found>,
+    /// The number of these seeds on which the correct version reached the line that the flaw breaks.
+    pub triggered: u64,
+    /// The first of these seeds that fails without the flaw, and the property that it violates.
+    pub innocent_failed: Option<(u64, &'static str)>,
+}
+
+/// The violation that ended a search.
+#[derive(Clone, Debug)]
+pub struct Found {
+    /// The seed that failed.
+    pub seed: u64,
+    /// The property that it violated first.
+    pub property: &'static str,
+}
+
+/// Runs a search, and the correct version on the same seeds, if it is given.
+pub(super) fn search(
+    flawed: &dyn Prepared,
+    correct: Option<&dyn Prepared>,
+    trigger: &str,
+    seeds: Range<u64>,
+    stop: &AtomicBool,
+) -> Option<Search> {
+    let messages = flawed.expectations().words.messages;
+    let kind = messages.iter().position(|message| *message == trigger);
+    let is_triggered = |outcome: &Outcome| {
+        let counters = &outcome.counters;
+        let sent = kind.and_then(|kind| counters.kinds.get(kind)).copied().unwrap_or(0);
+        sent > 0 || counters.reached.iter().any(|(point, _)| *point == trigger)
+    };
+    let mut search = Search {
+        from: seeds.start,
+        seeds: 0,
+        simulated_ns: 0,
+        events: 0,
+        found: None,
+        triggered: 0,
+        innocent_failed: None,
+    };
+    let (mut flawed, mut correct) = (flawed.worker(), correct.map(Prepared::worker));
+    for seed in seeds {
+        if stop.load(Ordering::Relaxed) {
+            return None;
+        }
+        let outcome = flawed.run(seed);
+        search.seeds += 1;
+        search.simulated_ns += u128::from(outcome.ended.since(Time::ZERO).as_nanos());
+        search.events += outcome.counters.events;
+        if let Some(correct) = &mut correct {
+            let outcome = correct.run(seed);
+            search.triggered += u64::from(is_triggered(&outcome));
+            let failed = broken(&outcome).map(|property| (seed, property));
+            search.innocent_failed = search.innocent_failed.or(failed);
+        }
+        if let Verdict::Violated(violation) = &outcome.verdict {
+            search.found = Some(Found { seed, property: violation.property });
+            break;
+        }
+    }
+    Some(search)
+}
+
+/// The property that a run violates or leaves undecided.
+const fn broken(outcome: &Outcome) -> Option<&'static str> {
+    match &outcome.verdict {
+        Verdict::Passed => None,
+        Verdict::Violated(violation) => Some(violation.property),
+        Verdict::Inconclusive { property, .. } => Some(property),
+    }
+}
+
+impl Search {
+    /// The simulated time of all runs, as a duration.
+    pub fn simulated(&self) -> Duration {
+        Duration::from_nanos(u64::try_from(self.simulated_ns).unwrap_or(u64::MAX))
+    }
+}

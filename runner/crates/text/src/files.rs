@@ -1,0 +1,179 @@
+//! The one way in which files are written: a text goes to a temporary file, which is then renamed. So a file is whole, or
+//! still the one that it was, however the process ends.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io::{self, BufWriter, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+
+use anyhow::Context as _;
+use tempfile::NamedTempFile;
+
+use super::paths;
+
+/// Checks, before there is a file, that it can be written.
+pub fn find_room_for(path: &Path) -> anyhow::Result<()> {
+    if path.is_dir() {
+        anyhow::bail!("{} is a folder: name a file in it", path.display());
+    }
+    if is_device(path) {
+        return Ok(());
+    }
+    find_room(path.parent().unwrap_or_else(|| Path::new(".")), "")
+}
+
+/// Checks that files can be written to the folder of `--out`, which need not exist yet.
+pub fn find_room_in(folder: &Path) -> anyhow::Result<()> {
+    find_room(folder, "; choose another with --out DIR")
+}
+
+fn find_room(folder: &Path, remedy: &str) -> anyhow::Result<()> {
+    let exists = |at: &&Path| fs::symlink_metadata(at).is_ok();
+    let there = folder.ancestors().find(exists).unwrap_or_else(|| Path::new("."));
+    let wrong = || format!("cannot write results to {}", folder.display());
+    if !there.is_dir() {
+        let why = anyhow::anyhow!("{} is not a folder{remedy}", there.display());
+        return Err(why.context(wrong()));
+    }
+    // This one has no name, so nothing can be left of it.
+    let try_it = || tempfile::tempfile_in(there)?.write_all(b"\n");
+    try_it().with_context(|| format!("{}: cannot create a file in {}", wrong(), there.display()))
+}
+
+/// Writes a text to a file, which is complete or not there.
+pub fn place_text(path: &Path, text: &str) -> anyhow::Result<()> {
+    place_with(path, |file| file.write_all(text.as_bytes()))
+        .with_context(|| format!("cannot write {}", path.display()))
+}
+
+/// The same for any content, given a function that writes it.
+pub fn place_with(
+    path: &Path,
+    write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<()> {
+    if is_device(path) {
+        let mut file = BufWriter::new(File::options().write(true).open(path)?);
+        write(&mut file)?;
+        return file.flush();
+    }
+    // A link stays, and the file that it names is replaced.
+    let path = fs::canonicalize(path).unwrap_or_else(|_| path.into());
+    let folder = paths::folder_of(&path);
+    fs::create_dir_all(folder)?;
+    remove_abandoned(folder)?;
+    let mut file = temporary(folder)?;
+    let unfinished = file.path().to_owned();
+    being_written(|files| files.insert(unfinished.clone()));
+    let place = || {
+        let mut buffer = BufWriter::new(&mut file);
+        write(&mut buffer)?;
+        buffer.flush()
+    };
+    let written = place().and_then(|()| file.persist(&path).map_err(|error| error.error));
+    being_written(|files| files.remove(&unfinished));
+    written.map(drop)
+}
+
+/// Whether a path names something that takes a text and is no file: `/dev/stdout`, or a pipe.
+fn is_device(path: &Path) -> bool {
+    fs::metadata(path).is_ok_and(|there| !there.is_file() && !there.is_dir())
+}
+
+/// A file that is deleted when it is dropped, unless it is moved to its place. It is locked until then: so an unlocked
+/// one was left by a process that was killed.
+fn temporary(folder: &Path) -> io::Result<NamedTempFile> {
+    let mut builder = tempfile::Builder::new();
+    builder.prefix(UNFINISHED.0).suffix(UNFINISHED.1);
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::PermissionsExt as _;
+        // The usual permissions, which the umask narrows; by default only the user could read the file.
+        builder.permissions(fs::Permissions::from_mode(0o666));
+    }
+    loop {
+        let file = builder.tempfile_in(folder)?;
+        // Where files cannot be locked, nothing is taken for abandoned.
+        let _ = file.as_file().lock();
+        // Another process may have removed it before it was locked.
+        if file.path().exists() {
+            return Ok(file);
+        }
+    }
+}
+
+/// Beginning and end of the name of an incomplete file.
+const UNFINISHED: (&str, &str) = (".sim-", ".tmp");
+
+/// Removes the incomplete files that killed processes left in a folder.
+pub fn remove_abandoned(folder: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        let name = entry.file_name();
+        let is_unfinished =
+            |name: &str| name.starts_with(UNFINISHED.0) && name.ends_with(UNFINISHED.1);
+        if !name.to_str().is_some_and(is_unfinished) {
+            continue;
+        }
+        // It may be gone already, or in use.
+        if let Ok(file) = File::open(entry.path())
+            && file.try_lock().is_ok()
+        {
+            let _ = fs::remove_file(entry.path());
+        }
+    }
+    Ok(())
+}
+
+/// The temporary files that this process is writing.
+static BEING_WRITTEN: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+
+fn being_written(change: impl FnOnce(&mut BTreeSet<PathBuf>) -> bool) {
+    change(&mut BEING_WRITTEN.lock().unwrap_or_else(PoisonError::into_inner));
+}
+
+/// Removes the files that this process is writing, because it ends now.
+pub fn remove_unfinished() {
+    let files = BEING_WRITTEN.lock().unwrap_or_else(PoisonError::into_inner);
+    files.iter().for_each(|file| drop(fs::remove_file(file)));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn files_are_placed_whole_and_folders_made() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("a/b/c.json");
+        place_text(&path, "a longer one\n").unwrap();
+        place_text(&path, "short\n").unwrap();
+        assert_eq!(fs::read_to_string(&path).unwrap(), "short\n");
+        let files = fs::read_dir(path.parent().unwrap()).unwrap().count();
+        assert_eq!(files, 1, "nothing is left beside it");
+    }
+
+    #[test]
+    fn what_a_killed_process_left_is_removed_and_what_another_one_writes_is_not() {
+        let folder = tempfile::tempdir().unwrap();
+        let abandoned = folder.path().join(".sim-Abc123.tmp");
+        fs::write(&abandoned, "{ \"schema\": 1, \"bui").unwrap();
+        let in_use = temporary(folder.path()).unwrap();
+        place_text(&folder.path().join("a.json"), "{}\n").unwrap();
+        assert!(!abandoned.exists() && in_use.path().exists());
+    }
+
+    #[test]
+    #[cfg(unix)]
+    fn a_link_and_a_device_stay() {
+        let folder = tempfile::tempdir().unwrap();
+        let [file, link] = ["file", "link"].map(|name| folder.path().join(name));
+        fs::write(&file, "old").unwrap();
+        std::os::unix::fs::symlink(&file, &link).unwrap();
+        place_text(&link, "new").unwrap();
+        assert!(link.is_symlink());
+        assert_eq!(fs::read_to_string(&file).unwrap(), "new");
+        place_text(Path::new("/dev/null"), "nothing").unwrap();
+        assert!(is_device(Path::new("/dev/null")));
+    }
+}

@@ -1,0 +1,72 @@
+//! Text in columns.
+
+use anstyle::Style;
+
+/// A piece of text that is all of one style.
+#[derive(Clone, Default, Debug)]
+pub struct Cell {
+    text: String,
+    style: Style,
+    least: usize,
+}
+
+impl Cell {
+    /// A text in a style.
+    pub fn styled(text: impl Into<String>, style: Style) -> Self {
+        Self { text: text.into(), style, least: 0 }
+    }
+
+    /// Makes the column at least this wide, even if all of its cells are narrower.
+    pub fn at_least(self, least: usize) -> Self {
+        Self { least, ..self }
+    }
+
+    fn width(&self) -> usize {
+        self.text.chars().count()
+    }
+}
+
+impl<T: Into<String>> From<T> for Cell {
+    fn from(text: T) -> Self {
+        Self::styled(text, Style::new())
+    }
+}
+
+/// The rows, one line each: every column as wide as its widest cell, two spaces between.
+pub fn aligned<R: AsRef<[Cell]>>(rows: &[R]) -> Vec<String> {
+    let mut widths: Vec<usize> = Vec::new();
+    for row in rows.iter().map(AsRef::as_ref) {
+        widths.resize(widths.len().max(row.len()), 0);
+        for (cell, width) in row.iter().zip(&mut widths) {
+            *width = cell.width().max(cell.least).max(*width);
+        }
+    }
+    rows.iter().map(|row| line(row.as_ref(), &widths)).collect()
+}
+
+fn line(row: &[Cell], widths: &[usize]) -> String {
+    let mut line = String::new();
+    let mut gap = 0;
+    for (cell, width) in row.iter().zip(widths) {
+        if !cell.text.is_empty() {
+            line.push_str(&" ".repeat(gap));
+            gap = 0;
+            let style = cell.style;
+            line.push_str(&format!("{style}{}{style:#}", cell.text));
+        }
+        gap += width - cell.width() + 2;
+    }
+    line
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn columns_never_move_and_lines_end_without_blanks() {
+        let rows =
+            [["a", "long", "x"], ["bcd", "", "y"], ["", "z", ""]].map(|row| row.map(Cell::from));
+        assert_eq!(aligned(&rows), ["a    long  x", "bcd        y", "     z"]);
+    }
+}

@@ -1,0 +1,162 @@
+//! Numbers and sentences for people.
+
+use sim_core::chance::Chance;
+
+/// The width of texts for people, in columns.
+pub const WIDTH: usize = 80;
+
+/// A number in groups of three: `10,000`.
+pub fn grouped(number: u64) -> String {
+    let digits = number.to_string();
+    let mut grouped = String::new();
+    for (position, digit) in digits.chars().enumerate() {
+        if position > 0 && (digits.len() - position).is_multiple_of(3) {
+            grouped.push(',');
+        }
+        grouped.push(digit);
+    }
+    grouped
+}
+
+/// A count with its noun: `1 run`, `10,000 runs`.
+pub fn many(number: u64, of: &str) -> String {
+    format!("{} {of}{}", grouped(number), if number == 1 { "" } else { "s" })
+}
+
+/// A probability in percent, to a tenth; smaller ones in parts per million.
+pub fn share(chance: Chance) -> String {
+    match chance.ppm() {
+        ppm if ppm < 1_000 || ppm.is_multiple_of(10_000) => chance.to_string(),
+        ppm => format!("{}.{}%", ppm / 10_000, ppm % 10_000 / 1_000),
+    }
+}
+
+/// A fingerprint in hexadecimal, with all of its digits.
+pub fn hex(fingerprint: u64) -> String {
+    format!("{fingerprint:016x}")
+}
+
+/// Breaks a text between words into lines of at most `width` columns. Existing line breaks stay, and the rest of a line
+/// keeps its indentation.
+pub fn wrapped(text: &str, width: usize) -> Vec<String> {
+    let mut lines = Vec::new();
+    for line in text.lines() {
+        let indent: String = line.chars().take_while(|c| *c == ' ').collect();
+        let mut current = indent.clone();
+        let mut is_new = true;
+        for word in line.split_whitespace() {
+            let room = current.chars().count() + usize::from(!is_new) + word.chars().count();
+            if !is_new && room > width {
+                lines.push(std::mem::replace(&mut current, indent.clone()));
+                is_new = true;
+            }
+            if !is_new {
+                current.push(' ');
+            }
+            current.push_str(word);
+            is_new = false;
+        }
+        lines.push(current.trim_end().into());
+    }
+    lines
+}
+
+/// Names in rows of at most `width` columns, two blanks between.
+pub fn in_rows(names: &[String], width: usize) -> Vec<String> {
+    let mut rows: Vec<String> = Vec::new();
+    for name in names {
+        match rows.last_mut() {
+            Some(row) if row.chars().count() + 2 + name.chars().count() <= width => {
+                row.push_str("  ");
+                row.push_str(name);
+            }
+            _ => rows.push(name.clone()),
+        }
+    }
+    rows
+}
+
+/// The beginning of a text, at most this many columns.
+pub fn clipped(text: &str, width: usize) -> String {
+    if text.chars().count() <= width {
+        return text.into();
+    }
+    let kept: String = text.chars().take(width.saturating_sub(1)).collect();
+    format!("{}…", kept.trim_end())
+}
+
+/// A text with users' values in it, which may have thousands of letters: each long word is cut, and then the whole.
+pub fn readable(text: &str) -> String {
+    const LONGEST_WORD: usize = 60;
+    const LONGEST: usize = 1_000;
+    let words: Vec<String> = text.split(' ').map(|word| clipped(word, LONGEST_WORD)).collect();
+    clipped(&words.join(" "), LONGEST)
+}
+
+/// The first sentence of a text, on one line.
+pub fn first_sentence(text: &str) -> String {
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let end = text
+        .match_indices(['.', '!', '?'])
+        .map(|(at, mark)| at + mark.len())
+        .find(|&end| text[end..].is_empty() || text[end..].starts_with(' '));
+    text[..end.unwrap_or(text.len())].into()
+}
+
+/// Words as a sentence lists them: `a, b and c`.
+pub fn listed(words: &[impl AsRef<str>]) -> String {
+    match words {
+        [] => String::new(),
+        [only] => only.as_ref().into(),
+        [first @ .., last] => {
+            let first: Vec<&str> = first.iter().map(AsRef::as_ref).collect();
+            format!("{} and {}", first.join(", "), last.as_ref())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_are_grouped() {
+        assert_eq!([0, 999, 1_000, 1_234_567].map(grouped), ["0", "999", "1,000", "1,234,567"]);
+        assert_eq!(many(1, "seed"), "1 seed");
+        assert_eq!(many(2_000, "seed"), "2,000 seeds");
+    }
+
+    #[test]
+    fn lines_are_broken_between_words() {
+        assert_eq!(wrapped("one two three", 8), ["one two", "three"]);
+        assert_eq!(wrapped("  ab cd ef\n\ng", 7), ["  ab cd", "  ef", "", "g"]);
+        assert_eq!(wrapped("unbreakable", 4), ["unbreakable"]);
+    }
+
+    #[test]
+    fn names_stand_in_rows() {
+        let names = ["ab", "cd", "ef", "unbreakable"].map(String::from);
+        assert_eq!(in_rows(&names, 6), ["ab  cd", "ef", "unbreakable"]);
+    }
+
+    #[test]
+    fn a_value_of_thousands_of_letters_does_not_hide_the_rest() {
+        let long = "x".repeat(10_000);
+        let text = readable(&format!("it read {long} and not 7"));
+        assert!(text.starts_with("it read xxx") && text.ends_with("xxx… and not 7"), "{text}");
+        assert!(text.chars().count() < 100);
+        assert!(readable(&"ab ".repeat(10_000)).chars().count() <= 1_000);
+    }
+
+    #[test]
+    fn a_sentence_ends_where_a_space_follows() {
+        assert_eq!(first_sentence(" A 1.5 s\n pause. Then"), "A 1.5 s pause.");
+        assert_eq!(first_sentence("no end"), "no end");
+    }
+
+    #[test]
+    fn lists_end_with_and() {
+        assert_eq!(listed(&["a"]), "a");
+        assert_eq!(listed(&["a", "b", "c"]), "a, b and c");
+    }
+}

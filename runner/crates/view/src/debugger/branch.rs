@@ -1,0 +1,67 @@
+//! Changed decisions: how they are typed. And how a changed run is written to a scenario.
+
+use std::path::Path;
+
+use sim_core::Duration;
+use sim_core::schedule::{Chosen, ChosenFate};
+
+use super::model::Session;
+use sim_record::variation::Decision;
+use sim_text::{files, paths};
+
+/// The values that can be typed for a decision.
+pub(super) fn hint(decision: &Decision) -> String {
+    match &decision.chosen {
+        Chosen::Message { .. } => String::from("drop, or a delay such as 5ms"),
+        Chosen::Choice { .. } => format!("a number below {}", decision.of),
+        _ => String::from("a length such as 5ms"),
+    }
+}
+
+/// A decision with the value that the user typed.
+///
+/// # Errors
+/// Names the possible values.
+pub(super) fn parse(decision: &Decision, typed: &str) -> Result<Chosen, String> {
+    let typed = typed.trim();
+    let length = || typed.parse::<Duration>().map_err(|_| format!("write {}", hint(decision)));
+    Ok(match &decision.chosen {
+        Chosen::Message { sent, nth, .. } => {
+            let fate = match typed {
+                "drop" => ChosenFate::Lost,
+                _ => ChosenFate::Arrives { after: Some(length()?), copy: None },
+            };
+            Chosen::Message { sent: *sent, nth: *nth, fate }
+        }
+        Chosen::Timer { seat, timer, nth, .. } => {
+            Chosen::Timer { seat: *seat, timer: timer.clone(), nth: *nth, is: length()? }
+        }
+        Chosen::Sync { seat, nth, .. } => Chosen::Sync { seat: *seat, nth: *nth, is: length()? },
+        Chosen::Choice { seat, nth, .. } => {
+            let is = typed.parse().ok().filter(|is| *is < decision.of);
+            let is = is.ok_or_else(|| format!("write {}", hint(decision)))?;
+            Chosen::Choice { seat: *seat, nth: *nth, is }
+        }
+        Chosen::Left { .. } | Chosen::Crash { .. } | Chosen::Gap { .. } => {
+            return Err("this decision cannot be changed".into());
+        }
+    })
+}
+
+/// Writes the run as a scenario, with its changes.
+///
+/// # Errors
+/// If it cannot be written there.
+pub(super) fn write(session: &Session<'_>, typed: &str) -> anyhow::Result<String> {
+    let path = Path::new(typed.trim());
+    if typed.trim().is_empty() {
+        anyhow::bail!("no file name: nothing was written");
+    }
+    let source = &session.played.source;
+    if paths::absolute(path) == paths::absolute(&source.path) {
+        anyhow::bail!("{} is the scenario itself: name another file", paths::shown(path));
+    }
+    files::find_room_for(path)?;
+    files::place_text(path, &source.text)?;
+    Ok(format!("written: {}", paths::shown(path)))
+}

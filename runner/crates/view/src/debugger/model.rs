@@ -1,0 +1,272 @@
+//! The state of a session: the run, and the current event.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use sim_core::Time;
+use sim_core::world::Endpoint;
+
+use sim_record::chronicle::{Chronicle, Effect, End, EventId, Message, What};
+use sim_record::run::played::{Playable, Played};
+use sim_record::variation::{Decision, Variation};
+use sim_scenario::Added;
+
+/// A debugger session.
+pub(super) struct Session<'a> {
+    pub(super) playable: Playable<'a>,
+    /// The changes, in their order.
+    changes: Vec<Added>,
+    /// The scenario with the changes.
+    pub(super) played: Played,
+    pub(super) run: Chronicle,
+    /// The current event: the last one that has happened.
+    pub(super) at: EventId,
+    /// The selected place, as an index into the places of the run.
+    pub(super) place: usize,
+    /// Whether the state of that place is shown.
+    pub(super) shows_state: bool,
+    /// The last search.
+    pub(super) query: String,
+    /// The open question, if there is one.
+    pub(super) prompt: Option<Prompt>,
+    /// The message in the status line.
+    pub(super) status: String,
+}
+
+/// A question to the user, with the text typed so far.
+pub(super) struct Prompt {
+    pub(super) question: Question,
+    pub(super) typed: String,
+}
+
+/// A question to the user.
+pub(super) enum Question {
+    /// The text to search for.
+    Seek,
+    /// Which of these decisions to change; one of them is marked.
+    Which { decisions: Vec<Decision>, marked: usize },
+    /// The new value of this decision.
+    How(Decision),
+    /// The entry to add to this list of the scenario.
+    Entry(&'static str),
+    /// The file for the scenario.
+    Where,
+}
+
+/// A message or timer that is still to come.
+pub(super) struct Pending {
+    /// When, if that is certain.
+    pub(super) due: Option<Time>,
+    pub(super) what: String,
+}
+
+impl<'a> Session<'a> {
+    pub(super) fn new(playable: Playable<'a>) -> anyhow::Result<Self> {
+        let played = playable.with(&[])?;
+        let run = played.chronicle(playable.seed);
+        Ok(Self {
+            playable,
+            changes: Vec::new(),
+            played,
+            run,
+            at: EventId(0),
+            place: 0,
+            shows_state: false,
+            query: String::new(),
+            prompt: None,
+            status: String::new(),
+        })
+    }
+
+    /// The time of the current event.
+    pub(super) fn now(&self) -> Time {
+        self.run.events.get(self.at.0).map_or(Time::ZERO, |event| event.time)
+    }
+
+    pub(super) fn last(&self) -> EventId {
+        EventId(self.run.events.len().saturating_sub(1))
+    }
+
+    /// Moves by this many events, as far as there are any.
+    pub(super) fn step(&mut self, by: isize) {
+        let to = self.at.0.saturating_add_signed(by);
+        self.go(EventId(to));
+    }
+
+    pub(super) fn go(&mut self, to: EventId) {
+        self.at = to.min(self.last());
+    }
+
+    /// Moves to the next or the previous event that matches; returns whether there is one.
+    pub(super) fn seek(&mut self, is_ahead: bool, is_it: impl Fn(&Self, EventId) -> bool) -> bool {
+        let ahead = (self.at.0 + 1..self.run.events.len()).map(EventId);
+        let back = (0..self.at.0).rev().map(EventId);
+        let found = match is_ahead {
+            true => ahead.into_iter().find(|id| is_it(self, *id)),
+            false => back.into_iter().find(|id| is_it(self, *id)),
+        };
+        self.at = found.unwrap_or(self.at);
+        found.is_some()
+    }
+
+    /// Whether an event matches a search: the kind of its message, a role or point that it reaches, or a part of its
+    /// text.
+    pub(super) fn is_about(&self, id: EventId, query: &str) -> bool {
+        let text = format!("{} {}", self.run.whose(id), self.run.headline(id)).to_lowercase();
+        let says = text.contains(&query.to_lowercase());
+        let is_kind = match &self.run.event(id).what {
+            What::Received(message) => self.run.message(*message).kind.eq_ignore_ascii_case(query),
+            _ => false,
+        };
+        let becomes = |effect: &Effect| match effect {
+            Effect::Becomes(word) | Effect::Reached(word) => word.eq_ignore_ascii_case(query),
+            _ => false,
+        };
+        says || is_kind || self.run.event(id).effects.iter().any(becomes)
+    }
+
+    /// The role of a node at the current event; empty for a client.
+    pub(super) fn role(&self, place: Endpoint) -> &'static str {
+        let events = self.run.events.iter().take(self.at.0 + 1).rev();
+        let mut here = events.filter(|event| event.place == Some(place));
+        here.next().map_or("", |event| event.role)
+    }
+
+    /// The name of the selected node; of the first one, if a client is selected.
+    pub(super) fn node_or_first(&self) -> String {
+        let is_node = |place: &&Endpoint| matches!(place, Endpoint::Seat(_));
+        let selected = self.run.places.get(self.place).filter(is_node);
+        let node = selected.or_else(|| self.run.places.iter().find(is_node));
+        node.map_or_else(String::new, |node| self.run.name(*node))
+    }
+
+    /// The state of the selected place: path and value of each part, and whether the last event there changed it.
+    pub(super) fn state(&self) -> Vec<(Rc<str>, Rc<str>, bool)> {
+        let place = self.run.places[self.place];
+        let mut parts: BTreeMap<Rc<str>, (Rc<str>, usize)> = BTreeMap::new();
+        let mut last = 0;
+        for (id, event) in self.run.events.iter().take(self.at.0 + 1).enumerate() {
+            if event.place != Some(place) {
+                continue;
+            }
+            last = id;
+            if matches!(event.what, What::Crash { .. } | What::Start { .. }) {
+                parts.clear();
+            }
+            for part in &event.changed {
+                match &part.is {
+                    Some(is) => drop(parts.insert(Rc::clone(&part.path), (Rc::clone(is), id))),
+                    None => drop(parts.remove(&part.path)),
+                }
+            }
+        }
+        parts.into_iter().map(|(path, (is, since))| (path, is, since == last)).collect()
+    }
+
+    /// The pending messages and timers, in order of time. Those without a certain time are last.
+    pub(super) fn queue(&self) -> Vec<Pending> {
+        let messages = self.run.messages.iter().filter(|message| self.is_under_way(message));
+        let mut queue: Vec<Pending> = messages
+            .map(|message| {
+                let sent = self.run.event(message.sent).time;
+                let due = message.latency.map(|latency| sent.saturating_add(latency));
+                let (from, to) = (self.run.name(message.from), self.run.name(message.to));
+                Pending { due, what: format!("{from} -> {to} {}", self.run.said(message)) }
+            })
+            .collect();
+        queue.extend(self.timers());
+        queue.sort_by_key(|pending| pending.due.unwrap_or(Time::MAX));
+        queue
+    }
+
+    fn is_under_way(&self, message: &Message) -> bool {
+        let now = self.now();
+        let ends_later = match message.end {
+            End::Received(event) => event > self.at,
+            End::Lost | End::Cut(None) => false,
+            End::Cut(Some(time)) | End::Down(time) | End::Forgotten(time) => time > now,
+            End::Held(_) | End::UnderWay => true,
+        };
+        message.sent <= self.at && ends_later
+    }
+
+    fn timers(&self) -> Vec<Pending> {
+        let mut set: BTreeMap<(Endpoint, Rc<str>), EventId> = BTreeMap::new();
+        for (id, event) in (0..).map(EventId).zip(&self.run.events).take(self.at.0 + 1) {
+            let Some(place) = event.place else { continue };
+            match &event.what {
+                What::Crash { .. } => set.retain(|(of, _), _| *of != place),
+                What::Timer(timer) => drop(set.remove(&(place, Rc::clone(timer)))),
+                _ => {}
+            }
+            for effect in &event.effects {
+                match effect {
+                    Effect::SetTimer { timer, .. } => {
+                        set.insert((place, Rc::clone(timer)), id);
+                    }
+                    Effect::CancelTimer { timer } => drop(set.remove(&(place, Rc::clone(timer)))),
+                    _ => {}
+                }
+            }
+        }
+        // A timer fires because of this setting, unless it is set again before.
+        let later = (0..).map(EventId).zip(&self.run.events).skip(self.at.0 + 1);
+        let mut rings: BTreeMap<(EventId, Rc<str>), Time> = BTreeMap::new();
+        for (_, event) in later {
+            if let (What::Timer(timer), Some(setting)) = (&event.what, event.cause.or(event.before))
+            {
+                rings.entry((setting, Rc::clone(timer))).or_insert(event.time);
+            }
+        }
+        let pending = set.into_iter().map(|((place, timer), setting)| Pending {
+            due: rings.get(&(setting, Rc::clone(&timer))).copied(),
+            what: format!("{} timer {timer}", self.run.name(place)),
+        });
+        pending.collect()
+    }
+
+    /// The decisions of the current event.
+    pub(super) fn decisions(&self) -> Vec<Decision> {
+        let Some(event) = self.run.events.get(self.at.0) else { return Vec::new() };
+        let made = self.played.scenario.decisions(self.playable.seed, &Variation::default());
+        made.into_iter().filter(|decision| decision.event == event.number).collect()
+    }
+
+    pub(super) fn changes(&self) -> &[Added] {
+        &self.changes
+    }
+
+    /// Makes a change.
+    ///
+    /// # Errors
+    /// Why it cannot be made.
+    pub(super) fn change(&mut self, change: Added) -> Result<(), String> {
+        let changes = [self.changes.as_slice(), std::slice::from_ref(&change)].concat();
+        self.run_with(changes)?;
+        let lost = if self.played.has_lost_goals { "; no goal is judged now" } else { "" };
+        self.status = format!("changed: {change}{lost}");
+        Ok(())
+    }
+
+    /// Takes the last change back.
+    pub(super) fn undo(&mut self) {
+        self.status = match self.changes.split_last() {
+            Some((last, rest)) => {
+                let undone = format!("undone: {last}");
+                let rest = rest.to_vec();
+                self.run_with(rest).map_or_else(|why| why, |()| undone)
+            }
+            None => String::from("nothing is changed"),
+        };
+    }
+
+    /// Runs once more with these changes, and stays at the same event.
+    fn run_with(&mut self, changes: Vec<Added>) -> Result<(), String> {
+        self.played = self.playable.with(&changes).map_err(|errors| errors.first())?;
+        self.run = self.played.chronicle(self.playable.seed);
+        self.changes = changes;
+        self.place = self.place.min(self.run.places.len().saturating_sub(1));
+        self.go(self.at);
+        Ok(())
+    }
+}

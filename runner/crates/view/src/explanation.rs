@@ -1,0 +1,224 @@
+//! An explanation in words. 80 columns; colour only for headings and for the violation.
+
+mod abridged;
+pub mod brief;
+
+use anstyle::Style;
+use sim_core::subject::Flaw;
+use sim_core::{Duration, Time};
+
+use crate::terminal::{BAD, DOUBTFUL};
+use sim_search::explain::{Chain, Explanation, Futures, Link, Parting, Sibling};
+use sim_text::durations::rough;
+use sim_text::words::{WIDTH, clipped, wrapped};
+
+const HEADING: Style = Style::new().bold();
+
+/// The context of an explanation.
+pub struct About<'a> {
+    pub path: &'a str,
+    /// The description of the property.
+    pub promise: Option<&'a str>,
+    /// The flaw that the scenario activates.
+    pub flaw: Option<&'a Flaw>,
+    /// The command that shows the run.
+    pub replay: &'a str,
+    /// The file of its page, if one was requested.
+    pub drawn: Option<&'a str>,
+    /// Whether the user interrupted the search.
+    pub is_interrupted: bool,
+}
+
+impl About<'_> {
+    /// Why a result is missing.
+    const fn why_not(&self) -> &'static str {
+        match self.is_interrupted {
+            true => "The search was interrupted before that was known.",
+            false => "The time ran out before that was known: --budget allows more.",
+        }
+    }
+}
+
+pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+    let mut lines = opening(explanation, about);
+    lines.extend(came_about(explanation, about));
+    lines.extend(prevented(explanation, about));
+    lines.extend(lost(explanation, about));
+    lines.push(String::new());
+    lines.extend(["to see it:".to_owned(), format!("  {}", about.replay)]);
+    lines.extend(about.drawn.map(|drawn| format!("  {drawn}")));
+    if about.is_interrupted {
+        let said = "these are the results until then";
+        lines.extend([String::new(), format!("{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: {said}")]);
+    }
+    lines
+}
+
+fn heading(text: &str) -> Vec<String> {
+    vec![String::new(), format!("{HEADING}{text}{HEADING:#}")]
+}
+
+/// An indented sentence.
+fn said(text: &str) -> Vec<String> {
+    let lines = wrapped(text, WIDTH - INDENT.len());
+    lines.into_iter().map(|line| format!("{INDENT}{line}")).collect()
+}
+
+const INDENT: &str = "  ";
+
+fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+    let Explanation { seed, property, message, .. } = explanation;
+    let mut lines = vec![format!("{}, seed {seed}", about.path), String::new()];
+    lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}"));
+    lines.extend(
+        about.promise.map(|promise| said(&format!("It says: {promise}."))).unwrap_or_default(),
+    );
+    if let Some(Flaw { name, about: what, .. }) = about.flaw {
+        lines.extend(said(&format!("The flaw {name} is active: {what}.")));
+    }
+    let (seen, broken) = (explanation.seen_ns, explanation.broken_ns);
+    let at = match seen == broken {
+        true => format!("At {}:", time(broken)),
+        false => format!("At {}, found after the end of the run:", time(broken)),
+    };
+    lines.extend(said(&at));
+    for line in message.lines() {
+        lines.push(format!("{INDENT}{INDENT}{}", clipped(line, WIDTH - 2 * INDENT.len())));
+    }
+    lines
+}
+
+fn time(nanos: u64) -> Time {
+    Time::from_nanos(nanos)
+}
+
+fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+    let mut lines = heading("How it came about");
+    if explanation.chains.is_empty() && !explanation.is_complete {
+        lines.extend(said(about.why_not()));
+    }
+    for Chain { to, links } in &explanation.chains {
+        lines.extend(said(&format!("events that led to {to}:")));
+        lines.extend(links.iter().flat_map(link));
+    }
+    if !explanation.faults.is_empty() {
+        lines.extend(said("Faults at that time:"));
+        lines.extend(explanation.faults.iter().flat_map(link));
+    }
+    lines
+}
+
+/// `  159.175ms  B      timer Election fires`, then the time that a message travelled and the new role of the node.
+fn link(link: &Link) -> Vec<String> {
+    let Link { who, what, .. } = link;
+    let line = format!("{:>13}  {who:<7} {what}", link.time().to_string());
+    let mut lines = vec![clipped(&line, WIDTH)];
+    let mut detail = Vec::new();
+    if let Some(travelled) = link.travelled_ns {
+        detail.push(format!("after {}", rough(Duration::from_nanos(travelled))));
+    }
+    if let Some(role) = link.becomes {
+        detail.push(format!("becomes {role}"));
+    }
+    if !detail.is_empty() {
+        lines.push(format!("{:23}{}", "", detail.join(", ")));
+    }
+    let undelivered = link.undelivered.iter();
+    lines.extend(undelivered.map(|message| clipped(&format!("{:23}{message}", ""), WIDTH)));
+    lines
+}
+
+fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+    let mut lines = heading("A change that prevents it");
+    let Some(sibling) = &explanation.sibling else {
+        let why = match explanation.is_complete {
+            true => "No single changed decision does.",
+            false => about.why_not(),
+        };
+        lines.extend(said(why));
+        return lines;
+    };
+    let Sibling { entry, was, is_threshold, breaks_ns, .. } = sibling;
+    let how = match breaks_ns {
+        None => String::from("The last decision whose change alone prevents it:"),
+        Some(at) => format!(
+            "No single changed decision prevents every violation. With this one the run \
+             lasts longest, until {}:",
+            time(*at)
+        ),
+    };
+    lines.extend(said(&how));
+    for (number, (key, value)) in entry.iter().enumerate() {
+        let dash = if number == 0 { "- " } else { "  " };
+        lines.push(format!("{INDENT}{INDENT}{dash}{key}: {value}"));
+    }
+    let was = outcome(was);
+    let enough = if *is_threshold { "; a smaller change does not suffice" } else { "" };
+    lines.extend(said(&format!("It was: {was}, decided at {}{enough}.", time(sibling.at_ns))));
+    lines.extend(sibling.parting.as_ref().map(parting).unwrap_or_default());
+    lines
+}
+
+fn parting(parting: &Parting) -> Vec<String> {
+    let mut lines = said("The runs diverge here, first this run, then the changed one:");
+    let over = || vec![format!("{INDENT}{INDENT}(the run is over)")];
+    lines.extend(parting.here.as_ref().map_or_else(over, link));
+    lines.extend(parting.there.as_ref().map_or_else(over, link));
+    lines
+}
+
+fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+    let mut lines = heading("The decisive step");
+    let Some(futures) = &explanation.futures else {
+        lines.extend(said(about.why_not()));
+        return lines;
+    };
+    let Futures { of_each, until_ns, points, lost } = futures;
+    lines.extend(said(&format!(
+        "Of {of_each} runs each, with new random values from a time on, this share breaks it by {}:",
+        time(*until_ns)
+    )));
+    for (number, point) in points.iter().enumerate() {
+        let percent = point.failing * 100 / of_each;
+        let bar = usize::try_from(point.failing * BAR / of_each).unwrap_or_default();
+        let here = lost.as_ref().is_some_and(|lost| lost.point == number);
+        let mark = if here { "  <- decisive" } else { "" };
+        lines.push(format!(
+            "{:>13}  {percent:>3} % {}{mark}",
+            time(point.at_ns).to_string(),
+            "█".repeat(bar)
+        ));
+    }
+    let Some(lost) = lost else {
+        lines.extend(said(match futures.all_fail() {
+            true => "Random values have no influence: the scenario alone decides.",
+            false => "No single step was decisive.",
+        }));
+        return lines;
+    };
+    let since = lost.point.checked_sub(1).map(|before| points[before].at_ns).unwrap_or_default();
+    let and = match lost.events.is_empty() && lost.decisions.is_empty() {
+        true => "",
+        false => " Its events, and the values drawn there:",
+    };
+    let until = time(points[lost.point].at_ns);
+    lines.extend(said(&format!("The decisive step is between {} and {until}.{and}", time(since))));
+    lines.extend(lost.events.iter().flat_map(link));
+    for entry in &lost.decisions {
+        let about = entry.first().map(|(_, about)| about.as_str()).unwrap_or_default();
+        lines.push(clipped(&format!("{:23}drawn: {about}: {}", "", outcome(entry)), WIDTH));
+    }
+    lines
+}
+
+/// The outcome of a decision, with durations in three digits: `delay 1.03ms`, or `175ms` if the key is `is`.
+fn outcome(entry: &[(&'static str, String)]) -> String {
+    let words = entry.iter().skip(1).map(|(key, value)| {
+        let value = value.parse::<Duration>().map_or_else(|_| value.clone(), rough);
+        if *key == "is" { value } else { format!("{key} {value}") }
+    });
+    words.collect::<Vec<_>>().join(", ")
+}
+
+/// The length of a bar for 100 %.
+const BAR: u64 = 40;

@@ -1,0 +1,227 @@
+//! A long message in few columns. Whole fields are left out, the least important first, so that no version or stamp is
+//! cut or loses its label.
+
+#![expect(clippy::float_arithmetic, reason = "the weights choose the words of a report")]
+
+use sim_text::words::{clipped, wrapped};
+
+/// The name of a message or record is among so many words after the first.
+const NAME_WITHIN: usize = 6;
+/// The most words of a field, apart from a set in it.
+const LONGEST_FIELD: usize = 4;
+/// The most words of a set or list that stays whole: `{A, B, C}`.
+const LONGEST_SET: usize = 5;
+/// The most words of the fate of a message.
+const LONGEST_FATE: usize = 5;
+/// So many of the fields that the verdict names are decisive.
+const MOST_DECISIVE: usize = 2;
+
+/// A value with its label: `term 3,` or `y = 17 (28/A)`.
+struct Field {
+    text: String,
+    importance: f64,
+    /// Whether it must be shown: it is one of the values that say most about the verdict.
+    is_decisive: bool,
+}
+
+/// A text as fields.
+pub(super) struct Fields(Vec<Field>);
+
+impl Fields {
+    /// `weights` says for each word of the text how much it has to do with the verdict.
+    pub(super) fn of(text: &str, weights: &[f64]) -> Self {
+        let words: Vec<&str> = text.split(' ').collect();
+        // The direction, the peer and the name come first, and then usually the term or version.
+        let name = words.iter().position(|word| is_name(word));
+        let name = name.filter(|name| *name <= NAME_WITHIN).unwrap_or_default();
+        let body = fate(&words).unwrap_or(words.len());
+        let (mut fields, mut from) = (Vec::<Field>::new(), 0);
+        let mut named: Vec<(f64, usize)> = Vec::new();
+        while from < words.len() {
+            let start = from.max(name);
+            let to = if from < body { start + length(&words[start..body]) } else { words.len() };
+            let text = words[from..to].join(" ");
+            let is_repeated = fields.iter().any(|other| bare(&other.text) == bare(&text));
+            let weight: f64 = weights.iter().take(to).skip(from).sum();
+            let has_number = text.contains(|letter: char| letter.is_ascii_digit());
+            let importance = match () {
+                () if from == 0 || from == body => f64::INFINITY,
+                () if is_repeated => 0.0,
+                // A record within a record says what the step is about.
+                () if text.split(' ').any(is_name) => weight + 4.0,
+                () if text.contains(['/', '@']) => weight + 2.0,
+                () if has_number => weight + 1.0,
+                () => weight,
+            };
+            if weight > 0.0 && !is_repeated && (has_number || text.contains('{')) {
+                named.push((weight, fields.len()));
+            }
+            fields.push(Field { text, importance, is_decisive: false });
+            from = to;
+        }
+        named.sort_by(|one, other| other.0.total_cmp(&one.0));
+        named.iter().take(MOST_DECISIVE).for_each(|(_, place)| fields[*place].is_decisive = true);
+        Self(fields)
+    }
+
+    /// The most important fields in one line.
+    pub(super) fn abridged(&self, width: usize) -> String {
+        clipped(&self.text(&self.kept_within(width)), width)
+    }
+
+    /// Whether one line has room for the decisive fields.
+    pub(super) fn suffices(&self, width: usize) -> bool {
+        let needed = |field: &Field| field.is_decisive || field.importance.is_infinite();
+        let kept = self.kept_within(width);
+        fits(&self.text(&kept), width)
+            && self.0.iter().zip(kept).all(|(it, is_kept)| is_kept || !needed(it))
+    }
+
+    /// The most important fields in two lines of these widths. Only a first field that is too wide is divided.
+    pub(super) fn folded(&self, first: usize, second: usize) -> [String; 2] {
+        let fold = |kept: &[bool]| {
+            let lines = (1..=kept.len()).map(|fields| self.text(&kept[..fields]));
+            let text = self.text(kept);
+            let head = lines.take_while(|line| fits(line, first)).last();
+            let head =
+                head.or_else(|| wrapped(&text, first).into_iter().next()).unwrap_or_default();
+            let rest = text.strip_prefix(&head).unwrap_or_default().trim_start().to_owned();
+            [head, rest]
+        };
+        let [head, rest] = fold(&self.kept(|kept| fits(&fold(kept)[1], second)));
+        [clipped(&head, first), clipped(&rest, second)]
+    }
+
+    fn kept_within(&self, width: usize) -> Vec<bool> {
+        self.kept(|kept| fits(&self.text(kept), width))
+    }
+
+    /// For each field whether it stays: the first and the fate, and as many of the others as fit.
+    fn kept(&self, fit: impl Fn(&[bool]) -> bool) -> Vec<bool> {
+        let all = vec![true; self.0.len()];
+        if fit(&all) {
+            return all;
+        }
+        let mut kept: Vec<bool> = self.0.iter().map(|it| it.importance.is_infinite()).collect();
+        let mut optional: Vec<usize> = (0..kept.len()).filter(|place| !kept[*place]).collect();
+        optional.sort_by(|one, other| {
+            let (one, other) = (&self.0[*one], &self.0[*other]);
+            other
+                .is_decisive
+                .cmp(&one.is_decisive)
+                .then(other.importance.total_cmp(&one.importance))
+        });
+        for place in optional {
+            // A field without importance would say nothing between two gaps.
+            if self.0[place].importance > 0.0 || kept[place - 1] {
+                kept[place] = true;
+                kept[place] = fit(&kept);
+            }
+        }
+        kept
+    }
+
+    /// These fields, with a mark for each gap.
+    fn text(&self, kept: &[bool]) -> String {
+        let fields = self.0.iter().zip(kept);
+        let mut shown: Vec<&str> =
+            fields.map(|(field, is_kept)| if *is_kept { &field.text } else { "…" }).collect();
+        shown.dedup_by(|one, other| *one == "…" && *other == "…");
+        shown.join(" ")
+    }
+}
+
+fn fits(text: &str, width: usize) -> bool {
+    text.chars().count() <= width
+}
+
+/// Whether a word begins a message or a record: `Vote(term`.
+fn is_name(word: &str) -> bool {
+    word.contains('(') && !word.starts_with('(')
+}
+
+/// A field without the punctuation at its end.
+fn bare(field: &str) -> &str {
+    field.trim_end_matches([',', ';', ')', ']'])
+}
+
+/// The first word of the fate of a message, which stands last, in parentheses: `(receiver down)`.
+fn fate(words: &[&str]) -> Option<usize> {
+    let first = words.iter().rposition(|word| word.starts_with('('))?;
+    let fate = words[first..].join(" ");
+    let is_it =
+        fate.strip_suffix(')').is_some_and(|inner| !inner[1..].contains(['/', '#', '(', ')']));
+    (is_it && first > 0 && words.len() - first <= LONGEST_FATE).then_some(first)
+}
+
+/// The number of words of the first field. It ends at a comma, or after a value and its stamp.
+fn length(words: &[&str]) -> usize {
+    let mut length = 0;
+    while let Some(word) = words.get(length) {
+        let closes = |word: &&str| word.contains(['}', ']']);
+        let set = words[length..].iter().take(LONGEST_SET).position(closes);
+        length += 1 + set.filter(|_| word.contains(['{', '['])).unwrap_or_default();
+        let last = words[length - 1];
+        let is_value = closes(&last) || last.contains(|letter: char| letter.is_ascii_digit());
+        let goes_on = words.get(length).is_some_and(|next| next.starts_with(['=', '(']));
+        if last.ends_with([',', ';']) || (!goes_on && (is_value || length >= LONGEST_FIELD)) {
+            break;
+        }
+    }
+    length
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The fields of a text, for a verdict that names these words.
+    fn fields(text: &str, named: &[&str]) -> Fields {
+        let weight = |word: &str| if named.contains(&word) { 5.0 } else { 0.0 };
+        Fields::of(text, &text.split(' ').map(weight).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn the_value_that_the_verdict_names_stays_with_its_label() {
+        let text = "-> C Stamp(wall 9919ms, Lamport 132, vector [2, 121, 81], hybrid 10238ms+5, by D) (lost)";
+        let stamp = fields(text, &["10238ms+5,"]);
+        assert_eq!(stamp.abridged(100), text);
+        assert_eq!(stamp.abridged(52), "-> C Stamp(wall 9919ms, … hybrid 10238ms+5, … (lost)");
+        assert_eq!(stamp.abridged(10), "-> C Stam…");
+        assert!(stamp.suffices(52) && !stamp.suffices(51));
+    }
+
+    #[test]
+    fn versions_and_stamps_stay_before_other_words() {
+        let text =
+            "<- K1 Partition(version 12, leader B, a long remark, y = 17 (28/A)) (receiver down)";
+        let shown = "<- K1 Partition(version 12, … y = 17 (28/A)) (receiver down)";
+        assert_eq!(fields(text, &[]).abridged(62), shown);
+    }
+
+    #[test]
+    fn a_second_line_has_the_sets_that_decide() {
+        let text =
+            "disk: Partition(version 12, leader B, in sync {A, B, C, H}, replicas {B, H}, log 7)";
+        let partition = fields(text, &["sync", "replicas"]);
+        assert!(!partition.suffices(40));
+        let lines =
+            ["disk: Partition(version 12, leader B,", "in sync {A, B, C, H}, replicas {B, H}, …"];
+        assert_eq!(partition.folded(40, 40), lines);
+    }
+
+    #[test]
+    fn no_text_is_too_strange() {
+        for text in
+            ["", " ", "(", "()", "a ()", "a (", "f( (x)", "{ [ = (", "ä ö(ü (é)", "a  b,  c"]
+        {
+            for width in 0..12 {
+                let fields = fields(text, &["a"]);
+                let [first, second] = fields.folded(width, width);
+                for line in [fields.abridged(width), first, second] {
+                    assert!(line.chars().count() <= width.max(1), "{text}: {line}");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! A run in the formats of other tools, which can judge or draw it.
+//!
+//! Each format has a file of its own below, which cites its description. All of them depend on the run alone: the same
+//! bytes on every machine.
+
+mod edn;
+mod elle;
+mod events;
+mod jepsen;
+mod lines;
+mod mermaid;
+mod perfetto;
+mod shiviz;
+
+#[cfg(test)]
+mod tests;
+
+use std::cell::OnceCell;
+use std::io;
+
+use serde_json::Value as Json;
+
+use sim_record::chronicle::Chronicle;
+use sim_record::recording::Recording;
+use sim_record::run::prepared::Prepared;
+
+/// A format.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
+pub enum Notation {
+    /// The history as Jepsen writes it (EDN). Knossos judges one key at a time, with the model cas-register: `grep ':key
+    /// :x,'` selects x. For jepsen.independent, make each value `(independent/tuple (:key op) (:value op))`
+    Jepsen,
+    /// The history as transactions (EDN), for Elle: where clients append, with elle.list-append; else with
+    /// elle.rw-register and `{:sequential-keys? true}`, without which a stale read passes
+    Elle,
+    /// The history, a JSON object a line for each operation
+    History,
+    /// The end of the run as a sequence diagram of Mermaid's: for issues and chats
+    Mermaid,
+    /// The run as a Chrome trace (JSON): for ui.perfetto.dev
+    Perfetto,
+    /// The run as a log with vector clocks: for ShiViz
+    Shiviz,
+    /// Everything that happened, a JSON object a line for each event, message and operation
+    Events,
+    /// The events that each node would have logged, a JSON object a line: for `sim check --trace`
+    Trace,
+}
+
+/// A number that every JSON reader keeps exactly: as a text beyond 2^53, where many of them round.
+fn exact(number: u64) -> Json {
+    if number <= 1 << 53 { Json::from(number) } else { Json::from(number.to_string()) }
+}
+
+impl Notation {
+    /// Whether it has the events of the run, and not only its history.
+    pub const fn has_events(self) -> bool {
+        matches!(self, Self::Mermaid | Self::Perfetto | Self::Shiviz | Self::Events)
+    }
+}
+
+/// A run in one format. The events of a long run take gigabytes as a text, so they are written one by one.
+pub enum Exported<'a> {
+    Text(String),
+    Events(&'a Chronicle, fn(&Chronicle, &mut dyn io::Write) -> io::Result<()>),
+}
+
+impl Exported<'_> {
+    pub fn write(&self, out: &mut dyn io::Write) -> io::Result<()> {
+        match self {
+            Self::Text(text) => out.write_all(text.as_bytes()),
+            Self::Events(run, write) => write(run, out),
+        }
+    }
+}
+
+/// A run in these formats. `run` has its events, if a format [has](Notation::has_events) them.
+///
+/// # Errors
+/// Names the part of the run that a format cannot express.
+pub fn exported<'a>(
+    notations: impl Iterator<Item = Notation>,
+    scenario: &dyn Prepared,
+    seed: u64,
+    recording: Option<&Recording>,
+    run: Option<&'a Chronicle>,
+) -> Result<Vec<Exported<'a>>, String> {
+    // The history is recorded once, and only if a format needs it.
+    let history = OnceCell::new();
+    let history = || history.get_or_init(|| scenario.history(seed, recording)).as_slice();
+    let run = || run.expect("a format has the events");
+    let exported = |notation| {
+        Ok(match notation {
+            Notation::Jepsen => Exported::Text(jepsen::text(history())?),
+            Notation::Elle => Exported::Text(elle::text(history())?),
+            Notation::History => Exported::Text(lines::history(history())),
+            Notation::Mermaid => Exported::Text(mermaid::text(run())),
+            Notation::Perfetto => Exported::Events(run(), perfetto::write),
+            Notation::Shiviz => Exported::Events(run(), shiviz::write),
+            Notation::Events => Exported::Events(run(), events::write),
+            Notation::Trace => {
+                let trace = scenario.trace(seed, recording);
+                let none =
+                    || format!("{} does not say what its nodes would log", scenario.protocol());
+                Exported::Text(trace.ok_or_else(none)?)
+            }
+        })
+    };
+    notations.map(exported).collect()
+}

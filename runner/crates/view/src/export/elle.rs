@@ -1,0 +1,76 @@
+//! A history as transactions for Elle (<https://github.com/jepsen-io/elle>): lines as [`jepsen`](super::jepsen) writes
+//! them, whose values are lists of accesses. Transactions with `[:w x 1]` belong to its model `rw-register`, those with
+//! `[:append x 1]` to `list-append`.
+//!
+//! Registers do not show the order of their writes. Elle infers it only if it is told what each key guarantees: with
+//! `:linearizable-keys? true` from real time, with `:sequential-keys? true` from the order of each client
+//! (`elle.rw-register/check`). With neither, a stale read passes.
+
+use sim_core::history::Access;
+
+use super::edn::Edn;
+use super::jepsen::{Lines, NO_HISTORY, Words};
+use sim_record::history::Operation;
+
+/// The history in lines, without the operations that the protocol does not translate.
+///
+/// # Errors
+/// The first operation that cannot be expressed as accesses: if it wrote, Elle would judge another history without it.
+/// Or that there is no transaction, since Elle calls an empty history valid.
+pub(super) fn text(history: &[Operation]) -> Result<String, String> {
+    let mut transactions = Vec::with_capacity(history.len());
+    for operation in history {
+        match &operation.reading {
+            None => {}
+            Some(reading) if reading.accesses.is_none() => {
+                return Err(format!(
+                    "Elle knows reads, writes and appends of single values, but not `{}` ({}): give clients only \
+                     those, if the protocol has them (clients.mix), or use --export history",
+                    operation.asked, operation.id
+                ));
+            }
+            Some(_) => transactions.push(operation.clone()),
+        }
+    }
+    if transactions.is_empty() {
+        return Err(history.first().map_or_else(
+            || NO_HISTORY.into(),
+            |operation| {
+                format!(
+                    "Elle judges reads, writes and appends, but clients of this protocol have other operations, \
+                     such as `{}` ({}): --export history and --export jepsen have all operations with their results",
+                    operation.asked, operation.id
+                )
+            },
+        ));
+    }
+    let mut lines = Lines::default();
+    lines.extend(&transactions, words);
+    Ok(lines.text)
+}
+
+/// An operation as a transaction.
+pub(super) fn words(operation: &Operation) -> Words {
+    let reading = operation.reading.as_ref();
+    let accesses = reading.and_then(|reading| reading.accesses.as_deref()).unwrap_or_default();
+    let transaction =
+        |access: fn(&Access) -> Edn| Edn::Vector(accesses.iter().map(access).collect());
+    Words {
+        function: "txn".to_owned(),
+        key: None,
+        invoked: transaction(|access| written(access, false)),
+        returned: transaction(|access| written(access, true)),
+    }
+}
+
+/// `[:r :x 7]`. The value of a read is unknown until it returns.
+fn written(access: &Access, is_told: bool) -> Edn {
+    let (function, object, value) = match access {
+        Access::Read { object, found } => {
+            ("r", object, Edn::or_nil(found.as_ref().filter(|_| is_told)))
+        }
+        Access::Write { object, value } => ("w", object, Edn::from(value)),
+        Access::Append { object, value } => ("append", object, Edn::from(value)),
+    };
+    Edn::Vector(vec![Edn::keyword(function), Edn::from(object), value])
+}

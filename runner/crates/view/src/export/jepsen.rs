@@ -1,0 +1,182 @@
+//! A history as Jepsen writes it: a map a line for each invocation and each return
+//! (<https://github.com/jepsen-io/jepsen>, `jepsen.history`). Knossos judges it key by key, and so do other tools that
+//! read Jepsen's histories.
+//!
+//! - The registers of Knossos (`knossos.model`) take plain values, so the key of an operation stands beside its value,
+//!   as `:key`. `jepsen.independent` knows a key by the type of the value, a Clojure `MapEntry`, which no text can be
+//!   read as: its tuples are made of `:key` and `:value` after reading.
+//! - Knossos takes a read of `nil` for one with an unknown result, which fits everywhere. So an empty register has the
+//!   value `:absent`: each register begins with a write of it, and a deletion writes it.
+//! - After an operation with an unknown outcome, a process of Jepsen does nothing any more. Our client goes on, under
+//!   another process number.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use sim_core::Time;
+use sim_core::history::{Moment, Reading, Value};
+
+use super::edn::{Edn, is_keyword};
+use super::elle;
+use sim_record::history::{How, Operation};
+
+/// The history in lines.
+///
+/// # Errors
+/// If it is empty: an empty history fits every model.
+pub(super) fn text(history: &[Operation]) -> Result<String, String> {
+    if history.is_empty() {
+        return Err(NO_HISTORY.into());
+    }
+    let mut lines = Lines::default();
+    let readings = history.iter().filter_map(|operation| operation.reading.as_ref());
+    let registers: BTreeSet<Option<&Value>> =
+        readings.filter(|it| is_of_a_register(it)).map(|reading| reading.object.as_ref()).collect();
+    for object in registers {
+        let key = object.map(Edn::from);
+        for kind in ["invoke", "ok"] {
+            lines.add(Time::ZERO, 0, kind, "write", key.as_ref(), &Edn::keyword(ABSENT));
+        }
+    }
+    lines.extend(history, words);
+    Ok(lines.text)
+}
+
+/// Why a run without clients cannot be exported as a history.
+pub(super) const NO_HISTORY: &str = "no client sent a request in this run, so it has no history to judge: \
+                                     --export events has the whole run";
+
+/// The value of an empty register.
+const ABSENT: &str = "absent";
+
+/// An operation in Jepsen's words: its function, and its value when it is invoked and when it returns.
+pub(super) struct Words {
+    pub(super) function: String,
+    /// The object of the operation, if there is a single one.
+    pub(super) key: Option<Edn>,
+    pub(super) invoked: Edn,
+    pub(super) returned: Edn,
+}
+
+/// A history, line by line.
+#[derive(Default)]
+pub(super) struct Lines {
+    pub(super) text: String,
+    index: u64,
+}
+
+impl Lines {
+    /// Adds the operations, in these words.
+    pub(super) fn extend(&mut self, history: &[Operation], words: impl Fn(&Operation) -> Words) {
+        for event in events(history) {
+            let Words { function, key, invoked, returned } = words(event.operation);
+            let (kind, value) = match event.is_return {
+                false => ("invoke", invoked),
+                true => match (event.operation.how, declined(event.operation)) {
+                    (How::Ok, false) => ("ok", returned),
+                    (How::Ok, true) | (How::Refused, _) => ("fail", invoked),
+                    (How::Unknown, _) => ("info", invoked),
+                },
+            };
+            self.add(event.time, event.process, kind, &function, key.as_ref(), &value);
+        }
+    }
+
+    fn add(
+        &mut self,
+        time: Time,
+        process: u64,
+        kind: &str,
+        function: &str,
+        key: Option<&Edn>,
+        value: &Edn,
+    ) {
+        let (index, time) = (self.index, time.as_nanos());
+        let key = key.map(|key| format!(":key {key}, ")).unwrap_or_default();
+        writeln!(
+            self.text,
+            "{{:index {index}, :time {time}, :process {process}, :type :{kind}, :f :{function}, \
+             {key}:value {value}}}"
+        )
+        .expect("a string takes all");
+        self.index += 1;
+    }
+}
+
+/// Whether the reply says that the operation had no effect: for Jepsen it failed.
+fn declined(operation: &Operation) -> bool {
+    operation.reading.as_ref().is_some_and(|reading| reading.declined)
+}
+
+/// Whether an operation accesses a register, as those of Knossos do.
+fn is_of_a_register(reading: &Reading) -> bool {
+    matches!(reading.function, "read" | "write" | "cas" | "delete")
+}
+
+fn words(operation: &Operation) -> Words {
+    let Some(reading) = &operation.reading else {
+        // An operation that the protocol does not translate is named by its first word, and printed.
+        let name = operation.asked.split_whitespace().next().unwrap_or_default();
+        let function = if is_keyword(name) { name.to_lowercase() } else { "operation".to_owned() };
+        let invoked = Edn::Text(operation.asked.clone());
+        let returned = operation.told.clone().map_or(Edn::Nil, Edn::Text);
+        return Words { function, key: None, invoked, returned };
+    };
+    if reading.object.is_none() && reading.accesses.is_some() {
+        return elle::words(operation);
+    }
+    let is_register = is_of_a_register(reading);
+    let stored = |value: &Value| match value {
+        Value::Nil if is_register => Edn::keyword(ABSENT),
+        value => Edn::from(value),
+    };
+    let given = || match reading.function {
+        "write" | "delete" => stored(&reading.given),
+        _ => Edn::from(&reading.given),
+    };
+    let function = if reading.function == "delete" { "write" } else { reading.function };
+    Words {
+        function: function.to_owned(),
+        key: reading.object.as_ref().map(Edn::from),
+        invoked: given(),
+        returned: reading.found.as_ref().map_or_else(given, stored),
+    }
+}
+
+/// An invocation or a return.
+struct Event<'a> {
+    time: Time,
+    is_return: bool,
+    process: u64,
+    operation: &'a Operation,
+}
+
+/// Invocations and returns, in order. Operations that were open at the end of the run come last, as unknown: Elle
+/// ignores a write without a return, so that a read of its value would have no source.
+fn events(history: &[Operation]) -> Vec<Event<'_>> {
+    let clients = history.iter().map(|operation| operation.client().index() + 1).max();
+    let clients = clients.unwrap_or(0);
+    // The current process number of each client.
+    let mut processes: Vec<u64> = (0..clients as u64).collect();
+    let mut events = Vec::with_capacity(2 * history.len());
+    let mut open = Vec::new();
+    for operation in history {
+        let process = &mut processes[operation.client().index()];
+        let event = |moment: Moment, is_return| {
+            (moment.order, Event { time: moment.time, is_return, process: *process, operation })
+        };
+        events.push(event(operation.invoked, false));
+        match operation.ended {
+            Some(moment) => events.push(event(moment, true)),
+            None => open.push(event(operation.invoked, true).1),
+        }
+        if operation.how == How::Unknown {
+            *process += clients as u64;
+        }
+    }
+    events.sort_by_key(|(order, _)| *order);
+    let mut events: Vec<Event<'_>> = events.into_iter().map(|(_, event)| event).collect();
+    let last = events.last().map_or(Time::ZERO, |event| event.time);
+    events.extend(open.into_iter().map(|event| Event { time: last, ..event }));
+    events
+}

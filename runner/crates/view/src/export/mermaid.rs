@@ -1,0 +1,131 @@
+//! The end of a run as a sequence diagram in Mermaid, for issues and chats
+//! (<https://mermaid.js.org/syntax/sequenceDiagram.html>).
+//!
+//! The diagram is short: it has the last events that led to the violation or, without a violation, the last events of
+//! the run. A message is drawn where it arrived, a lost one where it was sent.
+
+use std::fmt::Write as _;
+
+use sim_core::world::Endpoint;
+
+use sim_record::chronicle::{Chronicle, Effect, EventId, MessageId, What};
+use sim_text::words::clipped;
+
+/// The greatest number of arrows and notes.
+const MOST: usize = 60;
+/// The greatest length of a text, in letters.
+const WIDTH: usize = 60;
+
+pub(super) fn text(run: &Chronicle) -> String {
+    let steps: Vec<String> = told(run).into_iter().flat_map(|id| steps(run, id)).collect();
+    let hidden = steps.len().saturating_sub(MOST);
+    let mut text = String::from("sequenceDiagram\n");
+    for (number, place) in run.places.iter().enumerate() {
+        let (kind, name) = match place {
+            Endpoint::Seat(_) => ("participant", run.name(*place)),
+            Endpoint::Client(_) => ("actor", run.name(*place)),
+        };
+        writeln!(text, "    {kind} {} as {}", lane(number), plain(&name)).expect(TAKES_ALL);
+    }
+    if hidden > 0 {
+        let note = format!("{hidden} earlier lines are left out");
+        writeln!(text, "    Note over {}: {note}", all_lanes(run)).expect(TAKES_ALL);
+    }
+    for step in &steps[hidden..] {
+        writeln!(text, "    {step}").expect(TAKES_ALL);
+    }
+    text
+}
+
+const TAKES_ALL: &str = "a string takes all";
+
+/// The relevant events. If a violation is about no operation, those of clients are not relevant.
+fn told(run: &Chronicle) -> Vec<EventId> {
+    let ids = (0..run.events.len()).map(EventId);
+    let Some(violation) = run.violation else { return ids.collect() };
+    let past = run.past_of_violation();
+    let is_about_clients = run.operations.iter().any(|operation| operation.is_blamed);
+    let mattered = ids.filter(|id| past.contains(id) || *id == violation);
+    mattered.filter(|id| is_about_clients || !is_of_clients(run, *id)).collect()
+}
+
+fn is_of_clients(run: &Chronicle, id: EventId) -> bool {
+    match &run.event(id).what {
+        What::Received(message) => run.message(*message).request.is_some(),
+        What::Invoked(_) | What::Waited => true,
+        _ => false,
+    }
+}
+
+/// The lines of the diagram for an event, and for those of its messages that did not arrive.
+fn steps(run: &Chronicle, id: EventId) -> Vec<String> {
+    let event = run.event(id);
+    let time = event.time;
+    let over = event.place.map_or_else(|| all_lanes(run), |place| lane_of(run, place));
+    let mut steps = Vec::new();
+    match &event.what {
+        What::Received(message) => steps.push(arrow(run, *message, "->>", &time.to_string())),
+        // The effects are drawn below, if there are any.
+        What::Durable | What::Disk { .. } | What::Waited | What::Start { found: None } => {}
+        _ => {
+            let said = clipped(&format!("{time} {}", run.headline(id)), WIDTH);
+            steps.push(format!("Note over {over}: {}", plain(&said)));
+        }
+    }
+    for effect in &event.effects {
+        match effect {
+            Effect::Sent(message) => {
+                if let Some(fate) = run.message(*message).end.trouble()
+                    && fate != "in flight"
+                {
+                    steps.push(arrow(run, *message, "--x", &format!("{time} {fate}:")));
+                }
+            }
+            Effect::Becomes(role) => {
+                steps.push(format!("Note over {over}: {time} becomes {}", plain(role)));
+            }
+            _ => {}
+        }
+    }
+    steps
+}
+
+fn arrow(run: &Chronicle, id: MessageId, arrow: &str, before: &str) -> String {
+    let message = run.message(id);
+    let said = clipped(&format!("{before} {}", run.said(message)), WIDTH);
+    let (from, to) = (lane_of(run, message.from), lane_of(run, message.to));
+    format!("{from}{arrow}{to}: {}", plain(&said))
+}
+
+/// Over all lanes.
+fn all_lanes(run: &Chronicle) -> String {
+    match run.places.len() {
+        0 | 1 => lane(0),
+        places => format!("{},{}", lane(0), lane(places - 1)),
+    }
+}
+
+fn lane_of(run: &Chronicle, place: Endpoint) -> String {
+    let number = run.index(place);
+    lane(number.expect("every node and client has a lane"))
+}
+
+/// The name of a lane within the diagram, whatever its node is called.
+fn lane(number: usize) -> String {
+    format!("p{number}")
+}
+
+/// A text without the special characters of Mermaid.
+fn plain(text: &str) -> String {
+    let mut plain = String::with_capacity(text.len());
+    for letter in text.chars() {
+        match letter {
+            ';' | '#' | '<' | '>' | '&' | '"' | '`' | '\\' => {
+                write!(plain, "#{};", u32::from(letter)).expect(TAKES_ALL);
+            }
+            letter if letter.is_control() => plain.push(' '),
+            letter => plain.push(letter),
+        }
+    }
+    plain
+}

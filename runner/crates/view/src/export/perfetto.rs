@@ -1,0 +1,218 @@
+//! A run as a trace that Perfetto and Chrome open (<https://ui.perfetto.dev>; the format is described in
+//! <https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU>).
+//!
+//! A node or client is a process with up to three lanes: its steps, its roles, its operations. A step takes no time,
+//! unless it waits for its disk. To be visible, and to be the end of arrows, it is drawn a microsecond long, or less if
+//! the next one follows sooner.
+//!
+//! Perfetto reads events in the order of their times, and events of equal time in the order of the file. An arrow
+//! belongs to the last slice or mark before it in its lane, and a slice that overlaps another one is dropped
+//! (`FlowTracker` and `SliceTracker` in its source). So a step is followed by its arrows, these by the marks of its
+//! undelivered messages, and a step has no length if another one follows at the same instant.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use serde_json::{Value as Json, json};
+use sim_core::Time;
+use sim_core::world::Endpoint;
+
+use sim_record::chronicle::{Chronicle, Effect, End, EventId, MessageId, What};
+
+/// The lanes of a process.
+const STEPS: u32 = 1;
+const ROLES: u32 = 2;
+const OPERATIONS: u32 = 3;
+
+/// The length of a step in the drawing.
+const A_STEP_NS: u64 = 1_000;
+
+pub(super) fn write(run: &Chronicle, out: &mut dyn io::Write) -> io::Result<()> {
+    out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
+    let mut events = Events { out, comma: "\n", written: Ok(()) };
+    names(run, &mut events);
+    steps(run, &mut events);
+    roles(run, &mut events);
+    operations(run, &mut events);
+    faults(run, &mut events);
+    events.written?;
+    out.write_all(b"\n]}\n")
+}
+
+/// Writes the list of events, one a line.
+struct Events<'a> {
+    out: &'a mut dyn io::Write,
+    /// The text before the next one.
+    comma: &'static str,
+    written: io::Result<()>,
+}
+
+impl Events<'_> {
+    fn push(&mut self, event: Json) {
+        let comma = std::mem::replace(&mut self.comma, ",\n");
+        if self.written.is_ok() {
+            self.written = write!(self.out, "{comma}{event}");
+        }
+    }
+}
+
+/// A time in microseconds.
+fn us(time: Time) -> Json {
+    length_us(time.as_nanos())
+}
+
+/// Microseconds that Perfetto, which multiplies them by a thousand and truncates, reads as this many nanoseconds.
+#[expect(clippy::float_arithmetic, reason = "the format counts in microseconds, with fractions")]
+fn length_us(nanos: u64) -> Json {
+    let us = nanos as f64 / 1_000.0;
+    json!(if ((us * 1_000.0) as u64) < nanos { us.next_up() } else { us })
+}
+
+/// The process of a place; zero is the world.
+fn process(run: &Chronicle, place: Option<Endpoint>) -> usize {
+    let place = place.and_then(|place| run.index(place));
+    place.map_or(0, |place| place + 1)
+}
+
+fn names(run: &Chronicle, events: &mut Events<'_>) {
+    let places = run.places.iter().map(|place| run.name(*place));
+    let processes = [String::from("world")].into_iter().chain(places).enumerate();
+    for (pid, name) in processes {
+        let about = |what: &str, tid: u32, args: Json| json!({ "ph": "M", "name": what, "pid": pid, "tid": tid, "args": args });
+        events.push(about("process_name", 0, json!({ "name": name })));
+        events.push(about("process_sort_index", 0, json!({ "sort_index": pid })));
+        let lanes: &[(u32, &str)] = match pid.checked_sub(1).map(|place| run.places[place]) {
+            None => &[],
+            Some(Endpoint::Seat(_)) => &[(STEPS, "steps"), (ROLES, "role")],
+            Some(Endpoint::Client(_)) => &[(STEPS, "steps"), (OPERATIONS, "operations")],
+        };
+        for (tid, name) in lanes {
+            events.push(about("thread_name", *tid, json!({ "name": name })));
+        }
+    }
+}
+
+fn steps(run: &Chronicle, events: &mut Events<'_>) {
+    let lengths = lengths(run);
+    for (id, event) in (0..).map(EventId).zip(&run.events) {
+        let Some(place) = event.place else { continue };
+        let effects: Vec<String> =
+            event.effects.iter().map(|effect| run.in_words(effect)).collect();
+        let what = run.headline(id);
+        let args = json!({ "event": id.0, "what": what, "effects": effects });
+        let pid = process(run, Some(place));
+        events.push(json!({
+            "ph": "X", "cat": "step", "name": what, "pid": pid, "tid": STEPS,
+            "ts": us(event.time), "dur": length_us(lengths[id.0]), "args": args,
+        }));
+        messages(run, id, events);
+        if let What::Violation { property, .. } = &event.what {
+            events.push(json!({
+                "ph": "i", "s": "g", "cat": "violation", "name": format!("VIOLATED {property}"),
+                "pid": pid, "tid": STEPS, "ts": us(event.time),
+            }));
+        }
+    }
+}
+
+/// The ends of the arrows at a step, and a mark for each of its undelivered messages.
+fn messages(run: &Chronicle, id: EventId, events: &mut Events<'_>) {
+    let event = run.event(id);
+    let pid = process(run, event.place);
+    let arrow = |ph: &str, MessageId(id): MessageId| {
+        json!({
+            "ph": ph, "bp": "e", "cat": "message", "id": id, "name": run.messages[id].kind,
+            "pid": pid, "tid": STEPS, "ts": us(event.time),
+        })
+    };
+    if let What::Received(message) = event.what
+        && run.message(message).sent != id
+    {
+        events.push(arrow("f", message));
+    }
+    let mut marks = Vec::new();
+    for effect in &event.effects {
+        let Effect::Sent(id) = *effect else { continue };
+        let message = run.message(id);
+        if let End::Received(_) = message.end {
+            events.push(arrow("s", id));
+        } else {
+            let (kind, to) = (message.kind, run.name(message.to));
+            let name = format!("{kind} -> {to}: {}", message.end.trouble().unwrap_or_default());
+            marks.push(json!({
+                "ph": "i", "s": "t", "cat": "message", "name": name, "pid": pid, "tid": STEPS,
+                "ts": us(event.time),
+            }));
+        }
+    }
+    marks.into_iter().for_each(|mark| events.push(mark));
+}
+
+/// The length of each step in the drawing, in nanoseconds: at most until the next one.
+fn lengths(run: &Chronicle) -> Vec<u64> {
+    let mut lengths = vec![A_STEP_NS; run.events.len()];
+    // By place: the time of the next event, and whether a step waited for that event.
+    let mut next: BTreeMap<Endpoint, (Time, bool)> = BTreeMap::new();
+    for (id, event) in run.events.iter().enumerate().rev() {
+        let Some(place) = event.place else { continue };
+        if let Some((time, ends_a_wait)) = next.get(&place) {
+            let gap = time.since(event.time).as_nanos();
+            let waits = *ends_a_wait && event.effects.iter().any(|it| matches!(it, Effect::Flush));
+            lengths[id] = if waits { gap } else { gap.min(A_STEP_NS) };
+        }
+        let ends_a_wait = matches!(event.what, What::Durable | What::Crash { cut: Some(_) });
+        next.insert(place, (event.time, ends_a_wait));
+    }
+    lengths
+}
+
+fn roles(run: &Chronicle, events: &mut Events<'_>) {
+    let mut now: BTreeMap<Endpoint, (&str, Time)> = BTreeMap::new();
+    let mut over = |place: Endpoint, role: &str, since: Time, until: Time| {
+        if !role.is_empty() && until > since {
+            events.push(json!({
+                "ph": "X", "cat": "role", "name": role, "pid": process(run, Some(place)),
+                "tid": ROLES, "ts": us(since), "dur": length_us(until.since(since).as_nanos()),
+            }));
+        }
+    };
+    for event in &run.events {
+        let Some(place @ Endpoint::Seat(_)) = event.place else { continue };
+        let (role, since) = *now.entry(place).or_insert((event.role, event.time));
+        if role != event.role {
+            over(place, role, since, event.time);
+            now.insert(place, (event.role, event.time));
+        }
+    }
+    for (place, (role, since)) in now {
+        over(place, role, since, run.outcome.ended);
+    }
+}
+
+fn operations(run: &Chronicle, events: &mut Events<'_>) {
+    for operation in &run.operations {
+        let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
+        let ended = ended.map_or(run.outcome.ended, |id| run.event(id).time);
+        let told = operation.told.as_deref().unwrap_or("no answer yet");
+        events.push(json!({
+            "ph": "X", "cat": "operation", "name": format!("{} {}", operation.id, operation.asked),
+            "pid": process(run, Some(Endpoint::Client(operation.id.client))), "tid": OPERATIONS,
+            "ts": us(begun), "dur": length_us(ended.since(begun).as_nanos()),
+            "args": { "told": told, "blamed": operation.is_blamed },
+        }));
+    }
+}
+
+/// Faults may overlap, so each is a span of its own.
+fn faults(run: &Chronicle, events: &mut Events<'_>) {
+    for (id, event) in run.events.iter().enumerate() {
+        let What::FaultBegins { fault, text } = &event.what else { continue };
+        let ends = fault.until.map_or(run.outcome.ended, |until| until.min(run.outcome.ended));
+        for (ph, time) in [("b", event.time), ("e", ends.max(event.time))] {
+            events.push(json!({
+                "ph": ph, "cat": "fault", "id": id, "name": text, "pid": 0, "tid": 0,
+                "ts": us(time),
+            }));
+        }
+    }
+}

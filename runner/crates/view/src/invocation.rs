@@ -1,0 +1,195 @@
+//! The command line that started this program, so that the lines it prints work when they are pasted.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::Value as Json;
+
+use sim_text::paths::is_invisible;
+
+/// The words that start this program again, up to its own arguments.
+#[derive(Clone, Debug)]
+pub struct Invocation {
+    words: Vec<String>,
+}
+
+impl Invocation {
+    /// As this process was started.
+    pub fn of_this_process() -> Self {
+        let typed = std::env::args_os().next().unwrap_or_else(|| "sim".into());
+        let words = cargo_run().unwrap_or_else(|| vec![typed.to_string_lossy().into_owned()]);
+        Self { words }
+    }
+
+    /// As if it was installed: for files, which may be read on other machines.
+    pub fn installed() -> Self {
+        Self { words: vec![String::from("sim")] }
+    }
+
+    /// The line that replays a seed.
+    pub fn replay(&self, scenario: &str, seed: u64, overrides: &[String]) -> String {
+        self.line("replay", scenario, &[format!("--seed {seed}")], overrides)
+    }
+
+    /// The line that runs a scenario with these options.
+    pub fn run(&self, scenario: &str, options: &[String], overrides: &[String]) -> String {
+        self.line("run", scenario, options, overrides)
+    }
+
+    /// The line that lists protocols and scenarios.
+    pub fn list(&self) -> String {
+        format!("{} list", self.program())
+    }
+
+    /// The line that begins or resumes an exercise, of the course in a folder or of the built-in one.
+    pub fn learn(&self, exercise: &str, course: Option<&Path>) -> String {
+        let course =
+            course.map(|folder| format!("--course {}", path_word(&folder.to_string_lossy())));
+        self.line("learn", exercise, course.as_slice(), &[])
+    }
+
+    fn program(&self) -> String {
+        self.words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")
+    }
+
+    fn line(&self, command: &str, scenario: &str, options: &[String], set: &[String]) -> String {
+        let mut line = vec![self.program(), command.into(), path_word(scenario)];
+        line.extend_from_slice(options);
+        let change = |one: &String| match one
+            .strip_prefix("config.program=")
+            .map(serde_json::from_str::<Json>)
+        {
+            Some(Ok(Json::String(file))) => format!("--program {}", quoted(&file)),
+            _ => format!("--set {}", quoted(one)),
+        };
+        line.extend(set.iter().map(change));
+        line.join(" ")
+    }
+}
+
+/// The `cargo run …` that started this process, if there was one and it works in this directory.
+fn cargo_run() -> Option<Vec<String>> {
+    std::env::var_os("CARGO")?;
+    let package = PathBuf::from(std::env::var_os("CARGO_MANIFEST_DIR")?);
+    let name = std::env::var_os("CARGO_PKG_NAME")?.to_string_lossy().into_owned();
+    let program = std::env::current_exe().ok()?;
+    let here = std::env::current_dir().ok()?;
+    cargo_words(&program, &here, &package, &name)
+}
+
+/// The same, from the values of the environment.
+fn cargo_words(program: &Path, here: &Path, package: &Path, name: &str) -> Option<Vec<String>> {
+    let stem = program.file_stem()?.to_string_lossy().into_owned();
+    let folder = program.parent()?;
+    let is_example = folder.file_name() == Some(OsStr::new("examples"));
+    let profile = if is_example { folder.parent()? } else { folder };
+    let target = profile.parent()?;
+    let built_here = [target, target.parent()?].iter().any(|at| at.join("CACHEDIR.TAG").exists());
+    if !built_here {
+        return None;
+    }
+    let mut words: Vec<String> = ["cargo", "run"].map(String::from).into();
+    match profile.file_name()?.to_str()? {
+        "debug" => {}
+        "release" => words.push(String::from("--release")),
+        other => words.extend([String::from("--profile"), other.into()]),
+    }
+    let manifest = here.ancestors().map(|at| at.join("Cargo.toml")).find(|at| at.exists())?;
+    if manifest.parent() != Some(package) {
+        if !package.starts_with(manifest.parent()?) {
+            return None;
+        }
+        if !fs::read_to_string(&manifest).ok()?.contains("default-members") {
+            words.extend([String::from("-p"), name.into()]);
+        }
+    }
+    if is_example {
+        words.extend([String::from("--example"), stem]);
+    } else if package.join("src/bin").is_dir() {
+        words.extend([String::from("--bin"), stem]);
+    }
+    words.push(String::from("--"));
+    Some(words)
+}
+
+/// A path as a word of the shell. One that begins like an option gets `./` before it.
+fn path_word(path: &str) -> String {
+    if path.starts_with('-') { quoted(&format!("./{path}")) } else { quoted(path) }
+}
+
+/// A word, quoted for the shell if necessary.
+pub fn quoted(word: &str) -> String {
+    let plain = |c: char| c.is_ascii_alphanumeric() || "_-./:=,%+@".contains(c);
+    if !word.is_empty() && word.chars().all(plain) {
+        return word.into();
+    }
+    if cfg!(windows) {
+        format!("\"{}\"", word.replace('"', "\\\""))
+    } else if word.contains(is_invisible) {
+        format!("$'{}'", word.chars().map(escaped).collect::<String>())
+    } else {
+        format!("'{}'", word.replace('\'', r"'\''"))
+    }
+}
+
+/// A letter as the shell reads it between `$'` and `'`.
+fn escaped(letter: char) -> String {
+    match letter {
+        '\\' | '\'' => format!("\\{letter}"),
+        letter if is_invisible(letter) => {
+            letter.to_string().bytes().map(|byte| format!("\\x{byte:02x}")).collect()
+        }
+        letter => letter.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn words(text: &str) -> Vec<String> {
+        text.split(' ').map(String::from).collect()
+    }
+
+    #[test]
+    #[cfg(not(windows))]
+    fn a_replay_line_can_be_pasted() {
+        let sim = Invocation { words: words("cargo run --release --") };
+        let overrides = ["config.flaw=half_quorum".into(), "faults=[{ crash: 'B' }]".into()];
+        assert_eq!(
+            sim.replay("my scenarios/a.yaml", 48_213, &overrides),
+            r"cargo run --release -- replay 'my scenarios/a.yaml' --seed 48213 --set config.flaw=half_quorum --set 'faults=[{ crash: '\''B'\'' }]'"
+        );
+        assert_eq!(
+            Invocation::installed().replay("-a.yaml", 7, &[]),
+            "sim replay ./-a.yaml --seed 7"
+        );
+        assert_eq!(quoted("a\u{1b}'\u{200f}.yaml"), r"$'a\x1b\'\xe2\x80\x8f.yaml'");
+    }
+
+    #[test]
+    fn cargo_is_named_as_it_was_called() {
+        let root = tempfile::tempdir().unwrap();
+        let at = |path: &str| root.path().join(path);
+        for folder in ["app", "target/release/examples", "target/debug", "elsewhere"] {
+            fs::create_dir_all(at(folder)).unwrap();
+        }
+        fs::write(at("target/CACHEDIR.TAG"), "").unwrap();
+        fs::write(at("app/Cargo.toml"), "").unwrap();
+        let line = |program: &str, here: &str| {
+            cargo_words(&at(program), &at(here), &at("app"), "app").map(|words| words.join(" "))
+        };
+        let run = |line: &str| Some(String::from(line));
+        assert_eq!(line("target/release/sim", "app"), run("cargo run --release --"));
+        assert_eq!(line("target/debug/sim", "app"), run("cargo run --"));
+        let example = run("cargo run --release --example mine --");
+        assert_eq!(line("target/release/examples/mine", "app"), example);
+        assert_eq!(line("bin/sim", "app"), None, "it was installed");
+        assert_eq!(line("target/debug/sim", "elsewhere"), None, "cargo would find nothing to run");
+        fs::write(at("Cargo.toml"), "[workspace]").unwrap();
+        assert_eq!(line("target/debug/sim", "elsewhere"), run("cargo run -p app --"));
+        fs::write(at("Cargo.toml"), "[workspace]\ndefault-members = ['app']").unwrap();
+        assert_eq!(line("target/debug/sim", "elsewhere"), run("cargo run --"));
+    }
+}

@@ -1,0 +1,244 @@
+//! The verdict on a history, as text and as JSON.
+
+pub mod page;
+pub mod traced;
+
+use anstyle::{AnsiColor, Style};
+use serde_json::{Value as Json, json};
+use sim_histories::{Consistency, Edge, Explanation, Model, Recorded, Shown, Verdict};
+
+use crate::terminal::{BAD, GOOD};
+use sim_text::table::{Cell, aligned};
+use sim_text::words::{WIDTH, clipped, grouped, listed, many, readable, wrapped};
+
+const DOUBT: Style = AnsiColor::Magenta.on_default().bold();
+
+/// A history with the verdict on it.
+pub struct Judged {
+    pub file: String,
+    pub history: Recorded,
+    pub model: Model,
+    pub consistency: Consistency,
+    pub verdict: Verdict,
+    /// Why the verdict is unknown, if it is.
+    pub why: String,
+    /// Anomalies that the promise allows, and a user may want to know.
+    pub notes: Vec<Explanation>,
+    /// After a violation, the strongest of the usual promises that the history keeps.
+    pub keeps: Option<Consistency>,
+    /// All anomalies, and all promises, if they were asked for.
+    pub anomalies: Vec<Explanation>,
+    pub promises: Promises,
+}
+
+/// The names of promises that a history keeps or not.
+#[derive(Default)]
+pub struct Promises {
+    pub ruled_out: Vec<String>,
+    pub kept: Vec<String>,
+    pub unknown: Vec<String>,
+}
+
+impl Promises {
+    /// Each list with its heading, if it has anything.
+    fn lists(&self) -> impl Iterator<Item = (&'static str, &[String])> {
+        let lists =
+            [("Ruled out", &self.ruled_out), ("Kept", &self.kept), ("Unknown", &self.unknown)];
+        lists.into_iter().filter(|(_, names)| !names.is_empty()).map(|(of, names)| (of, &names[..]))
+    }
+}
+
+impl Judged {
+    /// The promise: a workload has a sentence for it.
+    fn promise(&self) -> String {
+        self.model.promise().map_or_else(|| self.consistency.name(), str::to_owned)
+    }
+}
+
+/// The verdict, and what proves a violation.
+pub fn text(judged: &Judged) -> String {
+    let Judged { file, history, model, verdict, notes, keeps, anomalies, .. } = judged;
+    let operations = many(history.operations() as u64, "operation");
+    let processes = match history.processes() {
+        1 => "1 process".to_owned(),
+        processes => format!("{processes} processes"),
+    };
+    let (promise, is_sentence) = (judged.promise(), model.promise().is_some());
+    let [whether, not] = if is_sentence { ["whether", ""] } else { ["whether it is", "not "] };
+    let mut lines = vec![format!("{file}: {}, {operations} of {processes}", model.name())];
+    match verdict {
+        Verdict::Holds => lines.push(format!("{GOOD}HOLDS{GOOD:#}: {promise}")),
+        Verdict::Exhausted | Verdict::Unknown(_) => {
+            lines.push(format!("{DOUBT}UNKNOWN{DOUBT:#}: {whether} {promise}"));
+            lines.extend(wrapped(&format!("  {}", judged.why), WIDTH));
+        }
+        Verdict::Violated(found) => {
+            let on = found.object.as_ref().map(|object| format!(" on {}", clipped(object, 40)));
+            lines.push(format!("{BAD}VIOLATED{BAD:#}: {not}{promise}{}", on.unwrap_or_default()));
+            lines.push(format!("  {}", found.anomaly));
+            lines.push(String::new());
+            lines.extend(table(found, history.counted_by()));
+            lines.push(String::new());
+            for reason in &found.because {
+                lines.extend(wrapped(&format!("  {}", readable(reason)), WIDTH));
+            }
+            if let Some(keeps) = keeps {
+                lines.push(String::new());
+                lines.push(format!("It is {}.", keeps.name()));
+            }
+            lines.extend(all(anomalies, history.counted_by()));
+            for (heading, names) in judged.promises.lists() {
+                lines.extend(wrapped(&format!("{heading}: {}", names.join(", ")), WIDTH));
+            }
+        }
+    }
+    for (anomaly, count, first) in kinds(notes) {
+        let times = if count == 1 { "once".to_owned() } else { format!("{count} times") };
+        let note = format!("Allowed: {anomaly}, {times}. {}", capitalised(first));
+        lines.extend(wrapped(&readable(&note), WIDTH));
+    }
+    lines.iter().map(|line| format!("{line}\n")).collect()
+}
+
+/// The kinds of anomalies, each with its number and the reason of the first one.
+fn kinds(found: &[Explanation]) -> Vec<(&str, usize, &str)> {
+    let mut kinds: Vec<(&str, usize, &str)> = Vec::new();
+    for Explanation { anomaly, because, .. } in found {
+        match kinds.iter_mut().find(|(kind, ..)| kind == anomaly) {
+            Some((_, count, _)) => *count += 1,
+            None => kinds.push((anomaly, 1, because.first().map_or("", |first| first))),
+        }
+    }
+    kinds
+}
+
+/// A reason as a sentence.
+fn capitalised(reason: &str) -> String {
+    let mut letters = reason.chars();
+    letters
+        .next()
+        .map_or_else(String::new, |first| format!("{}{}.", first.to_uppercase(), letters.as_str()))
+}
+
+/// All anomalies, each with its operations and the reasons.
+fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
+    // One alone is that of the verdict.
+    if anomalies.len() < 2 {
+        return Vec::new();
+    }
+    let mut lines =
+        vec![String::new(), format!("All {} anomalies:", grouped(anomalies.len() as u64))];
+    for Explanation { anomaly, object, operations, because, .. } in anomalies {
+        let on = object.as_ref().map_or_else(String::new, |object| format!(" on {object}"));
+        let places: Vec<String> =
+            operations.iter().map(|it| format!("{place} {}", it.line)).collect();
+        lines.extend(wrapped(&format!("  {anomaly}{on}: {}", listed(&places)), WIDTH));
+        for reason in because {
+            lines.extend(wrapped(&format!("    {}", readable(reason)), WIDTH));
+        }
+    }
+    lines
+}
+
+/// The operations, a line each: when they were open, as bars, and what they did.
+fn table(found: &Explanation, place: &str) -> Vec<String> {
+    let hidden = found.operations.len().saturating_sub(SHOWN);
+    let operations = &found.operations[..found.operations.len() - hidden];
+    let mut moments: Vec<u64> = operations
+        .iter()
+        .flat_map(|operation| [Some(operation.open.0), operation.open.1])
+        .flatten()
+        .collect();
+    moments.sort_unstable();
+    let column = |moment: u64| moments.partition_point(|other| *other < moment);
+    let bar = |(begins, ends): (u64, Option<u64>)| {
+        let from = column(begins);
+        let (to, end) = ends.map_or((moments.len(), '…'), |ends| (column(ends), '┤'));
+        format!("{}├{}{end}", " ".repeat(from), "─".repeat(to.saturating_sub(from + 1)))
+    };
+    let room = WIDTH.saturating_sub(moments.len() + 24).max(30);
+    let rows_of = |operation: &Shown| {
+        let Shown { process, line, returned, open, words } = operation;
+        let lines =
+            returned.map_or_else(|| line.to_string(), |returned| format!("{line}-{returned}"));
+        let mut first = [format!("  {lines}"), clipped(process, 8), bar(*open)];
+        let row = |words: String| {
+            let [lines, process, bar] = std::mem::take(&mut first);
+            [lines, process, bar, words].map(Cell::from)
+        };
+        wrapped(&readable(words), room).into_iter().map(row).collect::<Vec<[Cell; 4]>>()
+    };
+    let dimmed = |text: String| Cell::styled(text, Style::new().dimmed());
+    let heading = [&format!("  {place}"), "process", "", "operation"];
+    let heading = heading.map(|text| dimmed(text.to_owned()));
+    let rows: Vec<[Cell; 4]> =
+        std::iter::once(heading).chain(operations.iter().flat_map(rows_of)).collect();
+    let mut lines = aligned(&rows);
+    if hidden > 0 {
+        lines.push(format!("  and {hidden} more"));
+    }
+    lines
+}
+
+/// How many operations are shown.
+const SHOWN: usize = 16;
+
+/// The same as an object.
+pub fn json(judged: &Judged) -> Json {
+    let Judged { file, history, model, consistency, verdict, notes, keeps, .. } = judged;
+    let promised = match model.promise() {
+        Some(_) if model.is_eventual() => "eventual".to_owned(),
+        Some(_) => "invariant".to_owned(),
+        None => consistency.name(),
+    };
+    let word = match verdict {
+        Verdict::Holds => "holds",
+        Verdict::Violated(_) => "violated",
+        Verdict::Exhausted | Verdict::Unknown(_) => "unknown",
+    };
+    let mut object = json!({
+        "file": file,
+        "format": history.format().name(),
+        "model": model.name(),
+        "consistency": promised,
+        "operations": history.operations(),
+        "verdict": word,
+    });
+    if model.promise().is_some() {
+        let note =
+            |(anomaly, count, first)| json!({ "anomaly": anomaly, "count": count, "first": first });
+        object["promise"] = json!(judged.promise());
+        object["notes"] = kinds(notes).into_iter().map(note).collect();
+    }
+    match verdict {
+        Verdict::Holds => {}
+        Verdict::Exhausted | Verdict::Unknown(_) => object["why"] = json!(judged.why),
+        Verdict::Violated(found) => {
+            proof(&mut object, found);
+            if !judged.anomalies.is_empty() {
+                let anomaly = |found| {
+                    let mut object = json!({});
+                    proof(&mut object, found);
+                    object
+                };
+                object["anomalies"] = judged.anomalies.iter().map(anomaly).collect();
+                object["ruled_out"] = json!(judged.promises.ruled_out);
+                object["holds"] = json!(judged.promises.kept);
+            }
+            object["keeps"] = json!(keeps.map(Consistency::name));
+        }
+    }
+    object
+}
+
+/// Adds an anomaly with the operations that prove it.
+fn proof(object: &mut Json, found: &Explanation) {
+    let operation = |Shown { process, line, returned, words, .. }: &Shown| json!({ "process": process, "line": line, "returned": returned, "operation": words });
+    object["anomaly"] = json!(found.anomaly);
+    object["object"] = json!(found.object);
+    object["violating"] = found.operations.iter().map(operation).collect();
+    object["because"] = json!(found.because);
+    let line = |place: usize| found.operations.get(place).map(|operation| operation.line);
+    let edge = |it: &Edge| json!({ "from": line(it.from), "to": line(it.to), "kind": it.kind });
+    object["cycle"] = found.cycle.iter().map(edge).collect();
+}

@@ -1,0 +1,160 @@
+//! The verdict on a history as a page: the operations that prove it as bars, and the cycle of transactions. It needs
+//! neither a network nor scripts.
+
+use sim_histories::{Explanation, Shown, Verdict};
+
+use super::Judged;
+use crate::page::escaped;
+use sim_text::words::many;
+
+/// The page, complete.
+pub fn page(judged: &Judged) -> String {
+    let Judged { file, history, model, verdict, keeps, .. } = judged;
+    let (promise, is_sentence) = (escaped(&judged.promise()), model.promise().is_some());
+    let [it_is, whether, not] = if is_sentence {
+        ["Holds:", "Unknown: whether", "Violated:"]
+    } else {
+        ["It is", "Unknown: whether it is", "It is not"]
+    };
+    let (class, word, proof) = match verdict {
+        Verdict::Holds => ("holds", format!("{it_is} {promise}."), String::new()),
+        Verdict::Exhausted | Verdict::Unknown(_) => {
+            let why = format!("<p>{}</p>", escaped(&judged.why));
+            ("unknown", format!("{whether} {promise}."), why)
+        }
+        Verdict::Violated(found) => {
+            let place = history.counted_by();
+            let mut page = proof(found, place);
+            if let Some(keeps) = keeps {
+                page.push_str(&format!("<p>It is <b>{}</b>.</p>", keeps.name()));
+            }
+            for (heading, names) in judged.promises.lists() {
+                page.push_str(&format!("<p>{heading}: {}</p>", names.join(", ")));
+            }
+            let others = judged.anomalies.iter().filter(|other| *other != found);
+            others.for_each(|other| page.push_str(&proof(other, place)));
+            ("violated", format!("{not} {promise}."), page)
+        }
+    };
+    let about = format!(
+        "{} · {} · {}",
+        model.name(),
+        many(history.operations() as u64, "operation"),
+        many(history.processes() as u64, "client")
+    );
+    let (file, about) = (escaped(file), escaped(&about));
+    format!(
+        "<!doctype html>
+<html lang=\"en\">
+<head>
+<meta charset=\"utf-8\">
+<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">
+<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">
+<title>{file}: {class}</title>
+<style>
+{STYLE}</style>
+</head>
+<body>
+<header><h1><span class=\"badge {class}\">{class}</span> {word}</h1><p>{file} · {about}</p></header>
+{proof}
+</body>
+</html>
+"
+    )
+}
+
+const STYLE: &str = include_str!("page.css");
+
+/// The operations, and why they prove the violation. Each has the number of its line, as in the reasons.
+fn proof(found: &Explanation, place: &str) -> String {
+    let Explanation { anomaly, object, operations, because, stuck, cycle } = found;
+    let on = object.as_ref().map(|object| format!(" on <code>{}</code>", escaped(object)));
+    let mut page = format!("<h2>{}{}</h2>\n", escaped(anomaly), on.unwrap_or_default());
+    page.push_str(&bars(operations, *stuck));
+    if !cycle.is_empty() {
+        page.push_str("<h3>The cycle</h3>\n<ol class=\"cycle\">\n");
+        for (edge, why) in cycle.iter().zip(because) {
+            let Some(from) = operations.get(edge.from) else { continue };
+            page.push_str(&format!(
+                "<li><div class=\"card\">{}<code>{}</code></div>\
+                 <p class=\"edge\"><b>{}</b> {}</p></li>\n",
+                number(from),
+                escaped(&from.words),
+                edge.kind,
+                escaped(why)
+            ));
+        }
+        if let Some(first) = cycle.first().and_then(|edge| operations.get(edge.from)) {
+            page.push_str(&format!("<li class=\"back\">back to {}</li>\n", number(first)));
+        }
+        page.push_str("</ol>\n");
+    }
+    for why in because.iter().skip(cycle.len()) {
+        page.push_str(&format!("<p>{}</p>\n", escaped(why)));
+    }
+    page.push_str("<h3>The operations</h3>\n<div class=\"wide\"><table>\n");
+    page.push_str(&format!(
+        "<tr><th>{place}</th><th>returned</th><th>client</th><th>operation</th></tr>\n"
+    ));
+    for (place, operation) in operations.iter().enumerate() {
+        let Shown { process, returned, words, .. } = operation;
+        let returned = returned.map_or_else(|| "never".to_owned(), |line| line.to_string());
+        let [process, words] = [process, words].map(|text| escaped(text));
+        let class = if *stuck == Some(place) { " class=\"stuck\"" } else { "" };
+        page.push_str(&format!(
+            "<tr{class}><td>{}</td><td>{returned}</td><td>{process}</td><td><code>{words}</code></td></tr>\n",
+            number(operation)
+        ));
+    }
+    page.push_str("</table></div>\n");
+    page
+}
+
+fn number(operation: &Shown) -> String {
+    format!("<i>{}</i>", operation.line)
+}
+
+/// A lane for each client, with its operations as bars from their invocations to their returns.
+fn bars(operations: &[Shown], stuck: Option<usize>) -> String {
+    let ends = |it: &Shown| [Some(it.open.0), it.open.1];
+    let mut moments: Vec<u64> = operations.iter().flat_map(ends).flatten().collect();
+    moments.sort_unstable();
+    let all = moments.len().max(1);
+    let column = |moment: u64| moments.partition_point(|other| *other < moment);
+    let mut clients: Vec<&str> = operations.iter().map(|it| it.process.as_str()).collect();
+    clients.sort_by_key(|client| (client.len(), *client));
+    clients.dedup();
+    // Every bar has room for its number.
+    let digits = operations.iter().map(|it| it.line.to_string().len()).max().unwrap_or(1);
+    let width = all * (24 + 8 * digits);
+    let mut lanes = String::from("<div class=\"wide\"><div class=\"lanes\">\n");
+    for client in clients {
+        let lane = format!("<div class=\"lane\" style=\"min-width:{width}px\">");
+        lanes.push_str(&format!("<b>{}</b>{lane}", escaped(client)));
+        let own = || operations.iter().enumerate().filter(|(_, it)| it.process == client);
+        for (place, it) in own() {
+            let from = column(it.open.0);
+            // One of unknown outcome is drawn up to the next one of its client.
+            let next = own().map(|(_, next)| next.open.0).filter(|next| *next > it.open.0).min();
+            let (to, open) = match it.open.1 {
+                Some(end) => (column(end), ""),
+                None => (next.map_or(all, column), " open"),
+            };
+            let stuck = if stuck == Some(place) { " stuck" } else { "" };
+            let percent = |columns: usize| {
+                let hundredths = 10_000 * columns / all;
+                format!("{}.{:02}%", hundredths / 100, hundredths % 100)
+            };
+            lanes.push_str(&format!(
+                "<span class=\"bar{open}{stuck}\" style=\"left:{};width:{}\" title=\"{}\">{} {}</span>",
+                percent(from),
+                percent(to.saturating_sub(from).max(1)),
+                escaped(&it.words),
+                number(it),
+                escaped(&it.words)
+            ));
+        }
+        lanes.push_str("</div>\n");
+    }
+    lanes + "</div></div>\n"
+}

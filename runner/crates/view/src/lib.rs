@@ -1,0 +1,23 @@
+//! Views: records and summaries, for people and for other programs.
+//!
+//! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
+
+#![forbid(unsafe_code)]
+
+#[cfg(all(feature = "debugger", not(target_family = "wasm")))]
+pub mod debugger;
+#[cfg(not(target_family = "wasm"))]
+pub mod explanation;
+#[cfg(not(target_family = "wasm"))]
+pub mod export;
+pub mod invocation;
+#[cfg(not(target_family = "wasm"))]
+pub mod judged;
+pub mod page;
+#[cfg(not(target_family = "wasm"))]
+pub mod report;
+pub mod site;
+#[cfg(not(target_family = "wasm"))]
+pub mod terminal;
+#[cfg(not(target_family = "wasm"))]
+pub mod zoo;

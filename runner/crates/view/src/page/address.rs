@@ -1,0 +1,50 @@
+//! The address of a page that can change its run: it names the seed and the changes, so the browser's way back leads to
+//! the run before.
+
+use sim_scenario::{Added, LISTS};
+
+/// The part of an address after the question mark.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct Address {
+    /// Another seed than that of the command.
+    pub(crate) seed: Option<u64>,
+    /// The changes, in their order.
+    pub(crate) changes: Vec<Added>,
+    /// The event at which the page opens.
+    pub(crate) event: Option<usize>,
+    /// The file to which the run was just saved.
+    pub(crate) saved: Option<String>,
+}
+
+impl Address {
+    /// Reads a query such as `faults=crash%3A+A&event=12`. Unknown keys mean nothing.
+    pub fn read(query: &str) -> Self {
+        let mut address = Self::default();
+        for (key, value) in form_urlencoded::parse(query.as_bytes()) {
+            match key.as_ref() {
+                "seed" => address.seed = value.parse().ok(),
+                "event" => address.event = value.parse().ok(),
+                "saved" => address.saved = Some(value.into_owned()),
+                key => {
+                    let list = LISTS.into_iter().find(|list| *list == key);
+                    let added = list.map(|to| Added { to, entry: value.into_owned() });
+                    address.changes.extend(added);
+                }
+            }
+        }
+        address
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_names_the_seed_and_the_changes_in_their_order() {
+        let read = Address::read("seed=7&faults=crash%3A+A&other=1&schedule=x%26y&event=12");
+        let added = |to, entry: &str| Added { to, entry: entry.into() };
+        let changes = vec![added("faults", "crash: A"), added("schedule", "x&y")];
+        assert_eq!(read, Address { seed: Some(7), changes, event: Some(12), saved: None });
+    }
+}

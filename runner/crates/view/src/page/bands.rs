@@ -1,0 +1,93 @@
+//! The bands of the page: periods of faults, and periods in which nodes are down or paused.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+use sim_core::fault::{Fault, FaultKind, Targets};
+use sim_core::world::Endpoint;
+
+use sim_record::chronicle::{Chronicle, EventId, What};
+
+/// A period.
+#[derive(Serialize)]
+pub(super) struct Band {
+    /// `down`, or the name of the fault in a scenario.
+    kind: &'static str,
+    text: String,
+    /// The places that it concerns. Each side of a partition is a list of its own.
+    groups: Vec<Vec<usize>>,
+    /// The events at which it begins and ends; `None` for the end of the run.
+    from: usize,
+    until: Option<usize>,
+}
+
+/// All bands, in the order in which they begin.
+pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
+    let events = (0..).map(EventId).zip(&chronicle.events);
+    let bands = events.filter_map(|(id, event)| match &event.what {
+        What::Crash { .. } => Some(Band {
+            kind: "down",
+            text: "down".into(),
+            groups: vec![chronicle.index(event.place?).into_iter().collect()],
+            from: id.0,
+            until: first(chronicle, id, |_, later, what| {
+                later == event.place && matches!(what, What::Start { .. })
+            }),
+        }),
+        What::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(Band {
+            kind: fault.kind.family().name(),
+            text: text.clone(),
+            groups: groups(chronicle, fault),
+            from: id.0,
+            until: first(chronicle, id, |_, _, what| ends(fault, what)),
+        }),
+        _ => None,
+    });
+    bands.collect()
+}
+
+/// Whether a fault lasts and is drawn as a band. Crashes are drawn as nodes that are down.
+const fn is_drawn(kind: &FaultKind) -> bool {
+    kind.has_an_end() && !matches!(kind, FaultKind::Crash { .. } | FaultKind::Upgrade { .. })
+}
+
+fn ends(fault: &Fault, what: &What) -> bool {
+    match what {
+        What::FaultEnds { fault: over, .. } => **over == *fault,
+        What::FaultBegins { fault: other, .. } => match (&fault.kind, &other.kind) {
+            (FaultKind::Pause { seats }, FaultKind::Resume { seats: awake }) => {
+                seats.iter().all(|seat| awake.contains(seat))
+            }
+            (kind, FaultKind::Heal) => {
+                matches!(kind.targets(), Targets::Sides(_) | Targets::Link { .. })
+            }
+            _ => false,
+        },
+        _ => false,
+    }
+}
+
+/// The first event after this one that matches.
+fn first(
+    chronicle: &Chronicle,
+    id: EventId,
+    is: impl Fn(EventId, Option<Endpoint>, &What) -> bool,
+) -> Option<usize> {
+    let later = (id.0 + 1..).zip(&chronicle.events[id.0 + 1..]);
+    later.into_iter().find(|(id, event)| is(EventId(*id), event.place, &event.what)).map(|it| it.0)
+}
+
+fn groups(chronicle: &Chronicle, fault: &Fault) -> Vec<Vec<usize>> {
+    let groups: Vec<Vec<Endpoint>> = match fault.kind.targets() {
+        Targets::Sides(sides) => sides.to_vec(),
+        Targets::Link { from, to } => {
+            let both: BTreeSet<Endpoint> = from.iter().chain(to).copied().collect();
+            vec![both.into_iter().collect()]
+        }
+        Targets::Nodes(seats) => vec![seats.iter().copied().map(Endpoint::Seat).collect()],
+        Targets::Site(_) | Targets::All => Vec::new(),
+    };
+    let places =
+        |group: Vec<Endpoint>| group.into_iter().filter_map(|end| chronicle.index(end)).collect();
+    groups.into_iter().map(places).collect()
+}

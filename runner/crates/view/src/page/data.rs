@@ -1,0 +1,310 @@
+//! The run as the page reads it: a column for each attribute of events and of messages, and every text once. So 100,000
+//! events take a few megabytes.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use sim_core::RequestId;
+use sim_core::world::Endpoint;
+
+use super::About;
+use super::bands::{Band, bands};
+use sim_record::chronicle::{self, Chronicle, Effect, End, Event, EventId, Message, What};
+use sim_record::outcome::Verdict;
+use sim_text::words::hex;
+
+/// The data of a page. `run.js` reads it; the two change together.
+#[derive(Serialize)]
+pub(super) struct Data<'a> {
+    about: &'a About<'a>,
+    seed: String,
+    verdict: &'static str,
+    property: &'a str,
+    says: &'a str,
+    fingerprint: String,
+    /// When the page begins and ends: with the run, unless it has a part of it.
+    began: u64,
+    ended: u64,
+    /// The protocol's names for its kinds of messages. Each has a colour, whether it occurs or not.
+    kinds: &'static [&'static str],
+    places: Vec<Place>,
+    events: Events,
+    messages: Messages,
+    operations: Vec<Operation>,
+    bands: Vec<Band>,
+    violation: Option<usize>,
+    /// The causal chains that led to the violation.
+    chains: Vec<Chain>,
+    explanation: Option<&'a dyn erased_serde::Serialize>,
+    texts: Vec<Box<str>>,
+}
+
+#[derive(Serialize)]
+struct Place {
+    name: String,
+    client: bool,
+}
+
+/// By event.
+#[derive(Default, Serialize)]
+struct Events {
+    /// Nanoseconds since the event before.
+    time: Vec<u64>,
+    /// A place, or -1 for the world.
+    place: Vec<i64>,
+    what: Vec<u8>,
+    /// The number of a text, a message or an operation, depending on `what`; -1 if there is none.
+    about: Vec<i64>,
+    /// How many events ago its cause was; 0 if it has none apart from the event before it at its place.
+    cause: Vec<usize>,
+    /// The number of a text.
+    role: Vec<usize>,
+    /// For each effect its kind, then the number of its text, message or operation.
+    effects: Vec<Vec<usize>>,
+    /// For each changed part of the state its path, then its value, as numbers of texts; -1 if the part is gone.
+    changed: Vec<Vec<i64>>,
+}
+
+/// By message.
+#[derive(Default, Serialize)]
+struct Messages {
+    /// The number of a text, like `text`.
+    kind: Vec<usize>,
+    text: Vec<usize>,
+    from: Vec<i64>,
+    to: Vec<i64>,
+    /// The event that sent it, as the difference from that of the message before.
+    sent: Vec<usize>,
+    /// Nanoseconds; -1 if the network dropped the message when it was sent.
+    latency: Vec<i64>,
+    end: Vec<u8>,
+    /// The event that received it, or the time of its end; -1 if there is neither.
+    at: Vec<i64>,
+    /// The numbers of the messages that are duplicates.
+    copies: Vec<usize>,
+    /// The numbers of the forged messages, each with the text of the honest message that it replaces.
+    lies: Vec<[usize; 2]>,
+}
+
+#[derive(Serialize)]
+struct Operation {
+    id: String,
+    place: i64,
+    asked: String,
+    told: Option<String>,
+    from: usize,
+    until: Option<usize>,
+    ok: bool,
+    blamed: bool,
+}
+
+/// The causal chain that led to an event, the oldest event first.
+#[derive(Serialize)]
+struct Chain {
+    to: String,
+    events: Vec<usize>,
+}
+
+impl<'a> Data<'a> {
+    pub(super) fn new(
+        chronicle: &'a Chronicle,
+        about: &'a About<'a>,
+        explanation: Option<&'a dyn erased_serde::Serialize>,
+    ) -> Self {
+        let mut texts = Texts::default();
+        let events = Events::of(chronicle, &mut texts);
+        let messages = Messages::of(chronicle, &mut texts);
+        let (verdict, property, says) = match &chronicle.outcome.verdict {
+            Verdict::Passed => ("passed", "", ""),
+            Verdict::Violated(violation) => {
+                ("violated", violation.property, violation.message.as_str())
+            }
+            Verdict::Inconclusive { property, why } => ("inconclusive", *property, why.as_str()),
+        };
+        Self {
+            about,
+            seed: chronicle.outcome.seed.to_string(),
+            verdict,
+            property,
+            says,
+            fingerprint: hex(chronicle.outcome.fingerprint),
+            began: about.excerpt.from.as_nanos(),
+            ended: chronicle.outcome.ended.min(about.excerpt.until).as_nanos(),
+            kinds: chronicle.kinds,
+            places: chronicle.places.iter().map(|&end| Place::new(chronicle, end)).collect(),
+            events,
+            messages,
+            operations: operations(chronicle),
+            bands: bands(chronicle),
+            violation: chronicle.violation.map(|id| id.0),
+            chains: chains(chronicle),
+            explanation,
+            texts: texts.list(),
+        }
+    }
+}
+
+impl Place {
+    fn new(chronicle: &Chronicle, end: Endpoint) -> Self {
+        Self { name: chronicle.name(end), client: matches!(end, Endpoint::Client(_)) }
+    }
+}
+
+/// Every text once, with its number.
+#[derive(Default)]
+struct Texts {
+    numbers: BTreeMap<Box<str>, usize>,
+}
+
+impl Texts {
+    fn number(&mut self, text: &str) -> usize {
+        if let Some(&number) = self.numbers.get(text) {
+            return number;
+        }
+        let number = self.numbers.len();
+        self.numbers.insert(text.into(), number);
+        number
+    }
+
+    /// All texts, by number.
+    fn list(self) -> Vec<Box<str>> {
+        let mut texts = vec![Box::default(); self.numbers.len()];
+        self.numbers.into_iter().for_each(|(text, number)| texts[number] = text);
+        texts
+    }
+}
+
+impl Events {
+    fn of(chronicle: &Chronicle, texts: &mut Texts) -> Self {
+        let known = chronicle.operations.iter().map(|operation| operation.id).zip(0..).collect();
+        let mut events = Self::default();
+        let mut last = 0;
+        for (id, event) in chronicle.events.iter().enumerate() {
+            let time = event.time.as_nanos();
+            events.time.push(time - last);
+            last = time;
+            events.place.push(number(event.place.and_then(|end| chronicle.index(end))));
+            let (what, about) = what(&known, event, texts);
+            events.what.push(what);
+            events.about.push(number(about));
+            events.cause.push(event.cause.map_or(0, |cause| id - cause.0));
+            events.role.push(texts.number(event.role));
+            let effects = event.effects.iter().flat_map(|effect| done(&known, effect, texts));
+            events.effects.push(effects.collect());
+            let changed = event.changed.iter().flat_map(|part| {
+                let path = texts.number(&part.path);
+                [number(Some(path)), number(part.is.as_deref().map(|is| texts.number(is)))]
+            });
+            events.changed.push(changed.collect());
+        }
+        events
+    }
+}
+
+/// The index of each operation.
+type Known = BTreeMap<RequestId, usize>;
+
+/// The kind of an event, and the number of its text, message or operation.
+fn what(known: &Known, event: &Event, texts: &mut Texts) -> (u8, Option<usize>) {
+    let mut text = |text: &str| Some(texts.number(text));
+    match &event.what {
+        What::Start { found: None } => (0, None),
+        What::Start { found: Some(found) } => (0, text(found)),
+        What::Received(id) => (1, Some(id.0)),
+        What::Timer(name) => (2, text(name)),
+        What::Disk { text: said } => (3, text(said)),
+        What::Durable => (4, None),
+        What::Crash { cut: None } => (5, None),
+        What::Crash { cut: Some((done, of)) } => {
+            (5, text(&format!("after {done} of {of} effects of its step")))
+        }
+        What::FaultBegins { text: said, .. } => (6, text(said)),
+        What::FaultEnds { text: said, .. } => (7, text(said)),
+        What::Invoked(id) => (8, known.get(id).copied()),
+        What::Waited => (9, None),
+        What::Violation { property, .. } => (10, text(property)),
+    }
+}
+
+fn done(known: &Known, effect: &Effect, texts: &mut Texts) -> [usize; 2] {
+    let mut text = |text: &str| texts.number(text);
+    match effect {
+        Effect::Sent(id) => [0, id.0],
+        Effect::SetTimer { timer, delay } => [1, text(&format!("{timer} in {delay}"))],
+        Effect::CancelTimer { timer } => [2, text(timer)],
+        Effect::Write { record } => [3, text(record)],
+        Effect::Checkpoint { text: said } => [4, text(said)],
+        Effect::Sync { text: said } | Effect::Loses { text: said } => [5, text(said)],
+        Effect::Flush => [6, 0],
+        Effect::Reached(point) => [7, text(point)],
+        Effect::Becomes(role) => [8, text(role)],
+        Effect::Completed(id) => [9, known.get(id).copied().unwrap_or_default()],
+        Effect::Note(note) => [10, text(note)],
+        Effect::Lies(said) => [10, text(&format!("deviates: {said}"))],
+    }
+}
+
+impl Messages {
+    fn of(chronicle: &Chronicle, texts: &mut Texts) -> Self {
+        let mut messages = Self::default();
+        let mut last = 0;
+        for (id, message) in chronicle.messages.iter().enumerate() {
+            let Message { sent: EventId(sent), .. } = *message;
+            messages.kind.push(texts.number(message.kind));
+            messages.text.push(texts.number(&message.text));
+            messages.from.push(number(chronicle.index(message.from)));
+            messages.to.push(number(chronicle.index(message.to)));
+            messages.sent.push(sent - last);
+            last = sent;
+            let latency = message.latency.map(|latency| latency.as_nanos());
+            messages
+                .latency
+                .push(latency.map_or(-1, |nanos| i64::try_from(nanos).unwrap_or(i64::MAX)));
+            let at = |time: sim_core::Time| i64::try_from(time.as_nanos()).unwrap_or(i64::MAX);
+            let (end, at) = match message.end {
+                End::Received(received) => (0, number(Some(received.0))),
+                End::Lost => (1, -1),
+                End::Cut(when) => (2, when.map_or(-1, at)),
+                End::Down(when) => (3, at(when)),
+                End::Forgotten(when) => (4, at(when)),
+                End::Held(since) => (5, at(since)),
+                End::UnderWay => (6, -1),
+            };
+            messages.end.push(end);
+            messages.at.push(at);
+            if message.is_copy {
+                messages.copies.push(id);
+            }
+            if let Some(honest) = &message.lie {
+                messages.lies.push([id, texts.number(honest)]);
+            }
+        }
+        messages
+    }
+}
+
+fn chains(chronicle: &Chronicle) -> Vec<Chain> {
+    let chain = |chain: chronicle::Chain| Chain {
+        to: chain.to,
+        events: chain.links.into_iter().map(|link| link.0).collect(),
+    };
+    chronicle.chains().into_iter().map(chain).collect()
+}
+
+fn operations(chronicle: &Chronicle) -> Vec<Operation> {
+    let operation = |operation: &chronicle::Operation| Operation {
+        id: operation.id.to_string(),
+        place: number(chronicle.index(Endpoint::Client(operation.id.client))),
+        asked: operation.asked.clone(),
+        told: operation.told.clone(),
+        from: operation.invoked.0,
+        until: operation.completed.map(|id| id.0),
+        ok: operation.is_ok,
+        blamed: operation.is_blamed,
+    };
+    chronicle.operations.iter().map(operation).collect()
+}
+
+fn number(number: Option<usize>) -> i64 {
+    number.and_then(|number| i64::try_from(number).ok()).unwrap_or(-1)
+}

@@ -1,0 +1,58 @@
+//! The origin of a run, as its page states it.
+
+use std::path::Path;
+
+use super::About;
+use crate::invocation::Invocation;
+use sim_record::chronicle::{Chronicle, Excerpt};
+use sim_record::file_parts::Build;
+use sim_record::outcome::Verdict;
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::prepared::Prepared;
+use sim_scenario::Source;
+use sim_text::paths;
+
+/// The origin of a run, for its page.
+pub struct Origin<'a> {
+    pub catalogue: &'a Catalogue,
+    /// The scenario's file, or that of a kept failure.
+    pub path: &'a Path,
+    pub source: &'a Source,
+    pub scenario: &'a dyn Prepared,
+    /// The part of the run that the page has.
+    pub excerpt: &'a Excerpt,
+}
+
+impl<'a> Origin<'a> {
+    /// The context of the run.
+    pub fn about(&self, run: &Chronicle) -> About<'a> {
+        let Self { catalogue, path, source, scenario, excerpt } = *self;
+        let path = paths::anywhere(path);
+        let promise = match &run.outcome.verdict {
+            Verdict::Violated(violation) => promise(catalogue, scenario, violation.property),
+            Verdict::Passed | Verdict::Inconclusive { .. } => None,
+        };
+        About {
+            about: scenario.about(),
+            protocol: scenario.protocol(),
+            promise,
+            flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
+            replay: Invocation::installed().replay(&path, run.outcome.seed, &source.overrides),
+            scenario: path,
+            build: Build::this().to_string(),
+            excerpt: excerpt.clone(),
+            play: None,
+        }
+    }
+}
+
+/// The description of a property.
+pub fn promise(
+    catalogue: &Catalogue,
+    scenario: &dyn Prepared,
+    property: &str,
+) -> Option<&'static str> {
+    let entry = catalogue.entry_of(scenario)?;
+    let about = entry.properties().into_iter().find(|(name, ..)| *name == property);
+    about.map(|(_, _, about)| about)
+}

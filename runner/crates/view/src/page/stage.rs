@@ -1,0 +1,124 @@
+//! The run that a page shows: a scenario, with the seed and the changes that the page's address names.
+
+use std::path::Path;
+
+use anyhow::bail;
+
+use super::address::Address;
+use super::origin::Origin;
+use super::{Download, Play};
+use crate::invocation::Invocation;
+use sim_record::chronicle::Excerpt;
+use sim_record::run::catalogue::Catalogue;
+use sim_record::run::played::{Playable, Played};
+use sim_record::run::prepared::Prepared;
+use sim_scenario::{Added, Source};
+use sim_text::words::grouped;
+
+/// The most events of a page: a browser takes a second to open them.
+const MOST_EVENTS: usize = 300_000;
+
+/// A run before any change, and what its pages need.
+pub struct Stage<'a> {
+    pub catalogue: &'a Catalogue,
+    pub source: &'a Source,
+    pub scenario: &'a dyn Prepared,
+    /// The seed of an address that names none.
+    pub seed: u64,
+    /// The scenario's file or name, as typed; `None` if no command could name it.
+    pub path: Option<&'a Path>,
+    pub saver: Saver,
+}
+
+/// The program that saves a changed run as a scenario.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Saver {
+    Server,
+    Browser,
+}
+
+/// A changed run, without the changes that cannot be made.
+pub struct Changed {
+    seed: u64,
+    pub played: Played,
+    changes: Vec<Added>,
+    /// The changes that were left out, each with the reason.
+    refused: Vec<String>,
+}
+
+impl Stage<'_> {
+    /// The page of the run at this address.
+    pub fn page(&self, address: &Address) -> anyhow::Result<Vec<u8>> {
+        let changed = self.change(address)?;
+        let download = (self.saver == Saver::Browser).then(|| changed.download());
+        let Changed { seed, played, changes, refused } = changed;
+        let mut excerpt = Excerpt::default();
+        excerpt.most_events = MOST_EVENTS;
+        let Some(chronicle) = played.scenario.excerpt(seed, None, &excerpt) else {
+            bail!(
+                "this run has more than {} events, too many for a page: shorten it, such as by --for 5s",
+                grouped(MOST_EVENTS as u64)
+            );
+        };
+        let origin = Origin {
+            catalogue: self.catalogue,
+            path: self.path.unwrap_or(&self.source.path),
+            source: &played.source,
+            scenario: &*played.scenario,
+            excerpt: &excerpt,
+        };
+        let mut about = origin.about(&chronicle);
+        if !changes.is_empty() || self.path.is_none() {
+            // Only the saved scenario gives this run.
+            about.replay.clear();
+        }
+        let entry = self.catalogue.entry_of(self.scenario);
+        about.play = Some(Play {
+            changes: changes.into_iter().map(|change| (change.to, change.to_string())).collect(),
+            refused,
+            has_lost_goals: played.has_lost_goals,
+            event: address.event,
+            operations: entry.map_or_else(Vec::new, |entry| entry.operations().to_vec()),
+            sweep: address.saved.as_ref().map(|file| sweep(&Invocation::of_this_process(), file)),
+            download,
+        });
+        let mut page = Vec::new();
+        super::write(&chronicle, &about, None, &mut page)?;
+        Ok(page)
+    }
+
+    /// The run at this address.
+    pub fn change(&self, address: &Address) -> anyhow::Result<Changed> {
+        let seed = address.seed.unwrap_or(self.seed);
+        let playable = Playable::new(self.catalogue, (self.source, self.scenario), seed);
+        let (mut changes, mut refused) = (address.changes.clone(), Vec::new());
+        loop {
+            match playable.with(&changes) {
+                Ok(played) => return Ok(Changed { seed, played, changes, refused }),
+                Err(errors) => match changes.pop() {
+                    Some(last) => refused.push(format!("{last}: {}", errors.first())),
+                    None => return Err(errors.into()),
+                },
+            }
+        }
+    }
+}
+
+impl Changed {
+    /// The name of its file, without the ending: `partition-7`.
+    pub fn stem(&self) -> String {
+        let scenario = &self.played.source.name;
+        format!("{}-{}", scenario.rsplit(['/', '\\']).next().unwrap_or(scenario), self.seed)
+    }
+
+    fn download(&self) -> Download {
+        let file = format!("{}.yaml", self.stem());
+        let sweep = sweep(&Invocation::installed(), &file);
+        Download { file, text: self.played.source.text.clone(), sweep }
+    }
+}
+
+/// The command that sweeps a saved scenario.
+fn sweep(sim: &Invocation, file: &str) -> String {
+    sim.run(file, &[String::from("--seeds 10000")], &[])
+}

@@ -1,0 +1,287 @@
+//! The result of a sweep before it is printed, with the same facts for people and for programs.
+
+pub mod figures;
+pub mod format;
+mod github;
+pub mod grid;
+pub mod human;
+pub mod json;
+mod junit;
+mod markdown;
+pub mod plot;
+pub mod scenario_report;
+pub mod service;
+pub mod suite;
+
+use std::path::{Path, PathBuf};
+
+use sim_core::Duration;
+
+use crate::invocation::Invocation;
+use sim_record::file_parts::ScenarioOf;
+use sim_record::property_results::{PropertyResult, Standing, Tense, groups, property_results};
+use sim_record::run::prepared::Prepared;
+use sim_record::run::signals;
+use sim_record::summary::Summary;
+use sim_record::sweep_verdict::SweepVerdict;
+use sim_scenario::Source;
+use sim_search::determinism::{Parting, parting};
+use sim_search::progress::so_far;
+use sim_text::paths;
+use sim_text::words::{grouped, listed, many};
+
+/// A finished sweep.
+pub struct Report<'a> {
+    /// The scenario's file, as it was typed.
+    pub path: &'a str,
+    /// The scenario's name.
+    pub name: &'a str,
+    /// The scenario's text, with the overrides in place.
+    pub text: &'a str,
+    /// The overrides, as `key=value`.
+    pub overrides: &'a [String],
+    /// The protocol's name.
+    pub protocol: &'static str,
+    /// The description of the scenario.
+    pub about: &'a str,
+    /// The scenario, ready to run.
+    pub prepared: &'a dyn Prepared,
+    /// The sums over all runs.
+    pub summary: &'a Summary,
+    /// The result of running seeds twice, if that was requested.
+    pub determinism: Option<Determinism>,
+    /// The verdict, with its reasons.
+    pub ending: Ending,
+}
+
+impl<'a> Report<'a> {
+    /// The report of a sweep in which no seed ran twice. `path` is that of the scenario's file, as the user typed it.
+    pub fn new(
+        path: &'a str,
+        source: &'a Source,
+        scenario: &'a dyn Prepared,
+        summary: &'a Summary,
+    ) -> Self {
+        let ending = Ending::of(summary, None, false);
+        Self {
+            path,
+            name: &source.name,
+            text: &source.text,
+            overrides: &source.overrides,
+            protocol: scenario.protocol(),
+            about: scenario.about(),
+            prepared: scenario,
+            summary,
+            determinism: None,
+            ending,
+        }
+    }
+
+    /// The report so far of a sweep that has not ended.
+    pub fn unfinished(&self) -> Self {
+        Self { ending: Ending::of(self.summary, None, true), determinism: None, ..*self }
+    }
+
+    /// The scenario, as files name it.
+    pub fn scenario(&self) -> ScenarioOf {
+        ScenarioOf {
+            name: self.name.into(),
+            path: paths::anywhere(Path::new(self.path)),
+            protocol: self.protocol.into(),
+            about: self.about.into(),
+            overrides: self.overrides.to_vec(),
+        }
+    }
+
+    /// The command that replays a seed wherever the tool is installed and the scenario lies at its path.
+    pub fn replay_anywhere(&self, seed: u64) -> String {
+        let path = paths::anywhere(Path::new(self.path));
+        Invocation::installed().replay(&path, seed, self.overrides)
+    }
+}
+
+/// The facts about a sweep that depend on this machine. They reach no file.
+pub struct Session<'a> {
+    /// The real time that it took.
+    pub elapsed: Duration,
+    /// The number of threads.
+    pub jobs: usize,
+    /// How the tool was started.
+    pub invocation: &'a Invocation,
+    /// The folder that holds the results, and the number of failures kept there; `None` if they could not be written.
+    pub results: Option<(PathBuf, usize)>,
+}
+
+impl Session<'_> {
+    /// The command that replays a seed on this machine.
+    pub(crate) fn replay(&self, report: &Report<'_>, seed: u64) -> String {
+        self.invocation.replay(report.path, seed, report.overrides)
+    }
+}
+
+/// The result of running seeds twice.
+#[derive(Clone, Debug)]
+pub struct Determinism {
+    /// The number of seeds that ran twice.
+    pub seeds: u64,
+    /// The first seed whose two runs differ.
+    pub difference: Option<Difference>,
+}
+
+/// A seed whose two runs differ.
+#[derive(Clone, Debug)]
+pub struct Difference {
+    /// The seed.
+    pub seed: u64,
+    /// Where the two runs diverge; `None` if two more runs, compared event by event, were equal.
+    pub parting: Option<Parting>,
+}
+
+impl Difference {
+    /// Runs a seed again; returns the difference from its first run, which had this fingerprint.
+    pub fn on_repetition(scenario: &dyn Prepared, seed: u64, fingerprint: u64) -> Option<Self> {
+        let is_same = scenario.worker().run(seed).fingerprint == fingerprint;
+        (!is_same).then(|| Self { seed, parting: parting(scenario, seed) })
+    }
+}
+
+/// The verdict of a sweep.
+#[derive(Clone, Debug)]
+pub struct Ending {
+    /// The verdict in a word.
+    pub word: Word,
+    /// The reasons, each a sentence without a full stop.
+    pub why: Vec<String>,
+}
+
+/// The verdict of a sweep in a word.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Word {
+    /// All expectations are met.
+    Passed,
+    /// A seed violated a property that must hold.
+    Failed,
+    /// No seed reached a point, or violated a property, as the scenario expects.
+    Unmet,
+    /// The runs prove too little.
+    Inconclusive,
+    /// A signal ended the sweep early.
+    Interrupted,
+}
+
+impl Word {
+    /// The name in JSON.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Passed => "passed",
+            Self::Failed => "failed",
+            Self::Unmet => "unmet",
+            Self::Inconclusive => "inconclusive",
+            Self::Interrupted => "interrupted",
+        }
+    }
+
+    /// The exit code of the process.
+    pub fn exit_code(self) -> u8 {
+        match self {
+            Self::Passed => 0,
+            Self::Failed | Self::Unmet => 1,
+            Self::Inconclusive => 3,
+            Self::Interrupted => signals::exit_code(),
+        }
+    }
+}
+
+impl Ending {
+    /// The verdict of a sweep.
+    pub fn of(summary: &Summary, determinism: Option<&Determinism>, interrupted: bool) -> Self {
+        if interrupted {
+            let broken = match summary.has_failed() {
+                true => broken(summary, false),
+                false => String::from("no violation until then"),
+            };
+            return Self {
+                word: Word::Interrupted,
+                why: vec![format!("after {}", so_far(summary)), broken],
+            };
+        }
+        if let Some(difference) = determinism.and_then(|found| found.difference.as_ref()) {
+            let mut why = vec![format!("two runs of seed {} differ", difference.seed)];
+            why.extend(summary.has_failed().then(|| broken(summary, false)));
+            return Self { word: Word::Inconclusive, why };
+        }
+        match summary.verdict() {
+            SweepVerdict::Held => Self { word: Word::Passed, why: passed(summary) },
+            SweepVerdict::Failed => Self { word: Word::Failed, why: vec![broken(summary, false)] },
+            SweepVerdict::Unmet(why) => Self { word: Word::Unmet, why },
+            SweepVerdict::Inconclusive(why) => Self { word: Word::Inconclusive, why },
+        }
+    }
+
+    /// The verdict on several sweeps together: the worst, and the number of sweeps with each. `of` names one of `all`,
+    /// of which only these may have run.
+    pub fn together(words: &[Word], all: usize, of: &str) -> Self {
+        const WORST_FIRST: [Word; 5] =
+            [Word::Interrupted, Word::Failed, Word::Unmet, Word::Inconclusive, Word::Passed];
+        let came_to = |word: Word| words.iter().filter(|other| **other == word).count() as u64;
+        let of = many(all as u64, of);
+        let word = WORST_FIRST.into_iter().find(|word| came_to(*word) > 0);
+        let word = word.unwrap_or(Word::Inconclusive);
+        let first = match word {
+            Word::Passed => format!("all expectations met in {of}"),
+            Word::Interrupted => format!("in the {} of {of}", ordinal(words.len())),
+            word => format!("{} of {of} {}", grouped(came_to(word)), word.name()),
+        };
+        let others =
+            WORST_FIRST.into_iter().filter(|other| *other != word && *other != Word::Passed);
+        let others = others.filter(|other| came_to(*other) > 0);
+        let others = others.map(|other| format!("{} {}", grouped(came_to(other)), other.name()));
+        Self { word, why: std::iter::once(first).chain(others).collect() }
+    }
+}
+
+/// `1st`, `12th`, `23rd`.
+fn ordinal(number: usize) -> String {
+    let ending = match (number % 10, number % 100) {
+        (_, 11..=13) => "th",
+        (1, _) => "st",
+        (2, _) => "nd",
+        (3, _) => "rd",
+        _ => "th",
+    };
+    format!("{number}{ending}")
+}
+
+fn passed(summary: &Summary) -> Vec<String> {
+    let lessons = broken(summary, true);
+    let mut why = vec![match lessons.is_empty() {
+        true => format!("all expectations met in {}", many(summary.ran, "run")),
+        false => format!("as expected, {lessons}"),
+    }];
+    let expectations = &summary.expectations;
+    let missing =
+        |row: &PropertyResult| row.tense == Tense::Sometimes && row.how == Standing::NotJudged;
+    let missing = property_results(summary).into_iter().filter(missing);
+    let missing: Vec<&str> = missing.map(|row| row.property).collect();
+    if !missing.is_empty() {
+        let (missing, enough) = (listed(&missing), grouped(expectations.enough_seeds));
+        why.push(format!(
+            "{missing} not reached, which is judged only with {enough} or more seeds"
+        ));
+    }
+    why
+}
+
+/// The violated properties: those whose violation the scenario expects, or the others. Empty if there are none.
+fn broken(summary: &Summary, expected: bool) -> String {
+    let failed = groups(summary);
+    let failed = failed.into_iter().filter(|(property, _)| summary.is_lesson(property) == expected);
+    let (names, counts): (Vec<&str>, Vec<u64>) =
+        failed.map(|(property, failures)| (property, failures.count)).unzip();
+    if names.is_empty() {
+        return String::new();
+    }
+    let were = if names.len() == 1 { "was" } else { "were" };
+    let of = many(summary.ran, "run");
+    format!("{} {were} broken in {} of {of}", listed(&names), grouped(counts.iter().sum()))
+}

@@ -1,0 +1,162 @@
+//! Estimates as figures, for people and for programs.
+
+#![expect(clippy::float_arithmetic, reason = "these are statistics")]
+
+use serde::Serialize;
+use sim_core::Duration;
+
+use sim_record::estimate::{Estimate, Scale};
+use sim_record::measure::Sort;
+use sim_text::durations::rough;
+use sim_text::words::grouped;
+
+/// An estimate for programs. A share is a number between 0 and 1, a duration is in seconds, and in the distribution of
+/// a number, such as hops, a second stands for one.
+#[derive(Clone, Serialize)]
+pub struct Figures {
+    pub(crate) name: &'static str,
+    pub(crate) value: Option<f64>,
+    /// The 95 % confidence interval.
+    pub(crate) low: Option<f64>,
+    pub(crate) high: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) law: Option<Law>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) lengths_ns: Option<Lengths>,
+    #[serde(skip)]
+    pub(crate) sort: Sort,
+    /// The cumulative distribution: durations in seconds, each with the share of all durations that are no longer; for
+    /// a point, with the share of runs that had reached it by then.
+    #[serde(skip)]
+    pub(crate) within: Vec<(f64, f64)>,
+}
+
+/// The expected value of a quantity.
+#[derive(Clone, Copy, Serialize)]
+pub(crate) struct Law {
+    pub(crate) value: f64,
+    pub(crate) source: &'static str,
+    /// By how many standard deviations the measured value exceeds it.
+    pub(crate) sigmas: Option<f64>,
+}
+
+/// The distribution of durations, or of the times at which runs first reached a point.
+#[derive(Clone, Copy, Serialize)]
+pub(crate) struct Lengths {
+    pub(crate) p50: u64,
+    pub(crate) p90: u64,
+    pub(crate) p99: u64,
+    pub(crate) max: u64,
+}
+
+impl Figures {
+    pub fn of(estimate: &Estimate) -> Self {
+        let (measure, lengths) = (&estimate.measure, &estimate.lengths);
+        let [p50, p90, p99] = [500, 900, 990].map(|permille| lengths.permille(permille));
+        let interval = estimate.interval();
+        let law = |(value, source)| Law { value, source, sigmas: estimate.deviation() };
+        Self {
+            name: measure.name,
+            value: estimate.value(),
+            low: interval.map(|[low, _]| low),
+            high: interval.map(|[_, high]| high),
+            law: measure.law.map(law),
+            lengths_ns: p50.zip(p90).zip(p99).map(|((p50, p90), p99)| Lengths {
+                p50: p50.as_nanos(),
+                p90: p90.as_nanos(),
+                p99: p99.as_nanos(),
+                max: lengths.longest().as_nanos(),
+            }),
+            sort: measure.sort,
+            within: estimate.within().collect(),
+        }
+    }
+
+    /// The columns of a [record](Self::record), to be appended to the name of the quantity.
+    pub(crate) const RECORD: [&'static str; 7] =
+        ["", " low", " high", " law", " sigmas", " p50", " p99"];
+
+    /// The estimate as a row of a table for programs. Unknown values are empty.
+    pub(crate) fn record(&self) -> [String; 7] {
+        let number = |number: Option<f64>| number.map_or_else(String::new, |it| format!("{it:.6}"));
+        let seconds = |nanos: u64| nanos as f64 / 1e9;
+        let sigmas = self.law.and_then(|law| law.sigmas);
+        [
+            number(self.value),
+            number(self.low),
+            number(self.high),
+            number(self.law.map(|law| law.value)),
+            sigmas.map_or_else(String::new, |sigmas| format!("{sigmas:.2}")),
+            number(self.lengths_ns.map(|lengths| seconds(lengths.p50))),
+            number(self.lengths_ns.map(|lengths| seconds(lengths.p99))),
+        ]
+    }
+
+    /// The value, the interval and the law for people, with as many digits as are certain.
+    pub(crate) fn shown(&self) -> Shown {
+        let none = || String::from("–");
+        let scale = Scale::of(self.sort, self.value.unwrap_or(0.0));
+        let spread = self.high.zip(self.low).map(|(high, low)| (high - low) / 2.0);
+        let decimals = scale.decimals(spread.unwrap_or(0.0));
+        let show = |value| scale.show(value, decimals);
+        Shown {
+            value: self.value.map_or_else(none, show),
+            interval: self
+                .low
+                .zip(self.high)
+                .map_or_else(none, |(low, high)| format!("{}..{}", show(low), show(high))),
+            law: self.law.map(|law| show(law.value)),
+            sigmas: self.law.and_then(|law| law.sigmas).map(|sigmas| format!("{sigmas:+.1}σ")),
+            lengths: self.lengths_ns.map(|lengths| {
+                let known = [lengths.p50, lengths.p99, lengths.max].map(Duration::from_nanos);
+                known.map(|length| match self.sort {
+                    // A second stands for one.
+                    Sort::Number => grouped(length.as_nanos() / 1_000_000_000),
+                    Sort::Point | Sort::Share | Sort::Lengths => rough(length),
+                })
+            }),
+        }
+    }
+}
+
+/// An estimate for people.
+pub(crate) struct Shown {
+    pub(crate) value: String,
+    pub(crate) interval: String,
+    pub(crate) law: Option<String>,
+    pub(crate) sigmas: Option<String>,
+    /// The durations that half, 99 % and all of the values do not exceed.
+    pub(crate) lengths: Option<[String; 3]>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sim_record::measure::{Measure, Reading};
+
+    #[test]
+    fn numbers_have_the_digits_that_are_known() {
+        let law = Some((0.2735, "Rosenfeld 2012"));
+        let shown = |sort, readings: &mut dyn Iterator<Item = Reading>| {
+            let mut estimate = Estimate::new(Measure { name: "x", sort, law });
+            readings.for_each(|reading| estimate.add(&reading));
+            let Shown { value, interval, law, sigmas, lengths } = Figures::of(&estimate).shown();
+            let lengths = lengths.map(|lengths| lengths.join(" "));
+            [Some(value), Some(interval), law, sigmas, lengths].map(Option::unwrap_or_default)
+        };
+        let point = |run| Reading::Reached((run < 274).then_some(sim_core::Time::from_nanos(run)));
+        assert_eq!(
+            shown(Sort::Point, &mut (0..1_000).map(point)),
+            ["27.4%", "24.7%..30.2%", "27.4%", "+0.0σ", "139ns 271ns 273ns"]
+        );
+        let length = |ms| Reading::Lengths(vec![Duration::from_millis(ms)]);
+        assert_eq!(
+            shown(Sort::Lengths, &mut (200..300).map(length))[..2],
+            ["249.5ms", "243.8ms..255.2ms"]
+        );
+        let hops = |hops| Reading::Lengths(vec![Duration::from_secs(hops)]);
+        let shown_hops = shown(Sort::Number, &mut (1..=9).map(hops));
+        assert_eq!([&shown_hops[0], &shown_hops[4]], ["5.0", "5 9 9"]);
+        assert_eq!(shown(Sort::Share, &mut std::iter::empty())[..2], ["–", "–"]);
+    }
+}

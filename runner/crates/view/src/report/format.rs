@@ -1,0 +1,50 @@
+//! The formats of `sim run`.
+
+use anstream::adapter::strip_str;
+
+use super::scenario_report::ScenarioReport;
+use super::suite::Suite;
+use super::{github, junit, markdown, suite};
+
+/// A format of the results.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
+pub enum ReportFormat {
+    /// A summary for people
+    Human,
+    /// A JSON object for each scenario
+    Json,
+    /// JUnit's XML, with a test case for each scenario
+    Junit,
+    /// The summary for people, with annotations of GitHub on the lines of broken expectations
+    Github,
+    /// A summary in Markdown for the page of a job, which is added to the end of its file
+    Markdown,
+}
+
+impl ReportFormat {
+    /// The text that is known once a scenario ended.
+    pub fn of_one(self, report: &ScenarioReport, among: &Suite<'_>) -> String {
+        match self {
+            Self::Human => suite::of_one(report, among),
+            Self::Github => suite::of_one(report, among) + &github::annotations(report),
+            Self::Json => report.json.clone(),
+            Self::Junit | Self::Markdown => String::new(),
+        }
+    }
+
+    /// The text at the end of all.
+    pub fn of_all(self, suite: &Suite<'_>) -> String {
+        match self {
+            Self::Human | Self::Github => suite::of_all(suite),
+            Self::Json => String::new(),
+            Self::Junit => junit::text(suite),
+            Self::Markdown => markdown::text(suite),
+        }
+    }
+
+    /// The whole text, for a file.
+    pub fn text(self, suite: &Suite<'_>) -> String {
+        let each = suite.reports.iter().map(|report| self.of_one(report, suite));
+        strip_str(&(each.collect::<String>() + &self.of_all(suite))).to_string()
+    }
+}

@@ -1,0 +1,54 @@
+//! Annotations of GitHub: a line of the log that GitHub shows at a line of a file, as in a pull request.
+//!
+//! Described in [Workflow commands for GitHub Actions], and the escapes in [the toolkit]. GitHub shows ten errors of a
+//! step.
+//!
+//! [Workflow commands for GitHub Actions]: https://docs.github.com/en/actions/reference/workflow-commands-for-github-actions
+//! [the toolkit]: https://github.com/actions/toolkit/blob/main/packages/core/src/command.ts
+
+use std::path::{Path, PathBuf};
+
+use super::scenario_report::{Broken, ScenarioReport};
+use sim_text::paths;
+
+pub(super) fn annotations(report: &ScenarioReport) -> String {
+    let path = Path::new(&report.path);
+    // A built-in scenario has no file.
+    let file = path.is_file().then(|| in_the_repository(path));
+    let annotation = |broken: &Broken| {
+        let place =
+            file.as_ref().map(|file| format!("file={},line={},", property(file), broken.line));
+        let (place, title) = (place.unwrap_or_default(), property(&broken.title));
+        format!("::error {place}title={title}::{}\n", data(&broken.text))
+    };
+    report.broken.iter().map(annotation).collect()
+}
+
+/// The path from the root of the repository. Without GitHub, from the working directory.
+fn in_the_repository(path: &Path) -> String {
+    let root = std::env::var_os("GITHUB_WORKSPACE").map(PathBuf::from);
+    let root = root.or_else(|| std::env::current_dir().ok()).unwrap_or_default();
+    let path = paths::absolute(path);
+    paths::shown(path.strip_prefix(paths::absolute(&root)).unwrap_or(&path))
+}
+
+/// The text of an annotation, on one line.
+fn data(text: &str) -> String {
+    text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
+}
+
+/// A value before the text.
+fn property(text: &str) -> String {
+    data(text).replace(':', "%3A").replace(',', "%2C")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn signs_with_a_meaning_are_escaped() {
+        assert_eq!(data("100 %: a,\nb"), "100 %25: a,%0Ab");
+        assert_eq!(property("100 %: a,\nb"), "100 %25%3A a%2C%0Ab");
+    }
+}

@@ -1,0 +1,223 @@
+//! The measurements of a grid's cells: as a table for people, as CSV and as JSON.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use sim_core::Duration;
+
+use crate::report::Word;
+use crate::report::figures::Figures;
+use crate::report::json::SCHEMA;
+use crate::report::service::{Service, ratio};
+use sim_record::file_parts::Build;
+use sim_scenario::{Matrix, MatrixCell, Source};
+use sim_text::durations::spent;
+use sim_text::paths;
+use sim_text::table::{Cell as Text, aligned};
+use sim_text::words::many;
+
+/// The result of one cell.
+pub struct Row<'a> {
+    pub cell: &'a MatrixCell,
+    /// Its verdict.
+    pub word: Word,
+    /// The number of seeds that ran.
+    pub seeds: u64,
+    pub service: Service,
+    /// The quantities that the scenario lists under `measure`.
+    pub figures: Vec<Figures>,
+    /// The number of seeds that reached each point which the cell lists under `sometimes`.
+    pub reached: BTreeMap<&'static str, u64>,
+}
+
+impl Row<'_> {
+    /// The estimate of a quantity, if the cell measures it.
+    pub(crate) fn of(&self, measure: &str) -> Option<&Figures> {
+        self.figures.iter().find(|figures| figures.name == measure)
+    }
+}
+
+/// All quantities that the cells measure.
+pub fn measures(rows: &[Row<'_>]) -> Vec<&'static str> {
+    let mut names = Vec::new();
+    for figures in rows.iter().flat_map(|row| &row.figures) {
+        if !names.contains(&figures.name) {
+            names.push(figures.name);
+        }
+    }
+    names
+}
+
+/// The folder of a cell's results, below that of the scenario: its position and its values.
+pub fn folder(scenario: &str, place: usize, cell: &MatrixCell) -> String {
+    let label = cell.labels.join("-");
+    let plain = label.replace(|c: char| !c.is_ascii_alphanumeric() && !"._%".contains(c), "-");
+    format!("{scenario}/{:03}-{}", place + 1, plain.trim_matches('-'))
+}
+
+/// The points of all cells.
+fn points(rows: &[Row<'_>]) -> Vec<&'static str> {
+    let mut points: Vec<&str> = rows.iter().flat_map(|row| row.reached.keys().copied()).collect();
+    points.sort_unstable();
+    points.dedup();
+    points
+}
+
+/// The columns: the axes, then the figures, then the points.
+fn names<'a>(matrix: &'a Matrix, points: &[&'static str]) -> Vec<&'a str> {
+    let axes = matrix.axes.iter().map(String::as_str);
+    axes.chain(Service::NAMES).chain(points.iter().copied()).collect()
+}
+
+/// The cells of a row in these columns. A point has the share of seeds that reached it.
+fn values(row: &Row<'_>, points: &[&'static str]) -> Vec<String> {
+    let share = |point: &&'static str| {
+        let seeds = row.reached.get(point).copied()?;
+        ratio(u128::from(seeds) * 100, row.seeds.into(), 1).map(|share| format!("{share}%"))
+    };
+    let shares = points.iter().map(|point| share(point).unwrap_or_else(|| "–".into()));
+    row.cell.labels.iter().cloned().chain(row.service.figures()).chain(shares).collect()
+}
+
+pub fn for_people(path: &str, matrix: &Matrix, rows: &[Row<'_>], elapsed: Duration) -> String {
+    let seeds: u64 = rows.iter().map(|row| row.seeds).sum();
+    let (cells, seeds) = (many(rows.len() as u64, "cell"), many(seeds, "seed"));
+    let text = format!("{}: {cells}, {seeds} in {}\n\n", paths::visible(path), spent(elapsed));
+    let points = points(rows);
+    let tables = match &measures(rows)[..] {
+        [] => vec![table(names(matrix, &points), rows, |row| values(row, &points))],
+        measures => measures.iter().map(|measure| table_of(measure, matrix, rows)).collect(),
+    };
+    text + &tables.join("\n")
+}
+
+/// The table of one quantity.
+fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
+    let source = rows.iter().find_map(|row| Some(row.of(measure)?.law?.source));
+    let has_lengths =
+        rows.iter().any(|row| row.of(measure).is_some_and(|it| !it.within.is_empty()));
+    // There is room for the law or for the distribution of durations.
+    let more = match source {
+        Some(source) => vec![source],
+        None if has_lengths => vec!["half in", "99 % in"],
+        None => vec![],
+    };
+    let names = [vec![measure, "95 %"], more].concat();
+    let names = matrix.axes.iter().map(String::as_str).chain(names);
+    table(names.collect(), rows, |row| {
+        let shown = row.of(measure).map(Figures::shown);
+        let figures = shown.map_or_else(Vec::new, |shown| {
+            let law: Vec<String> = shown.law.into_iter().chain(shown.sigmas).collect();
+            let [half, most, _] = shown.lengths.unwrap_or_default();
+            let more = if source.is_some() { vec![law.join(", ")] } else { vec![half, most] };
+            [vec![shown.value, shown.interval], more].concat()
+        });
+        row.cell.labels.iter().cloned().chain(figures).collect()
+    })
+}
+
+fn table(names: Vec<&str>, rows: &[Row<'_>], values: impl Fn(&Row<'_>) -> Vec<String>) -> String {
+    let mut table = vec![names.into_iter().map(Text::from).collect::<Vec<_>>()];
+    let mut before: &[String] = &[];
+    for row in rows {
+        let mut cells = values(row);
+        // Values that are the same as in the row above are left out.
+        let same = before.iter().zip(&row.cell.labels).take_while(|(above, here)| above == here);
+        cells.iter_mut().take(same.count()).for_each(String::clear);
+        before = &row.cell.labels;
+        cells.extend((row.word != Word::Passed).then(|| row.word.name().to_uppercase()));
+        table.push(cells.into_iter().map(Text::from).collect());
+    }
+    aligned(&table).iter().map(|line| format!("{line}\n")).collect()
+}
+
+/// The table for programs, with the same content as the one for people.
+pub fn csv(matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
+    let mut table = csv::Writer::from_writer(Vec::new());
+    let points = points(rows);
+    let measures = measures(rows);
+    if measures.is_empty() {
+        table.write_record(names(matrix, &points))?;
+        rows.iter().try_for_each(|row| table.write_record(values(row, &points)))?;
+    } else {
+        table.write_record(columns(matrix, &measures))?;
+        rows.iter().try_for_each(|row| table.write_record(numbers(row, &measures)))?;
+    }
+    Ok(String::from_utf8(table.into_inner()?)?)
+}
+
+/// The columns: the axes, the number of seeds, and the figures of each quantity.
+fn columns(matrix: &Matrix, measures: &[&str]) -> Vec<String> {
+    let of_each = |name: &&str| Figures::RECORD.map(|what| format!("{name}{what}"));
+    let axes = matrix.axes.iter().cloned().chain(["seeds".to_owned()]);
+    axes.chain(measures.iter().flat_map(of_each)).collect()
+}
+
+fn numbers(row: &Row<'_>, measures: &[&str]) -> Vec<String> {
+    let of_each = |name: &&str| row.of(name).map(Figures::record).unwrap_or_default();
+    let labels = row.cell.labels.iter().cloned().chain([row.seeds.to_string()]);
+    labels.chain(measures.iter().flat_map(of_each)).collect()
+}
+
+/// All cells for programs. They have sums instead of rounded figures.
+pub fn json(source: &Source, matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
+    let grid = Grid {
+        schema: SCHEMA,
+        build: Build::this(),
+        scenario: paths::shown(&source.path),
+        axes: &matrix.axes,
+        cells: rows.iter().map(CellSums::of).collect(),
+    };
+    Ok(serde_json::to_string_pretty(&grid)? + "\n")
+}
+
+#[derive(Serialize)]
+struct Grid<'a> {
+    schema: u32,
+    build: Build,
+    scenario: String,
+    axes: &'a [String],
+    cells: Vec<CellSums<'a>>,
+}
+
+#[derive(Serialize)]
+struct CellSums<'a> {
+    values: &'a [String],
+    overrides: &'a [String],
+    verdict: &'static str,
+    seeds: u64,
+    sent: u64,
+    answered: u64,
+    unanswered: u64,
+    tenths: u64,
+    served_tenths: u64,
+    simulated_ns: String,
+    half_within_ns: Option<u64>,
+    most_within_ns: Option<u64>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    measured: &'a [Figures],
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    reached: &'a BTreeMap<&'static str, u64>,
+}
+
+impl<'a> CellSums<'a> {
+    fn of(row: &'a Row<'a>) -> Self {
+        let Row { cell, word, seeds, service, figures, reached } = row;
+        Self {
+            values: &cell.labels,
+            overrides: &cell.overrides,
+            verdict: word.name(),
+            seeds: *seeds,
+            sent: service.sent,
+            answered: service.answered,
+            unanswered: service.unanswered,
+            tenths: service.served.of,
+            served_tenths: service.served.tenths,
+            simulated_ns: service.simulated_ns.to_string(),
+            half_within_ns: service.half_within.map(Duration::as_nanos),
+            most_within_ns: service.most_within.map(Duration::as_nanos),
+            measured: figures,
+            reached,
+        }
+    }
+}

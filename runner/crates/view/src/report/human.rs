@@ -1,0 +1,588 @@
+//! A sweep for people: the properties, the totals, and each violation with the command that replays it. 80 columns;
+//! colour only for problems and for the verdict.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anstyle::Style;
+use sim_core::check::{Violation, builtin};
+use sim_core::fault::Family;
+
+use crate::report::figures::Figures;
+use crate::report::{Difference, Ending, Report, Session, Word};
+use crate::terminal::{BAD, DOUBTFUL, GOOD};
+use sim_record::blamed::operations_in;
+use sim_record::measure::Sort;
+use sim_record::property_results::{PropertyResult, Standing, Tense, groups, property_results};
+use sim_record::run::stopwatch::{pace, speed_up};
+use sim_record::summary::{Failure, Failures, Summary, Way};
+use sim_text::durations::{rough, spent};
+use sim_text::paths::visible;
+use sim_text::table::{Cell, aligned};
+use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
+
+/// The width of the column with the labels.
+const INDENT: usize = 12;
+/// The number of failing seeds that are listed.
+const SEEDS: usize = 8;
+/// The number of signatures that are shown for a property: `summary.json` has all.
+const WAYS: usize = 5;
+/// The number of lines that are shown of a violation: the replay shows all.
+const MESSAGE_LINES: usize = 12;
+
+/// The whole summary, with colours, which the output stream removes if they are not wanted.
+pub fn summary(report: &Report<'_>, session: &Session<'_>) -> String {
+    let mut lines = header(report, session);
+    lines.push(String::new());
+    lines.extend(properties(report.summary));
+    lines.push(String::new());
+    lines.extend(measured(report.summary));
+    lines.extend(exercised(report.summary));
+    lines.extend(coverage(report.summary));
+    lines.push(String::new());
+    lines.extend(about_the_sweep(report, session));
+    lines.extend(failures(report, session));
+    lines.extend(difference(report));
+    lines.push(String::new());
+    lines.extend(verdict(&report.ending));
+    joined(&lines)
+}
+
+/// The summary for `--quiet`: the violations and the verdict.
+pub fn brief(report: &Report<'_>, session: &Session<'_>) -> String {
+    let mut lines = failures(report, session);
+    lines.extend(difference(report));
+    if !lines.is_empty() {
+        lines.remove(0);
+        lines.push(String::new());
+    }
+    lines.extend(verdict(&report.ending));
+    joined(&lines)
+}
+
+fn joined(lines: &[String]) -> String {
+    lines.iter().map(|line| format!("{line}\n")).collect()
+}
+
+/// The scenario and its seeds: `scenarios/partition.yaml: raft, 10,000 seeds in 12.3s`.
+fn header(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+    let seeds = seeds_of(report.summary);
+    let (path, protocol) = (visible(report.path), report.protocol);
+    let elapsed = spent(session.elapsed);
+    let mut lines = vec![format!("{path}: {protocol}, {seeds} in {elapsed}")];
+    for one in report.overrides {
+        lines.push(format!("  with {one}"));
+    }
+    if let Some(roles) = report.prepared.roles() {
+        let roles = wrapped(&format!("roles: {roles}"), WIDTH - 2);
+        lines.extend(roles.iter().map(|line| format!("  {line}")));
+    }
+    lines
+}
+
+/// The seeds that ran: `100 seeds (500..600)`, which are those of `--seeds 500..600`.
+pub fn seeds_of(summary: &Summary) -> String {
+    match (summary.ran, summary.seeds.start) {
+        (0, _) => String::from("no seeds"),
+        (1, from) => format!("seed {from}"),
+        (ran, 0) => many(ran, "seed"),
+        (ran, from) => format!("{} ({from}..{})", many(ran, "seed"), from + ran),
+    }
+}
+
+fn properties(summary: &Summary) -> Vec<String> {
+    let mut before = None;
+    let row = |row: &PropertyResult| {
+        let label =
+            if before.replace(row.tense) == Some(row.tense) { "" } else { row.tense.name() };
+        let name = match row.within {
+            Some(within) => format!("{} within {within}", row.property),
+            None if row.tense == Tense::Measured => {
+                format!("{} {}", row.property, summary.compared(row.property).0)
+            }
+            None if row.tense == Tense::Often => {
+                format!("{} in {}", row.property, summary.least(row.property))
+            }
+            None => row.property.into(),
+        };
+        [format!("{label:INDENT$}").trim_end().into(), name.into(), standing(row, summary)]
+    };
+    let mut rows: Vec<[Cell; 3]> = property_results(summary).iter().map(row).collect();
+    if let Some(row) = rows.first_mut() {
+        // Aligns this block with the next one.
+        let label = std::mem::take(&mut row[0]);
+        row[0] = label.at_least(INDENT - 2);
+    }
+    aligned(&rows)
+}
+
+/// The result of a property, in a few words.
+fn standing(row: &PropertyResult, summary: &Summary) -> Cell {
+    let runs = many(row.runs, "run");
+    let of = many(summary.ran, "run");
+    let broken = grouped(row.broken);
+    match (row.tense, row.how) {
+        (Tense::Violated, Standing::Held) => {
+            format!("broken in {broken} of {of}, as expected").into()
+        }
+        (Tense::Violated, Standing::Unmet) => Cell::styled(format!("NOT BROKEN in {of}"), BAD),
+        (_, Standing::Broken) => Cell::styled(format!("BROKEN in {broken} of {of}"), BAD),
+        (Tense::Measured, how) => {
+            let (_, value) = summary.compared(row.property);
+            match how {
+                Standing::Unmet => Cell::styled(format!("IS {value}"), BAD),
+                Standing::Held => format!("is {value}").into(),
+                _ if value.is_empty() => Cell::styled("NEVER MEASURED", DOUBTFUL),
+                _ => {
+                    let enough = grouped(summary.expectations.enough_seeds);
+                    format!("is {value} so far; judged with {enough}+ seeds").into()
+                }
+            }
+        }
+        (Tense::Often, Standing::Unmet) => {
+            Cell::styled(format!("ONLY in {}", grouped(row.runs)), BAD)
+        }
+        (Tense::Sometimes | Tense::Often, Standing::Held) => {
+            let times = many(row.times, "time");
+            format!("{times}, in {}", many(row.runs, "seed")).into()
+        }
+        (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER in {of}"), BAD),
+        (Tense::Often, _) => {
+            let enough = grouped(summary.expectations.enough_seeds);
+            format!("in {} so far; judged with {enough}+ seeds", grouped(row.runs)).into()
+        }
+        (Tense::Sometimes, _) => {
+            let enough = grouped(summary.expectations.enough_seeds);
+            format!("not reached; judged with {enough}+ seeds").into()
+        }
+        (_, Standing::Undecided) => {
+            let undecided = many(row.undecided, "run");
+            Cell::styled(
+                format!("UNDECIDED in {undecided}, held in {}", grouped(row.runs)),
+                DOUBTFUL,
+            )
+        }
+        // The property may have held until the runs ended early, but that proves little.
+        (_, Standing::NotJudged) if summary.broken_runs() == summary.ran && summary.ran > 0 => {
+            "no run got so far".into()
+        }
+        (_, Standing::NotJudged) => Cell::styled("NEVER JUDGED", DOUBTFUL),
+        (Tense::Eventually, _) => {
+            let runs = many(row.runs, "judged run");
+            format!("held in {runs}").into()
+        }
+        _ => format!("held in {runs}").into(),
+    }
+}
+
+/// The measured quantities, each with its law if the scenario names one.
+fn measured(summary: &Summary) -> Vec<String> {
+    let (mut rows, mut lengths): (Vec<[Cell; 4]>, Vec<String>) = (Vec::new(), Vec::new());
+    for figures in summary.estimates.iter().map(Figures::of) {
+        let label = Cell::from(if rows.is_empty() { "measured" } else { "" }).at_least(INDENT - 2);
+        let shown = figures.shown();
+        rows.push([label, figures.name.into(), shown.value.into(), shown.interval.into()]);
+        if let Some((source, law)) = figures.law.map(|law| law.source).zip(shown.law) {
+            let sigmas = shown.sigmas.unwrap_or_default();
+            rows.push(["".into(), format!("  {source}").into(), law.into(), sigmas.into()]);
+        }
+        let Some([half, most, all]) = shown.lengths else { continue };
+        let what = if figures.sort == Sort::Point { " first reached in" } else { " in" };
+        let half = format!("{}{what} {half} (half)", figures.name);
+        lengths.extend(paragraph("", &[half, format!("{most} (99 %)"), format!("{all} (all)")]));
+    }
+    let mut lines = aligned(&rows);
+    lines.extend(lengths);
+    if !lines.is_empty() {
+        lines.push(String::new());
+    }
+    lines
+}
+
+/// The totals that show what the runs exercised, without which a passed sweep proves nothing.
+fn exercised(summary: &Summary) -> Vec<String> {
+    let totals = &summary.totals;
+    let faults = faults(totals.faults, totals.cut_steps);
+    let messages = [
+        ("sent", totals.sent),
+        ("delivered", totals.delivered),
+        ("lost", totals.lost),
+        ("cut", totals.cut),
+        ("receiver down", totals.to_the_down),
+        ("duplicated", totals.duplicated),
+        ("held", totals.held),
+    ];
+    let mut kinds: Vec<(&str, u64)> = summary
+        .expectations
+        .words
+        .messages
+        .iter()
+        .copied()
+        .zip(totals.kinds.iter().copied())
+        .collect();
+    kinds.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+    let mut lines = schedule(summary);
+    lines.extend(paragraph("faults", &faults));
+    lines.extend(paragraph("messages", &counted(messages.into_iter())));
+    lines.extend(paragraph("", &counted(kinds.into_iter())));
+    if summary.expectations.has_clients {
+        let ok = summary.latencies.count();
+        let requests = [("ok", ok), ("refused", summary.refused), ("unknown", summary.unknown)];
+        let mut requests = counted(requests.into_iter());
+        if let Some(waited) = summary.reached.get(builtin::CLIENT_BUSY) {
+            requests.push(format!("{} waited for their client", grouped(waited.times)));
+        }
+        lines.extend(paragraph("requests", &requests));
+        let [median, most] = [500, 990].map(|permille| summary.latencies.permille(permille));
+        if let (Some(median), Some(most)) = (median, most) {
+            let longest = rough(summary.latencies.longest());
+            let (median, most) = (rough(median), rough(most));
+            lines.push(format!(
+                "{:INDENT$}answered in {median} (half), {most} (99 %), {longest} (all)",
+                ""
+            ));
+        }
+    }
+    lines
+}
+
+/// The coverage of the runs: the inputs that each role handled, the role changes, and the words that no run covered.
+fn coverage(summary: &Summary) -> Vec<String> {
+    let Some(coverage) = &summary.coverage else { return Vec::new() };
+    let words = &summary.expectations.words;
+    let roles: BTreeSet<&str> = coverage.handled.keys().map(|(role, _)| *role).collect();
+    // The roles in the order of the protocol, then those that it does not list.
+    let order = |role: &&str| words.roles.iter().position(|known| known == role);
+    let mut roles: Vec<&str> = roles.into_iter().collect();
+    roles.sort_by_key(|role| order(role).unwrap_or(usize::MAX));
+    let what: BTreeSet<&str> = coverage.handled.keys().map(|(_, what)| what.as_str()).collect();
+    let mut lines = vec![String::new()];
+    let times = |role: &str, what: &str| {
+        let seen = coverage.handled.iter().find(|((by, it), _)| *by == role && it == what);
+        seen.map_or_else(|| String::from("-"), |(_, seen)| grouped(seen.times))
+    };
+    let column = |role: &str| {
+        let cells = what.iter().map(|what| times(role, what).len());
+        cells.chain([role.len()]).max().unwrap_or(0)
+    };
+    let widest = what.iter().map(|what| what.len()).max().unwrap_or(0).max(INDENT - 2);
+    let line = |label: &str, cells: &mut dyn Iterator<Item = (usize, String)>| {
+        let cells: String = cells.map(|(width, cell)| format!("  {cell:>width$}")).collect();
+        format!("{label:widest$}{cells}")
+    };
+    let heading = &mut roles.iter().map(|role| (column(role), String::from(*role)));
+    lines.push(line("handled by", heading));
+    for what in &what {
+        lines.push(line(what, &mut roles.iter().map(|role| (column(role), times(role, what)))));
+    }
+    let mut turns: BTreeMap<(&str, &str), u64> = BTreeMap::new();
+    for ((from, into, _), seen) in &coverage.turns {
+        *turns.entry((from, into)).or_default() += seen.times;
+    }
+    let turns: Vec<String> = turns
+        .into_iter()
+        .map(|((from, into), times)| format!("{from} -> {into} {}", grouped(times)))
+        .collect();
+    lines.extend(paragraph("transitions", &turns));
+    let mut label = "not covered";
+    for (sort, words) in coverage.never(words, &summary.reached) {
+        let mut words: Vec<String> = words.into_iter().map(String::from).collect();
+        words[0] = format!("{sort} {}", words[0]);
+        lines.extend(paragraph(std::mem::take(&mut label), &words));
+    }
+    lines
+}
+
+/// Each decision of the schedule, with the number of runs that took it. A long schedule has only a total.
+fn schedule(summary: &Summary) -> Vec<String> {
+    const SHOWN: usize = 8;
+    let decisions = &summary.expectations.schedule;
+    if decisions.len() > SHOWN {
+        let taken = summary.taken.iter().filter(|runs| **runs > 0).count() as u64;
+        let all = many(decisions.len() as u64, "decision");
+        return paragraph("schedule", &[format!("{} of {all} taken", grouped(taken))]);
+    }
+    let rows = decisions.iter().zip(&summary.taken).enumerate();
+    let rows: Vec<[Cell; 3]> = rows
+        .map(|(place, ((_, anchor), &runs))| {
+            let label = if place == 0 { "schedule" } else { "" };
+            let taken = match runs {
+                0 => Cell::styled(String::from("NEVER TAKEN"), DOUBTFUL),
+                runs => format!("taken in {}", many(runs, "run")).into(),
+            };
+            [Cell::from(label).at_least(INDENT - 2), anchor.as_str().into(), taken]
+        })
+        .collect();
+    aligned(&rows)
+}
+
+/// Each family of faults: `crash 10,000 (997 within a step)`.
+fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<String> {
+    let fault = |family: Family| {
+        let number = Some(numbers[family as usize]).filter(|number| *number > 0)?;
+        let cut = match family {
+            Family::Crash if cut_steps > 0 => {
+                format!(" ({} within a step)", grouped(cut_steps))
+            }
+            _ => String::new(),
+        };
+        Some(format!("{} {}{cut}", family.name(), grouped(number)))
+    };
+    let faults: Vec<String> = Family::ALL.into_iter().filter_map(fault).collect();
+    if faults.is_empty() { vec![String::from("none")] } else { faults }
+}
+
+/// Those that are not zero: `sent 1,234`.
+fn counted<'a>(counts: impl Iterator<Item = (&'a str, u64)>) -> Vec<String> {
+    counts
+        .filter(|(_, count)| *count > 0)
+        .map(|(name, count)| format!("{name} {}", grouped(count)))
+        .collect()
+}
+
+/// A label with its items. No item is broken in two.
+pub(super) fn paragraph(label: &str, items: &[String]) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut line = format!("{label:INDENT$}");
+    let mut is_new = true;
+    for (position, item) in items.iter().enumerate() {
+        let comma = if position + 1 < items.len() { "," } else { "" };
+        let needed =
+            line.chars().count() + usize::from(!is_new) + item.chars().count() + comma.len();
+        if !is_new && needed > WIDTH {
+            lines.push(std::mem::replace(&mut line, " ".repeat(INDENT)));
+            is_new = true;
+        }
+        line.push_str(if is_new { "" } else { " " });
+        line.push_str(item);
+        line.push_str(comma);
+        is_new = false;
+    }
+    lines.extend((!is_new).then_some(line));
+    lines
+}
+
+fn about_the_sweep(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+    let summary = report.summary;
+    let speed = [
+        pace(summary.ran, " seeds", session.elapsed),
+        format!(
+            "{} simulated seconds a second",
+            grouped(speed_up(summary.simulated_ns, session.elapsed))
+        ),
+        many(session.jobs as u64, "thread"),
+    ];
+    let mut lines = paragraph("speed", &speed);
+    let mut fingerprint = hex(summary.fingerprint);
+    if let Some(twice) = report.determinism.as_ref().filter(|twice| twice.difference.is_none()) {
+        let seeds = many(twice.seeds, "seed");
+        fingerprint.push_str(&format!("; {seeds} ran twice with the same result"));
+    }
+    lines.push(format!("{:INDENT$}{fingerprint}", "fingerprint"));
+    if let Some((folder, kept)) = &session.results {
+        let summary = folder.join("summary.json");
+        let kept = match kept {
+            0 => String::new(),
+            _ => format!(", failures/ ({})", many(*kept as u64, "file")),
+        };
+        lines.push(format!("{:INDENT$}{}{kept}", "results", summary.display()));
+    }
+    lines
+}
+
+/// The violated properties, each with the command that replays a violation.
+fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (property, failures) in groups(report.summary) {
+        let Some(shown) = report.summary.shown(property) else { continue };
+        let style = if report.summary.is_lesson(property) { GOOD } else { BAD };
+        let room = WIDTH.saturating_sub(property.chars().count() + " broken on ".len());
+        let seeds = seeds(failures, room);
+        lines.push(String::new());
+        lines.push(format!("{style}{property}{style:#} broken on {seeds}"));
+        let anomalies = report.summary.anomalies(property).into_iter();
+        let mut ways: Vec<_> =
+            anomalies.map(|(name, way)| (format!("by the anomaly `{name}`"), way)).collect();
+        if ways.is_empty() {
+            ways.extend(failures.ways().into_iter().map(|(it, way)| (it.in_words(), way)));
+        }
+        match &ways[..] {
+            [] => lines.extend(example(shown)),
+            ways => lines.extend(in_ways(ways)),
+        }
+        lines.push(format!("  {}", session.replay(report, shown.seed)));
+    }
+    lines
+}
+
+/// The signatures or anomalies of the violations, and the message from the cheapest run of the most common one.
+fn in_ways(ways: &[(String, &Way)]) -> Vec<String> {
+    let mut lines = Vec::new();
+    let told = ways.len().min(WAYS);
+    for (place, (signature, way)) in ways[..told].iter().enumerate() {
+        let cheapest = &way.cheapest;
+        let count =
+            if ways.len() > 1 { format!("in {} ", many(way.count, "run")) } else { String::new() };
+        let mut line = format!("  {count}{signature}");
+        if place > 0 {
+            let events = many(cheapest.violation.event, "event");
+            line.push_str(&format!(" (seed {}, {events})", cheapest.seed));
+        }
+        lines.extend(wrapped(&line, WIDTH));
+        if place == 0 {
+            lines.extend(example(cheapest));
+        }
+    }
+    if ways.len() > told {
+        let (more, of) = (ways.len() - told, &ways[told..]);
+        let runs = of.iter().map(|(_, way)| way.count).sum();
+        let more = many(more as u64, "more signature");
+        lines.push(format!("  and {more}, in {}", many(runs, "run")));
+    }
+    lines
+}
+
+/// One run with a violation: its time, its node and its message.
+pub(super) fn example(failure: &Failure) -> Vec<String> {
+    let Violation { time, event, message, .. } = &failure.violation;
+    let who = failure.culprit.as_ref().map(|node| format!(" on {node}")).unwrap_or_default();
+    let events = many(*event, "event");
+    let mut lines = vec![format!("  seed {} at {time}{who}, after {events}:", failure.seed)];
+    let visible = |c: char| if c.is_control() && c != '\n' { ' ' } else { c };
+    let message: String = message.chars().map(visible).collect();
+    let message = abridged(wrapped(message.trim_end(), WIDTH - 4));
+    lines.extend(message.iter().map(|line| format!("    {line}").trim_end().into()));
+    lines
+}
+
+/// Shortens a message to the lines that are shown. In a long list, the operations at fault stand among others. So the
+/// first lines to be kept are those of operations that a later sentence names, then the other sentences.
+fn abridged(message: Vec<String>) -> Vec<String> {
+    if message.len() <= MESSAGE_LINES {
+        return message;
+    }
+    let is_sentence = |line: &&String| !line.starts_with(' ');
+    let sentences: Vec<&str> =
+        message.iter().skip(1).filter(is_sentence).map(String::as_str).collect();
+    let named = operations_in(&sentences.join("\n"));
+    let worth = |place: usize| match &message[place] {
+        _ if place == 0 => 0,
+        line if !is_sentence(&line) && !operations_in(line).is_disjoint(&named) => 1,
+        line if is_sentence(&line) => 2,
+        _ => 3,
+    };
+    let mut places: Vec<usize> = (0..message.len()).collect();
+    places.sort_by_key(|place| worth(*place));
+    places.truncate(MESSAGE_LINES);
+    places.sort_unstable();
+    let mut lines = Vec::new();
+    let mut next = 0;
+    for place in places {
+        lines.extend((place > next).then(|| String::from("…")));
+        lines.push(message[place].clone());
+        next = place + 1;
+    }
+    lines.extend((next < message.len()).then(|| String::from("…")));
+    lines
+}
+
+/// The lowest seeds, as many as there is room for, and how many more: `12 seeds: 48, 213 and 10 more`.
+fn seeds(failures: &Failures, room: usize) -> String {
+    let lowest: Vec<String> =
+        failures.lowest.iter().take(SEEDS).map(|failure| failure.seed.to_string()).collect();
+    let list = |named: usize| {
+        let (seeds, more) = (lowest[..named].join(", "), failures.count - named as u64);
+        match (failures.count, more) {
+            (1, _) => format!("seed {seeds}"),
+            (count, 0) => format!("{} seeds: {seeds}", grouped(count)),
+            (count, more) => {
+                format!("{} seeds: {seeds} and {} more", grouped(count), grouped(more))
+            }
+        }
+    };
+    let fitting = (1..=lowest.len()).rev().map(list).find(|text| text.chars().count() <= room);
+    fitting.unwrap_or_else(|| list(lowest.len().min(1)))
+}
+
+/// A seed whose two runs differ, and where they diverge.
+fn difference(report: &Report<'_>) -> Vec<String> {
+    let found = report.determinism.as_ref().and_then(|found| found.difference.as_ref());
+    let Some(Difference { seed, parting }) = found else { return Vec::new() };
+    let mut lines = vec![String::new()];
+    lines.push(format!("{DOUBTFUL}not deterministic{DOUBTFUL:#}: two runs of seed {seed} differ"));
+    match parting {
+        Some(parting) => {
+            lines.push(format!("  they diverge at event {}:", grouped(parting.event as u64)));
+            for (which, what) in [("once", &parting.first), ("again", &parting.second)] {
+                let what = what.as_deref().unwrap_or("(the run was over)");
+                let what = wrapped(what, WIDTH - 11);
+                let labels = std::iter::once(which).chain(std::iter::repeat(""));
+                for (label, line) in labels.zip(what) {
+                    lines.push(format!("    {label:<5}  {line}"));
+                }
+            }
+            if parting.first == parting.second {
+                lines.push(String::from("  the difference is not visible in these lines"));
+            }
+        }
+        None => lines.push(String::from(
+            "  two further runs were equal: the result depends on the runs before",
+        )),
+    }
+    lines
+}
+
+/// A verdict as it is printed, and its style.
+pub(super) const fn word(word: Word) -> (&'static str, Style) {
+    match word {
+        Word::Passed => ("PASSED", GOOD),
+        Word::Failed => ("FAILED", BAD),
+        Word::Unmet => ("UNMET", BAD),
+        Word::Inconclusive => ("INCONCLUSIVE", DOUBTFUL),
+        Word::Interrupted => ("INTERRUPTED", DOUBTFUL),
+    }
+}
+
+/// The last line: the verdict and its reasons.
+pub fn verdict(ending: &Ending) -> Vec<String> {
+    let (word, style) = word(ending.word);
+    let text = format!("{word}: {}", ending.why.join("; "));
+    let mut lines = wrapped(&text, WIDTH);
+    if let Some(first) = lines.first_mut() {
+        *first = first.replacen(word, &format!("{style}{word}{style:#}"), 1);
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn of_a_long_message_the_operations_at_fault_are_shown() {
+        let mut message = vec![String::from("these 20 fit in no order")];
+        message.extend((1..=20).map(|number| format!("  c1#{number} put x {number}")));
+        assert_eq!(
+            abridged(message.clone())[1],
+            "  c1#1 put x 1",
+            "the first ones, if none is named"
+        );
+        message.push(String::from("no order lets c1#17 be told 3:"));
+        message.push(String::from("  in state 4 it would be told 4"));
+        let shown = abridged(message);
+        assert_eq!(shown[0], "these 20 fit in no order");
+        let at_fault = ["…", "  c1#17 put x 17", "…", "no order lets c1#17 be told 3:", "…"];
+        assert!(shown.ends_with(&at_fault.map(String::from)), "{shown:?}");
+        assert_eq!(shown.iter().filter(|line| *line != "…").count(), MESSAGE_LINES);
+    }
+
+    #[test]
+    fn crashes_within_a_step_are_no_fault_of_their_own() {
+        let mut numbers = [0; Family::ALL.len()];
+        assert_eq!(faults(numbers, 0), ["none"]);
+        numbers[Family::Crash as usize] = 10_000;
+        numbers[Family::Pause as usize] = 1;
+        assert_eq!(faults(numbers, 0), ["crash 10,000", "pause 1"]);
+        let some = ["crash 10,000 (997 within a step)", "pause 1"];
+        assert_eq!(faults(numbers, 997), some);
+    }
+}

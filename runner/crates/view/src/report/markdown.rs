@@ -1,0 +1,59 @@
+//! Results in Markdown, for the page of a CI job.
+
+use anstream::adapter::strip_str;
+
+use super::human::word;
+use super::scenario_report::ScenarioReport;
+use super::suite::Suite;
+use sim_text::durations::spent;
+use sim_text::paths::visible;
+
+/// The number of failures that are spelt out. GitHub refuses a summary of more than a megabyte.
+const SPELT_OUT: usize = 50;
+
+pub(super) fn text(suite: &Suite<'_>) -> String {
+    let ending = suite.ending();
+    let why = ending.why.join("; ");
+    let mut text = format!("### {}: {why}\n\n{}", word(ending.word).0, suite.size());
+    if suite.scenarios > 1 {
+        text += &format!("; slowest: {}", suite.slowest().join(", "));
+    }
+    text.push_str("\n\n");
+    for ScenarioReport { path, brief, .. } in suite.failed().take(SPELT_OUT) {
+        text += &format!("#### {}\n\n{}\n\n", code(path), block(&strip_str(brief).to_string()));
+    }
+    if let Some(more) = suite.failed().count().checked_sub(SPELT_OUT).filter(|more| *more > 0) {
+        text += &format!("{more} more are in the log.\n\n");
+    }
+    text.push_str("<details><summary>All scenarios</summary>\n\n");
+    text.push_str("| verdict | scenario | seeds | time |\n|---|---|---|---|\n");
+    for ScenarioReport { path, ending, ran, elapsed, .. } in suite.reports {
+        let (path, verdict) = (code(path).replace('|', "\\|"), ending.word.name());
+        text += &format!("| {verdict} | {path} | {ran} | {} |\n", spent(*elapsed));
+    }
+    text + "\n</details>\n\n"
+}
+
+/// A text that is shown as it is, on one line.
+fn code(text: &str) -> String {
+    format!("`{}`", visible(text).replace('`', "'"))
+}
+
+/// The same, as a block. Its fence is longer than any in the text.
+fn block(text: &str) -> String {
+    let runs = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
+    let fence = "`".repeat((runs + 1).max(3));
+    format!("{fence}text\n{}\n{fence}", text.trim_end())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fence_is_longer_than_those_inside() {
+        assert_eq!(block("a `b`\n"), "```text\na `b`\n```");
+        assert_eq!(code("a\nb`"), "`a\\u{a}b'`");
+        assert_eq!(block("````"), "`````text\n````\n`````");
+    }
+}

@@ -1,0 +1,74 @@
+//! The result of a scenario, which is a sweep or a grid of them, as texts for every format.
+
+use sim_core::Duration;
+
+use super::{Ending, Report, Session, Word, human};
+use sim_record::property_results::{groups, property_results};
+use sim_scenario::lines::line_of;
+use sim_text::words::{grouped, many};
+
+/// The result of a scenario.
+pub struct ScenarioReport {
+    /// The scenario's file as it was typed, or its name.
+    pub path: String,
+    /// The scenario's name, as that of its folder for results.
+    pub name: String,
+    pub ending: Ending,
+    /// The number of seeds that ran.
+    pub seeds: u64,
+    /// The same in words, with the range.
+    pub ran: String,
+    /// The real time that it took.
+    pub elapsed: Duration,
+    /// The result for people, as a scenario that runs alone is reported.
+    pub summary: String,
+    /// The violations and the verdict, for people.
+    pub brief: String,
+    /// The result for programs, with a line break at its end.
+    pub json: String,
+    /// The expectations that were not met.
+    pub broken: Vec<Broken>,
+}
+
+/// An expectation that was not met.
+#[derive(Clone, Debug)]
+pub struct Broken {
+    /// Its line in the scenario's file, counted from 1.
+    pub line: usize,
+    pub title: String,
+    pub text: String,
+}
+
+/// The expectations that a sweep did not meet. `written` is the scenario as its file has it: overrides may move lines.
+pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<Broken> {
+    let summary = report.summary;
+    let mut broken = Vec::new();
+    for (property, failures) in groups(summary) {
+        let Some(shown) = summary.shown(property).filter(|_| !summary.is_lesson(property)) else {
+            continue;
+        };
+        let (runs, of) = (grouped(failures.count), many(summary.ran, "run"));
+        let mut text: Vec<String> = human::example(shown);
+        text.push(session.replay(report, shown.seed));
+        broken.push(Broken {
+            line: line_of(written, property),
+            title: format!("{property} was broken in {runs} of {of}"),
+            text: text.iter().map(|line| line.trim()).collect::<Vec<_>>().join("\n"),
+        });
+    }
+    let title = || report.ending.word.name().to_owned();
+    match report.ending.word {
+        Word::Passed | Word::Failed => {}
+        Word::Unmet => {
+            let unmet = summary.unmet(&property_results(summary)).into_iter();
+            let unmet = unmet.map(|(name, text)| (line_of(written, name), text));
+            broken.extend(unmet.map(|(line, text)| Broken { line, title: title(), text }));
+        }
+        Word::Inconclusive | Word::Interrupted => broken.push(Broken {
+            line: line_of(written, "expect"),
+            title: title(),
+            text: report.ending.why.join("\n"),
+        }),
+    }
+    broken
+}

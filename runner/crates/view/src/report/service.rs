@@ -1,0 +1,93 @@
+//! The service that a protocol gives over a sweep: messages, latency, throughput, availability.
+
+use sim_core::Duration;
+
+use sim_record::outcome::Served;
+use sim_record::summary::Summary;
+use sim_text::durations::rough;
+
+/// The sums behind the figures of a sweep. No figure is a float, so that every machine writes the same.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Service {
+    /// Messages between nodes.
+    pub(crate) sent: u64,
+    /// Requests that were answered.
+    pub(crate) answered: u64,
+    /// Requests that were refused, or not answered in time.
+    pub(crate) unanswered: u64,
+    /// The availability of the service.
+    pub(crate) served: Served,
+    /// The simulated time of all runs, in nanoseconds.
+    pub(crate) simulated_ns: u128,
+    /// The latency that half of the replies do not exceed; `None` if there are none.
+    pub(crate) half_within: Option<Duration>,
+    /// The latency that 99 % of the replies do not exceed.
+    pub(crate) most_within: Option<Duration>,
+}
+
+impl Service {
+    /// The sums of a sweep.
+    pub fn of(summary: &Summary) -> Self {
+        let asked = &summary.latencies;
+        Self {
+            sent: summary.totals.sent,
+            answered: asked.count(),
+            unanswered: summary.refused + summary.unknown,
+            served: summary.served,
+            simulated_ns: summary.simulated_ns,
+            half_within: asked.permille(500),
+            most_within: asked.permille(990),
+        }
+    }
+
+    /// The names of the figures.
+    pub(crate) const NAMES: [&'static str; 5] =
+        ["messages", "half in", "99% in", "answers/s", "available"];
+
+    /// Messages per reply, whatever they were for; latencies; replies per second of simulated time; and the share of
+    /// tenths of a second in which a request was answered.
+    pub(crate) fn figures(&self) -> [String; 5] {
+        let none = || String::from("–");
+        let answered = u128::from(self.answered);
+        let Served { of, tenths } = self.served;
+        [
+            ratio(self.sent.into(), answered, 1).unwrap_or_else(none),
+            self.half_within.map_or_else(none, rough),
+            self.most_within.map_or_else(none, rough),
+            ratio(answered * 1_000_000_000, self.simulated_ns, 1).unwrap_or_else(none),
+            ratio(u128::from(tenths) * 100, of.into(), 1)
+                .map_or_else(none, |share| format!("{share}%")),
+        ]
+    }
+}
+
+/// A ratio with this many decimals, rounded; `None` if the divisor is zero.
+pub(crate) fn ratio(of: u128, to: u128, decimals: u32) -> Option<String> {
+    let size = 10u128.pow(decimals);
+    let scaled = (of * size * 2 + to).checked_div(to * 2)?;
+    Some(format!("{}.{:0width$}", scaled / size, scaled % size, width = decimals as usize))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn figures_are_rounded_and_of_nothing_there_are_none() {
+        let ms = |millis| Some(Duration::from_millis(millis));
+        let service = Service {
+            sent: 1_234,
+            answered: 300,
+            unanswered: 1,
+            served: Served { of: 70, tenths: 69 },
+            simulated_ns: 7_000_000_000,
+            half_within: ms(12),
+            most_within: ms(250),
+        };
+        assert_eq!(service.figures(), ["4.1", "12.0ms", "250ms", "42.9", "98.6%"]);
+        let served = Served { tenths: 0, ..service.served };
+        let silent =
+            Service { answered: 0, served, half_within: None, most_within: None, ..service };
+        assert_eq!(silent.figures(), ["–", "–", "–", "0.0", "0.0%"]);
+    }
+}

@@ -1,0 +1,95 @@
+//! Several scenarios for people: a line for each as it ends, then the failures, the slowest ones, and a verdict for all.
+
+use std::cmp::Reverse;
+
+use sim_core::Duration;
+
+use super::human::{paragraph, verdict, word};
+use super::scenario_report::ScenarioReport;
+use super::{Ending, Word};
+use sim_text::durations::spent;
+use sim_text::paths::visible;
+use sim_text::words::many;
+
+/// The scenarios of one `sim run`.
+pub struct Suite<'a> {
+    /// The results so far.
+    pub reports: &'a [ScenarioReport],
+    /// The number of scenarios, with those that are still to run.
+    pub scenarios: usize,
+    /// Whether to leave out progress, and scenarios that passed.
+    pub is_quiet: bool,
+    /// The real time so far.
+    pub elapsed: Duration,
+    /// The date and time of the beginning.
+    pub date: String,
+}
+
+impl Suite<'_> {
+    /// The verdict on all scenarios together.
+    pub fn ending(&self) -> Ending {
+        match self.reports {
+            [alone] if self.scenarios == 1 => alone.ending.clone(),
+            reports => {
+                let words: Vec<Word> = reports.iter().map(|report| report.ending.word).collect();
+                Ending::together(&words, self.scenarios, "scenario")
+            }
+        }
+    }
+
+    /// The scenarios that did not pass.
+    pub(crate) fn failed(&self) -> impl Iterator<Item = &ScenarioReport> {
+        self.reports.iter().filter(|report| report.ending.word != Word::Passed)
+    }
+
+    /// The numbers of scenarios and seeds, and the time: `12 scenarios, 6,000 seeds in 1min 02s`.
+    pub(crate) fn size(&self) -> String {
+        let seeds = self.reports.iter().map(|report| report.seeds).sum();
+        let scenarios = many(self.reports.len() as u64, "scenario");
+        format!("{scenarios}, {} in {}", many(seeds, "seed"), spent(self.elapsed))
+    }
+
+    /// The scenarios that took the longest, with their times.
+    pub(crate) fn slowest(&self) -> Vec<String> {
+        const NAMED: usize = 3;
+        let mut reports: Vec<&ScenarioReport> = self.reports.iter().collect();
+        reports.sort_by_key(|report| Reverse(report.elapsed));
+        let slowest = reports.into_iter().take(NAMED);
+        slowest.map(|it| format!("{} {}", visible(&it.path), spent(it.elapsed))).collect()
+    }
+}
+
+/// The summary of a scenario that runs alone, and a line about one of several.
+pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
+    match among {
+        Suite { scenarios: 1, .. } => report.summary.clone(),
+        Suite { is_quiet: true, .. } if report.ending.word == Word::Passed => String::new(),
+        _ => {
+            let (word, style) = word(report.ending.word);
+            let ScenarioReport { path, ran, elapsed, .. } = report;
+            let path = visible(path);
+            format!("{style}{word:12}{style:#}  {path}: {ran} in {}\n", spent(*elapsed))
+        }
+    }
+}
+
+/// The end of several scenarios.
+pub(super) fn of_all(suite: &Suite<'_>) -> String {
+    if suite.scenarios == 1 {
+        return String::new();
+    }
+    let mut text = String::new();
+    for report in suite.failed() {
+        text += &format!("\n{}:\n{}", visible(&report.path), report.brief);
+    }
+    let mut lines = Vec::new();
+    if !suite.is_quiet {
+        lines.extend([String::new(), suite.size()]);
+        lines.extend(paragraph("slowest", &suite.slowest()));
+    }
+    if !suite.is_quiet || !text.is_empty() {
+        lines.push(String::new());
+    }
+    lines.extend(verdict(&suite.ending()));
+    text + &lines.iter().map(|line| format!("{line}\n")).collect::<String>()
+}

@@ -1,0 +1,109 @@
+//! Output streams. Everything that this crate prints is written through here.
+
+use std::fmt::Display;
+use std::io::{self, BufWriter, IsTerminal, Write};
+
+use anstream::{AutoStream, ColorChoice};
+use anstyle::{AnsiColor, Style};
+use clap::ValueEnum;
+
+/// The styles of verdicts: as expected, violated, and inconclusive or interrupted.
+pub const GOOD: Style = AnsiColor::Green.on_default().bold();
+pub const BAD: Style = AnsiColor::Red.on_default().bold();
+pub const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
+
+/// Whether there are colours.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
+pub enum Color {
+    /// On a terminal, unless NO_COLOR is set
+    Auto,
+    /// Always
+    Always,
+    /// Never
+    Never,
+}
+
+/// Standard output. It removes colours where they are not wanted, and ignores writes after its reader has gone or after
+/// an error.
+pub struct Out {
+    inner: Option<BufWriter<AutoStream<io::Stdout>>>,
+    colored: bool,
+}
+
+impl Out {
+    pub fn new(color: Color) -> Self {
+        let stdout = AutoStream::new(io::stdout(), choice(color));
+        let colored = stdout.current_choice() != ColorChoice::Never;
+        Self { inner: Some(BufWriter::new(stdout)), colored }
+    }
+
+    /// Whether colours reach the reader.
+    pub const fn is_colored(&self) -> bool {
+        self.colored
+    }
+
+    /// Prints these lines now.
+    pub fn print(&mut self, lines: impl IntoIterator<Item: Display>) -> io::Result<()> {
+        lines.into_iter().try_for_each(|line| writeln!(self, "{line}"))?;
+        self.flush()
+    }
+
+    /// Writes to the stream, unless its reader has gone.
+    fn unless_gone<T: Default>(
+        &mut self,
+        act: impl FnOnce(&mut BufWriter<AutoStream<io::Stdout>>) -> io::Result<T>,
+    ) -> io::Result<T> {
+        let Some(inner) = &mut self.inner else { return Ok(T::default()) };
+        let error = match act(inner) {
+            Ok(done) => return Ok(done),
+            Err(error) => error,
+        };
+        // The rest of the buffer cannot be written either.
+        if let Some(inner) = self.inner.take() {
+            let _ = inner.into_parts();
+        }
+        match error.kind() {
+            io::ErrorKind::BrokenPipe => Ok(T::default()),
+            kind => Err(io::Error::new(kind, format!("cannot write to standard output: {error}"))),
+        }
+    }
+}
+
+impl Write for Out {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.write_all(bytes)?;
+        Ok(bytes.len())
+    }
+
+    fn write_all(&mut self, bytes: &[u8]) -> io::Result<()> {
+        self.unless_gone(|inner| inner.write_all(bytes))
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.unless_gone(Write::flush)
+    }
+}
+
+/// Reports a problem on standard error.
+pub fn complain(color: Color, text: &str) {
+    let mut stderr = AutoStream::new(io::stderr(), choice(color));
+    // If this fails, the problem cannot be reported anywhere.
+    let _ = writeln!(stderr, "{text}");
+}
+
+/// The width of standard output; `None` if it goes to a file or another program.
+pub fn columns() -> Option<usize> {
+    if !io::stdout().is_terminal() {
+        return None;
+    }
+    let (columns, _) = terminal_size::terminal_size()?;
+    Some(usize::from(columns.0))
+}
+
+fn choice(color: Color) -> ColorChoice {
+    match color {
+        Color::Auto => ColorChoice::Auto,
+        Color::Always => ColorChoice::Always,
+        Color::Never => ColorChoice::Never,
+    }
+}

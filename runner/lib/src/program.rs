@@ -1,0 +1,69 @@
+//! The entry point of a program: start-up, argument parsing and the exit code.
+
+use std::borrow::Borrow;
+use std::hint::black_box;
+use std::io::ErrorKind;
+use std::panic::catch_unwind;
+use std::process::ExitCode;
+
+use clap::Parser as _;
+use sim_record::run::{panics, signals};
+use sim_view::terminal::{Color, DOUBTFUL, complain};
+
+use crate::assets::Assets;
+use crate::commands::args::Cli;
+use crate::{Catalogue, commands, released};
+
+/// Runs the `sim` command line with these protocols, and returns the exit code. Call it once, from `main`.
+#[must_use = "it is the program's exit code"]
+pub fn main(catalogue: impl Borrow<Catalogue>) -> ExitCode {
+    main_with(catalogue.borrow(), Assets::default())
+}
+
+/// Like [`main`], with the files that `sim new` and `sim learn` write.
+#[must_use = "it is the program's exit code"]
+pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
+    panics::install();
+    signals::a_file_too_large_is_an_error();
+    match Cli::try_parse() {
+        Ok(cli) => {
+            warn_without_overflow_checks(cli.color);
+            ExitCode::from(commands::execute(catalogue, &released::shipped_or(assets), &cli))
+        }
+        Err(error) => {
+            let error = commands::usage::with_tip(error, catalogue.scenarios());
+            // `--help` and `--version` are reported as errors too, but print to standard output.
+            let is_usage_error = error.use_stderr();
+            // A closed pipe, as in `sim --help | head -1`, is not an error.
+            let is_lost = error.print().is_err_and(|error| error.kind() != ErrorKind::BrokenPipe);
+            if is_usage_error || is_lost { ExitCode::from(2) } else { ExitCode::SUCCESS }
+        }
+    }
+}
+
+/// Rule 8 of the engine's contract makes an integer overflow a failure in every build. Cargo takes the setting from the
+/// root manifest, which a library cannot control, and stable Rust has no `cfg` for it, so this tries an overflow.
+fn warn_without_overflow_checks(color: Color) {
+    // With `panic = "abort"`, trying would end the process.
+    if cfg!(panic = "unwind") && !overflow_panics() {
+        let warning = format!(
+            "{DOUBTFUL}warning:{DOUBTFUL:#} this program was built without overflow checks, so an integer\n\
+             overflow in a protocol wraps around instead of failing the run. Add\n\
+             `overflow-checks = true` to `[profile.release]` in the root Cargo.toml, or set\n\
+             CARGO_PROFILE_RELEASE_OVERFLOW_CHECKS=true, and build it again."
+        );
+        complain(color, &warning);
+    }
+}
+
+fn overflow_panics() -> bool {
+    panics::quietly(|| catch_unwind(|| black_box(black_box(u8::MAX) + 1))).0.is_err()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn this_workspace_has_overflow_checks() {
+        assert!(super::overflow_panics());
+    }
+}
