@@ -17,6 +17,7 @@ mod names;
 mod own;
 mod pages;
 mod plays;
+mod released;
 mod replays;
 mod results;
 mod scenarios;

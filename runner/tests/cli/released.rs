@@ -1,0 +1,82 @@
+//! Files that release `f659712` wrote: saved failures, and the crates of `sim new`.
+//!
+//! They represent what users have stored, so they are never edited. See `tests/released/README.md`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use serde_json::Value;
+
+use super::place::{SIM, Said};
+
+fn workspace() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is in the workspace")
+}
+
+fn release() -> PathBuf {
+    workspace().join("runner/tests/released/f659712")
+}
+
+/// Replays a saved failure with `program`, and requires the same violation at the same event.
+fn assert_replays(program: &Path, failure: &str) {
+    let folder = release().join("failures");
+    let saved = fs::read_to_string(folder.join(failure)).expect("the saved failure exists");
+    let saved: Value = serde_json::from_str(&saved).expect("a saved failure is JSON");
+    let mut replay = Command::new(program);
+    replay.args(["replay", failure, "--color=never"]).current_dir(folder);
+    let output = Said::by(&mut replay).ends_with(1).words();
+    let property = saved["property"].as_str().expect("a saved failure names its property");
+    assert!(output.contains(&format!("VIOLATED: {property}")), "{failure}: {output}");
+    assert!(output.contains(&format!("event {}", saved["violation"]["event"])), "{output}");
+}
+
+#[test]
+fn a_failure_of_a_wasi_program_replays() {
+    assert_replays(Path::new(SIM), "wasi_program.json");
+}
+
+#[test]
+fn failures_of_protocols_that_embed_raft_replay() {
+    assert_replays(Path::new(SIM), "kraft.json");
+    assert_replays(Path::new(SIM), "transfers.json");
+}
+
+/// Builds a generated crate with its own manifest and profiles, sweeps `scenario`, and returns the program.
+///
+/// The lock file comes from this repository, so that a new version of a dependency cannot fail the test.
+fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
+    let folder = release().join(folder);
+    fs::copy(workspace().join(lock_file), folder.join("Cargo.lock")).expect("a lock file");
+    let target = workspace().join("target/released-crates");
+    let mut cargo = Command::new(env!("CARGO"));
+    Said::by(cargo.args(["build", "--target-dir"]).arg(&target).current_dir(&folder)).ends_with(0);
+
+    let name = folder.file_name().expect("the folder is named after the crate");
+    let program = target.join("debug").join(name).with_extension(std::env::consts::EXE_EXTENSION);
+    let results = tempfile::tempdir().expect("a temporary folder");
+    let mut sweep = Command::new(&program);
+    sweep.args(["run", scenario, "--seeds=30", "--out"]).arg(results.path()).current_dir(folder);
+    let swept = Said::by(&mut sweep).ends_with(0);
+    assert!(swept.last_line().starts_with("PASSED"), "{}", swept.out);
+    program
+}
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run starters`"]
+fn a_generated_state_machine_builds_and_sweeps() {
+    build_and_sweep("ledger", "Cargo.lock", "lossy");
+}
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run starters`"]
+fn a_generated_async_node_builds_sweeps_and_replays() {
+    assert_replays(&build_and_sweep("async_ledger", "Cargo.lock", "lossy"), "async_node.json");
+}
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run starters`"]
+fn a_generated_tokio_service_builds_sweeps_and_replays() {
+    let program = build_and_sweep("shop/simulation", "runner/tokio/Cargo.lock", "faults");
+    assert_replays(&program, "tokio_service.json");
+}

@@ -1,0 +1,188 @@
+//! The protocol: the sender accepts payments from clients, and the receiver credits each exactly once.
+//!
+//! The sender keeps a payment on its disk and repeats it until the receiver confirms it. The receiver credits the first
+//! copy and confirms every copy.
+
+use std::cell::{Ref, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use serde::Deserialize;
+use sim_core::process::{Either, Node, Process, Program, Task, race};
+use sim_core::protocol::Kind;
+use sim_core::subject::{Flaws, Named};
+use sim_core::{Duration, NodeId, RequestId};
+
+pub(crate) const SENDER: NodeId = NodeId(0);
+pub(crate) const RECEIVER: NodeId = NodeId(1);
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Payment {
+    id: RequestId,
+    amount: u64,
+}
+
+#[derive(Clone, Hash, Debug, Named)]
+pub(crate) enum Message {
+    Pay(Payment),
+    Confirm(RequestId),
+}
+
+#[derive(Clone, Hash, Debug)]
+pub(crate) enum Record {
+    /// A new payment: accepted by the sender, or credited by the receiver.
+    Entry(Payment),
+    /// The receiver has confirmed it.
+    Settled(RequestId),
+}
+
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) struct Accepted;
+
+/// The payments in the books of a bank, in order.
+pub(crate) type Books = Vec<RequestId>;
+
+pub(crate) struct Teller;
+
+/// A node: a crash drops its future, and the next process starts at the top of `run`.
+pub(crate) type Bank = Process<Teller>;
+
+/// The payments that a bank has accepted or credited, for the properties.
+pub(crate) fn books(bank: &Bank) -> Ref<'_, Books> {
+    bank.state()
+}
+
+impl Program for Teller {
+    type Config = Config;
+    type Message = Message;
+    type Request = u64;
+    type Reply = Accepted;
+    type Record = Record;
+    type State = Books;
+
+    async fn run(node: Node<Self>) {
+        if node.me() == SENDER { send_payments(node).await } else { receive_payments(node).await }
+    }
+
+    fn kind(message: &Message) -> Kind {
+        message.kind()
+    }
+}
+
+async fn send_payments(node: Node<Teller>) {
+    let deliver = |payment| node.spawn(repeat(node.clone(), payment));
+    let mut outbox: BTreeMap<RequestId, Task<()>> = BTreeMap::new();
+    let mut accepted = BTreeSet::new();
+    for record in node.recover().records() {
+        match record {
+            Record::Entry(payment) => {
+                accepted.insert(payment.id);
+                node.update(|books| books.push(payment.id));
+                outbox.insert(payment.id, deliver(payment));
+            }
+            Record::Settled(id) => outbox.remove(&id).into_iter().for_each(Task::cancel),
+        }
+    }
+    loop {
+        match race(node.receive(), node.request()).await {
+            Either::Left((_, Message::Confirm(id))) => {
+                if let Some(delivery) = outbox.remove(&id) {
+                    delivery.cancel();
+                    node.write(Record::Settled(id));
+                }
+            }
+            Either::Left((_, Message::Pay(_))) => {}
+            Either::Right((id, amount)) => {
+                if accepted.insert(id) {
+                    let payment = Payment { id, amount };
+                    node.persist(Record::Entry(payment)).await;
+                    node.update(|books| books.push(id));
+                    outbox.insert(id, deliver(payment));
+                }
+                node.reply(id, Accepted);
+            }
+        }
+    }
+}
+
+/// Sends a payment until the task is cancelled.
+async fn repeat(node: Node<Teller>, payment: Payment) {
+    loop {
+        node.send(RECEIVER, Message::Pay(payment));
+        node.sleep(node.config().retry).await;
+        node.reached("sent_again");
+    }
+}
+
+async fn receive_payments(node: Node<Teller>) {
+    let known = Rc::new(RefCell::new(BTreeSet::new()));
+    for record in node.recover().records() {
+        if let Record::Entry(payment) = record {
+            known.borrow_mut().insert(payment.id);
+            node.update(|books| books.push(payment.id));
+        }
+    }
+    loop {
+        match race(node.receive(), node.request()).await {
+            Either::Left((_, Message::Pay(payment))) => {
+                drop(node.spawn(credit(node.clone(), Rc::clone(&known), payment)));
+            }
+            Either::Left((_, Message::Confirm(_))) => {}
+            Either::Right((id, _)) => node.redirect(id, Some(SENDER)),
+        }
+    }
+}
+
+/// Credits a payment if it is new, and confirms it. Many of these tasks wait for the disk at the same time.
+async fn credit(node: Node<Teller>, known: Rc<RefCell<BTreeSet<RequestId>>>, payment: Payment) {
+    let (id, flaw) = (payment.id, node.config().flaw);
+    let is_new = !known.borrow().contains(&id);
+    if flaw == Some(Flaw::AwaitAfterCheck) {
+        node.sleep(LOOKUP).await;
+    }
+    known.borrow_mut().insert(id);
+    if flaw == Some(Flaw::EarlyAck) {
+        node.send(SENDER, Message::Confirm(id));
+    }
+    if is_new {
+        node.persist(Record::Entry(payment)).await;
+        node.update(|books| books.push(id));
+    } else if node.sync().await.is_err() {
+        // The first copy may still be on its way to the disk.
+        return;
+    }
+    node.send(SENDER, Message::Confirm(id));
+}
+
+/// For how long the flawed receiver looks up the account.
+const LOOKUP: Duration = Duration::from_millis(2);
+
+/// The keys that a scenario can set under `config:`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(crate) struct Config {
+    /// How long the sender waits before it sends a payment again.
+    retry: Duration,
+    flaw: Option<Flaw>,
+}
+
+/// A flaw to switch on, `--set config.flaw=early_ack`. `sim zoo` checks that sweeps find each.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
+#[flaw(swarm = "swarm")]
+pub(crate) enum Flaw {
+    /// The receiver waits between the check whether a payment is new and its entry.
+    #[breaks(credited_once)]
+    #[flaw(trigger = "sent_again", scenario = "lossy")]
+    AwaitAfterCheck,
+    /// The receiver confirms a payment before it is durable.
+    #[breaks(all_credited)]
+    #[flaw(trigger = "Confirm", scenario = "lossy")]
+    EarlyAck,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Self { retry: Duration::from_millis(100), flaw: None }
+    }
+}

@@ -1,0 +1,50 @@
+//! Payments from one bank to another, each credited exactly once, through lost messages and crashes.
+//!
+//! `bank.rs` is the protocol, `properties.rs` says what must hold, and the files in `scenarios` have the faults. This
+//! program has the commands of `sim`:
+//!
+//! ```text
+//! cargo run -- run lossy
+//! cargo run -- run lossy --set config.flaw=early_ack
+//! ```
+
+mod bank;
+mod properties;
+
+use std::process::ExitCode;
+
+use sim_runner::Catalogue;
+
+use crate::properties::Payments;
+
+fn main() -> ExitCode {
+    sim_runner::main(catalogue())
+}
+
+/// The protocols that this program can run.
+fn catalogue() -> Catalogue {
+    Catalogue::empty().with::<Payments>()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn payments_arrive_once_on_a_lossy_network() {
+        sim_runner::assert_passes(&catalogue(), "lossy", &["run.seeds=0..200"]);
+    }
+
+    #[test]
+    fn payments_arrive_once_under_random_faults() {
+        sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..200"]);
+    }
+
+    /// A check that no flaw can break proves nothing.
+    #[test]
+    #[should_panic = "all_credited was broken"]
+    fn a_payment_that_is_confirmed_too_early_is_lost() {
+        let set = ["run.seeds=0..200", "config.flaw=early_ack"];
+        sim_runner::assert_passes(&catalogue(), "lossy", &set);
+    }
+}

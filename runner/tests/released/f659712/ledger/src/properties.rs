@@ -1,0 +1,91 @@
+//! The properties of the protocol, and every name that a scenario can use.
+
+use std::collections::BTreeSet;
+
+use sim_core::check::{Goal, Invariant, Step};
+use sim_core::client::OneReply;
+use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Subject};
+use sim_core::{RequestId, Time};
+
+use super::bank::{Bank, Flaw, Message, RECEIVER, SENDER, books};
+
+/// The protocol, as scenarios know it.
+pub(crate) struct Payments;
+
+impl Subject for Payments {
+    type Protocol = Bank;
+    type Client = OneReply<Bank>;
+
+    const NAME: &'static str = "payments";
+    const PROMISE: &'static str = "each accepted payment is credited exactly once";
+    const MESSAGES: &'static [&'static str] = Message::NAMES;
+    const OPERATIONS: OperationsOf<Self> = Operations {
+        names: &["pay"],
+        draw: |_, _, _, draw| 1 + draw.below(100),
+        // `sim shrink` writes a request as it prints: `7`.
+        parse: |text, _| {
+            let amount = text.strip_prefix("pay ").unwrap_or(text);
+            amount.parse().map_err(|_| "write `pay 7`".into())
+        },
+        ..Operations::NONE
+    };
+    const POINTS: &'static [Point] =
+        &[Point { name: "sent_again", about: "a payment was not confirmed in time" }];
+    const PROPERTIES: &'static [Property<Self>] = &[
+        Property::always::<CreditedOnce>("credited_once", "no payment is credited twice"),
+        Property::eventually::<AllCredited>("all_credited", "every accepted payment is credited"),
+    ];
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+}
+
+/// An invariant, which observes every step: the books of the receiver have no payment twice.
+#[derive(Clone, Default, Hash)]
+struct CreditedOnce {
+    /// The process whose books these are: the next one reads them from its disk.
+    incarnation: u32,
+    seen: BTreeSet<RequestId>,
+}
+
+impl Invariant<Bank> for CreditedOnce {
+    fn observe(&mut self, step: &Step<'_, Bank>) -> Result<(), String> {
+        let Some(bank) = step.state.filter(|_| step.node == RECEIVER) else { return Ok(()) };
+        if self.incarnation != step.incarnation {
+            *self = Self { incarnation: step.incarnation, seen: BTreeSet::new() };
+        }
+        match books(bank)[self.seen.len()..].iter().find(|id| !self.seen.insert(**id)) {
+            Some(id) => Err(format!("{} credited {id} twice", step.node)),
+            None => Ok(()),
+        }
+    }
+}
+
+/// A goal, which must be reached once the faults are over: the receiver has credited every payment that the sender
+/// accepted.
+#[derive(Default)]
+struct AllCredited {
+    accepted: usize,
+    credited: usize,
+    since: Option<Time>,
+}
+
+impl Goal<Bank> for AllCredited {
+    fn observe(&mut self, step: &Step<'_, Bank>) {
+        let Some(bank) = step.state else { return };
+        let count = if step.node == SENDER { &mut self.accepted } else { &mut self.credited };
+        *count = books(bank).len();
+        let is_met = self.accepted == self.credited;
+        self.since = is_met.then(|| self.since.unwrap_or(step.time));
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn waiting_for(&self) -> String {
+        format!("{} of {} accepted payments are credited", self.credited, self.accepted)
+    }
+}

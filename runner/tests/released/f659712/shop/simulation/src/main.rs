@@ -1,0 +1,116 @@
+//! A service in a simulation: its nodes, its clients, and the promise of its replies.
+//!
+//! ```text
+//! cargo run -- run faults
+//! cargo run -- run faults --set config.flaw=races
+//! ```
+
+mod client;
+mod service;
+
+use std::process::ExitCode;
+
+use serde::Deserialize;
+use sim_core::NodeId;
+use sim_core::client::OneReply;
+use sim_core::files::Call;
+use sim_core::process::{Node, Process, Program};
+use sim_core::protocol::{Kind, Medium};
+use sim_core::subject::{self, OperationsOf, Property, Subject};
+use sim_protocol_parts::kv::{self, Command, Kv, Output};
+use sim_runner::Catalogue;
+use sim_tokio::{Packet, clients};
+
+use crate::service::Flaw;
+
+/// The names of the hosts, in the order of the scenario's nodes.
+const HOSTS: [&str; 2] = ["service", "client"];
+const CLIENT: NodeId = NodeId(1);
+
+/// The program of every node.
+struct Simulated;
+
+impl Program for Simulated {
+    type Config = Config;
+    type Message = Packet;
+    type Request = Command;
+    type Reply = Output;
+    type Record = Call;
+    type State = ();
+    const DISK: Medium<Call> = Medium::FILES;
+
+    async fn run(node: Node<Self>) {
+        let program = async {
+            let http = reqwest::Client::new();
+            clients::answer(
+                &node,
+                |_| CLIENT,
+                move |_, command| client::send(http.clone(), command),
+            );
+            if node.me() == CLIENT {
+                std::future::pending().await
+            } else {
+                // Start your own service here, for instance by `my_service::run().await`.
+                service::serve(node.config().flaw).await
+            }
+        };
+        sim_tokio::run(node.clone(), &HOSTS, program).await.expect("it runs until a crash");
+    }
+
+    fn kind(packet: &Packet) -> Kind {
+        packet.kind()
+    }
+}
+
+/// The keys that a scenario can set under `config:`.
+#[derive(Clone, Default, Debug, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct Config {
+    flaw: Option<Flaw>,
+}
+
+impl Subject for Simulated {
+    type Protocol = Process<Self>;
+    type Client = OneReply<Process<Self>>;
+
+    const NAME: &'static str = "service";
+    const PROMISE: &'static str = "every operation takes effect at one instant while it runs";
+    const MESSAGES: &'static [&'static str] = Packet::KINDS;
+    const TIMERS: &'static [&'static str] = &["Sleep"];
+    const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
+    const PROPERTIES: &'static [Property<Self>] =
+        &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+}
+
+/// The services that this program can run.
+fn catalogue() -> Catalogue {
+    Catalogue::empty().with::<Simulated>()
+}
+
+fn main() -> ExitCode {
+    sim_runner::main(catalogue())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn replies_are_right_under_planned_faults() {
+        sim_runner::assert_passes(&catalogue(), "faults", &["run.seeds=0..50"]);
+    }
+
+    #[test]
+    fn replies_are_right_under_random_faults() {
+        sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..50"]);
+    }
+
+    /// A check that no flaw can break proves nothing.
+    #[test]
+    #[should_panic = "linearizable was broken"]
+    fn a_race_is_found() {
+        let set = ["run.seeds=0..50", "config.flaw=races"];
+        sim_runner::assert_passes(&catalogue(), "faults", &set);
+    }
+}
