@@ -16,12 +16,12 @@ use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 pub use self::released::isolation;
-use crate::context::Effect;
-use crate::hash::{Names, content};
-use crate::history::History;
-use crate::id::{NodeId, RequestId, Seat};
-use crate::protocol::Protocol;
-use crate::time::Time;
+use crate::contract::context::Effect;
+use crate::contract::protocol::Protocol;
+use crate::observe::history::History;
+use crate::values::hash::{Names, content};
+use crate::values::id::{NodeId, RequestId, Seat};
+use crate::values::time::Time;
 
 /// One step of one process, as it is judged (rule 13).
 ///

@@ -27,9 +27,9 @@ use std::marker::PhantomData;
 
 use serde::de::DeserializeOwned;
 
-use crate::client::Client;
-use crate::protocol::Protocol;
-use crate::subject::{ConfigOf, Subject, TaskOf, ToldOf};
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::contract::subject::{ConfigOf, Subject, TaskOf, ToldOf};
 
 /// A subject that can be run from a file, on many threads.
 ///

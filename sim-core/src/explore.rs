@@ -58,9 +58,9 @@ use self::search::Search;
 use self::stepper::Stepper;
 use self::symmetry::renamings;
 use crate::check::Remembers;
-use crate::client::{Client, Scripted};
-use crate::id::NodeId;
-use crate::protocol::{Cluster, Protocol};
+use crate::contract::client::{Client, Scripted};
+use crate::contract::protocol::{Cluster, Protocol};
+use crate::values::id::NodeId;
 
 /// A protocol whose runs can be searched exhaustively: its states can be copied and compared. There
 /// is nothing to implement.

@@ -124,13 +124,10 @@ pub use observe::{decide, events, history, schedule, trace};
 pub use run::{counters, sim};
 pub use values::{chance, hash, id, rng, time, units};
 
-use environment::{clock, disk, network};
-use run::{holders, node, panics, queue, timers};
-
 pub use context::Context;
+pub use environment::network::Fate;
 pub use id::{NodeId, RequestId, Seat};
-pub use network::Fate;
-pub use node::Status;
 pub use protocol::{Cluster, Protocol};
+pub use run::node::Status;
 pub use sim::{Setup, Simulation};
 pub use time::{Duration, Time};

@@ -51,7 +51,7 @@ use self::plan::{Plan, Role};
 use self::search::{EASY, End, GoesOn, Search};
 use self::trial::{Buffers, Trial};
 use crate::check::{Judge, Judgement};
-use crate::history::{History, Operation};
+use crate::observe::history::{History, Operation};
 
 /// A sequential specification: the effect of every operation when no other runs at the same time.
 ///

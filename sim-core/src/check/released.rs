@@ -8,7 +8,7 @@ pub mod isolation {
     pub use crate::check::consistency::ReadingOf;
     use crate::check::consistency::{self, Keeps, ListAppend};
     use crate::check::{Judge, Judgement};
-    use crate::history::History;
+    use crate::observe::history::History;
 
     /// The guarantee of a store to concurrent transactions.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]

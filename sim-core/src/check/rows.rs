@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use crate::history::Moment;
-use crate::id::RequestId;
+use crate::observe::history::Moment;
+use crate::values::id::RequestId;
 
 /// The largest width of the text, which is printed with an indentation of up to four.
 pub(super) const COLUMNS: usize = 76;

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use crate::chance::Chance;
-use crate::decide::SharedDecider;
-use crate::id::Seat;
-use crate::rng::{Draw, Key};
+use crate::observe::decide::SharedDecider;
+use crate::values::chance::Chance;
+use crate::values::id::Seat;
+use crate::values::rng::{Draw, Key};
 
 /// One choice of a handler.
 ///

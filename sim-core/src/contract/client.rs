@@ -11,12 +11,12 @@ use std::hash::Hash;
 use std::panic::Location;
 
 pub use self::settings::{ClientSettings, Pace};
-use crate::context::Line;
-use crate::history::Outcome;
-use crate::id::{ClientId, NodeId, RequestId};
-use crate::protocol::Protocol;
-use crate::rng::Draw;
-use crate::time::{Duration, Time};
+use crate::contract::context::Line;
+use crate::contract::protocol::Protocol;
+use crate::observe::history::Outcome;
+use crate::values::id::{ClientId, NodeId, RequestId};
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// One client of a protocol, as a pure state machine.
 ///
@@ -470,9 +470,9 @@ impl<P: Protocol<Reply: PartialEq>> OneReply<P> {
 pub struct NoClient;
 
 impl<P: Protocol> Client<P> for NoClient {
-    type Task = crate::protocol::Never;
-    type Asked = crate::protocol::Never;
-    type Told = crate::protocol::Never;
+    type Task = crate::contract::protocol::Never;
+    type Asked = crate::contract::protocol::Never;
+    type Told = crate::contract::protocol::Never;
 
     fn new(_: &ClientSetup) -> Self {
         Self

@@ -11,14 +11,14 @@ use std::panic::Location;
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;
 
-use crate::chance::{Chance, Delay};
-use crate::choice::{Choice, Choices};
-use crate::hash::content;
-use crate::id::{NodeId, NodeSet, Peers, RequestId};
-use crate::protocol::{Protocol, Tag};
-use crate::rng::Key;
-use crate::signed::Signed;
-use crate::time::Time;
+use crate::contract::choice::{Choice, Choices};
+use crate::contract::protocol::{Protocol, Tag};
+use crate::contract::signed::Signed;
+use crate::values::chance::{Chance, Delay};
+use crate::values::hash::content;
+use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
+use crate::values::rng::Key;
+use crate::values::time::Time;
 
 /// An effect that a handler recorded.
 ///

@@ -13,7 +13,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::protocol::Recovered;
+use crate::contract::protocol::Recovered;
 
 /// The size of a sector in bytes. Writes to different sectors survive a crash independently.
 pub const SECTOR: usize = 512;

@@ -97,9 +97,9 @@ pub use self::syncs::DiskFailed;
 pub use self::tasks::Task;
 use self::tasks::Tasks;
 pub use self::thread::{give_threads, on_own_thread};
-use crate::context::Context;
-use crate::id::{NodeId, RequestId};
-use crate::protocol::{Cluster, DiskDone, Kind, Medium, Protocol, Recovered};
+use crate::contract::context::Context;
+use crate::contract::protocol::{Cluster, DiskDone, Kind, Medium, Protocol, Recovered};
+use crate::values::id::{NodeId, RequestId};
 
 /// The program of a node, as async code. [`Process`] makes a [`Protocol`] of it.
 ///

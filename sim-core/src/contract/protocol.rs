@@ -3,9 +3,9 @@
 use std::fmt;
 use std::hash::Hash;
 
-use crate::context::Context;
-use crate::files::Call;
-use crate::id::{NodeId, Peers, RequestId};
+use crate::contract::context::Context;
+use crate::contract::files::Call;
+use crate::values::id::{NodeId, Peers, RequestId};
 
 /// One process of a distributed algorithm, as a pure state machine. Its inputs arrive through these
 /// methods, and its effects leave through the context. There is no other way in or out.

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::ops::Deref;
 
-use crate::id::NodeId;
+use crate::values::id::NodeId;
 
 /// A value that one node signed. Only [`Context::sign`](crate::Context::sign) makes one, in the
 /// name of the node that runs. Any node may forward a copy.

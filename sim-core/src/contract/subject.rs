@@ -62,13 +62,13 @@ pub use sim_derive::Named;
 
 pub use self::operations::{NodeByName, Operations, Scope};
 pub use self::quantity::{Gauge, Law, Quantity, RunOf};
-use crate::adversary::Forge;
 use crate::check::{Goal, Invariant, Judge, Remembers};
-use crate::client::Client;
+use crate::contract::client::Client;
+use crate::contract::protocol::{Cluster, Protocol};
+use crate::environment::adversary::Forge;
+use crate::environment::scheduler::PutsOff;
 use crate::explore::{Exploration, Model};
-use crate::id::NodeId;
-use crate::protocol::{Cluster, Protocol};
-use crate::scheduler::PutsOff;
+use crate::values::id::NodeId;
 
 /// The config of a subject's nodes.
 pub type ConfigOf<S> = <<S as Subject>::Protocol as Protocol>::Config;

@@ -3,13 +3,13 @@
 use std::fmt::{self, Debug};
 use std::rc::Rc;
 
-use crate::client::Scripted;
-use crate::decide::SharedDecider;
-use crate::id::RequestId;
-use crate::protocol::Cluster;
-use crate::sim::Reseed;
-use crate::time::Duration;
-use crate::world::{Traffic, World};
+use crate::contract::client::Scripted;
+use crate::contract::protocol::Cluster;
+use crate::environment::world::{Traffic, World};
+use crate::observe::decide::SharedDecider;
+use crate::run::sim::Reseed;
+use crate::values::id::RequestId;
+use crate::values::time::Duration;
 
 /// A config that [`Terms`](super::Terms) have read.
 ///

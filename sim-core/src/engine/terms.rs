@@ -5,12 +5,12 @@ use serde::de::DeserializeOwned;
 
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, SimulatorOf};
-use crate::client::{Expected, Scripted};
+use crate::contract::client::{Expected, Scripted};
+use crate::contract::protocol::{Cluster, Protocol};
+use crate::contract::subject::{Check, ConfigOf, NodeByName, Subject, TaskOf, ToldOf};
+use crate::environment::world::World;
 use crate::explore::{Budget, Exploration, Model};
-use crate::id::NodeId;
-use crate::protocol::{Cluster, Protocol};
-use crate::subject::{Check, ConfigOf, NodeByName, Subject, TaskOf, ToldOf};
-use crate::world::World;
+use crate::values::id::NodeId;
 
 /// The values of a scenario that have the protocol's types: read once, kept here, and referred to
 /// by numbers.

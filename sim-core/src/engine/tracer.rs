@@ -12,11 +12,11 @@ use serde::de::DeserializeOwned;
 
 use super::Runnable;
 use crate::check::Step;
-use crate::events::Process;
-use crate::id::{NodeId, Seat};
-use crate::protocol::{Cluster, Protocol};
-use crate::subject::{Check, ConfigOf, InvariantOf, Subject};
-use crate::time::Time;
+use crate::contract::protocol::{Cluster, Protocol};
+use crate::contract::subject::{Check, ConfigOf, InvariantOf, Subject};
+use crate::observe::events::Process;
+use crate::values::id::{NodeId, Seat};
+use crate::values::time::Time;
 
 /// The nodes that a trace tells of, each as a state of the protocol.
 ///

@@ -9,12 +9,12 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use crate::chance::Chance;
-use crate::choice::Choices;
-use crate::context::{Context, Destination, Effect};
-use crate::id::{NodeId, NodeSet, Peers};
-use crate::protocol::Protocol;
-use crate::time::Duration;
+use crate::contract::choice::Choices;
+use crate::contract::context::{Context, Destination, Effect};
+use crate::contract::protocol::Protocol;
+use crate::values::chance::Chance;
+use crate::values::id::{NodeId, NodeSet, Peers};
+use crate::values::time::Duration;
 
 /// Replaces the effects of a correct process in a corrupted seat.
 ///
@@ -250,9 +250,9 @@ impl<P: Protocol> GenericAdversary<P> {
             How::Equivocate => match self.forge {
                 Some(forge) => forge(cx, message),
                 None => {
-                    let (kind, said) = (P::kind(message), crate::hash::content(message));
+                    let (kind, said) = (P::kind(message), crate::values::hash::content(message));
                     let differs = |old: &P::Message| {
-                        P::kind(old) == kind && crate::hash::content(old) != said
+                        P::kind(old) == kind && crate::values::hash::content(old) != said
                     };
                     self.recall(cx, &differs)
                 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::id::Seat;
-use crate::rng::Key;
-use crate::time::{Duration, Time};
+use crate::values::id::Seat;
+use crate::values::rng::Key;
+use crate::values::time::{Duration, Time};
 
 const MILLION: i128 = 1_000_000;
 

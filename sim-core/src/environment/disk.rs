@@ -10,11 +10,11 @@ use std::hash::{Hash, Hasher};
 use self::log::{Log, Written};
 pub use self::settings::DiskSettings;
 use self::volume::{Leave, Volume};
-use crate::chance::{Chance, Delay};
-use crate::decide::Left;
-use crate::fault::Ailment;
-use crate::protocol::{Found, Protocol, Recovered};
-use crate::rng::Draw;
+use crate::contract::protocol::{Found, Protocol, Recovered};
+use crate::environment::fault::Ailment;
+use crate::observe::decide::Left;
+use crate::values::chance::{Chance, Delay};
+use crate::values::rng::Draw;
 
 #[derive(Clone)]
 pub(crate) struct Disk<P: Protocol> {
@@ -299,7 +299,7 @@ impl<P: Protocol> Disk<P> {
 mod tests {
     use super::*;
     use crate::example::Highest;
-    use crate::rng::Key;
+    use crate::values::rng::Key;
 
     fn records(disk: &Disk<Highest>) -> Vec<u64> {
         disk.read().records().collect()

@@ -1,10 +1,10 @@
 //! Faults: what fails, and when.
 
-use crate::adversary::{How, Lie};
-use crate::id::Endpoint;
-use crate::id::Seat;
-use crate::network::LinkSettings;
-use crate::time::Time;
+use crate::environment::adversary::{How, Lie};
+use crate::environment::network::LinkSettings;
+use crate::values::id::Endpoint;
+use crate::values::id::Seat;
+use crate::values::time::Time;
 
 mod ailment;
 

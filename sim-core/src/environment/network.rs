@@ -14,11 +14,11 @@ pub(crate) use self::positions::{Positions, position};
 pub use self::settings::{LinkSettings, NetworkSettings, Regions};
 use self::traffic::Lanes;
 pub use self::traffic::Traffic;
-use crate::chance::{Chance, Delay};
-use crate::hash::size;
-use crate::id::Endpoint;
-use crate::rng::Key;
-use crate::time::{Duration, Time};
+use crate::values::chance::{Chance, Delay};
+use crate::values::hash::size;
+use crate::values::id::Endpoint;
+use crate::values::rng::Key;
+use crate::values::time::{Duration, Time};
 
 /// An endpoint by number: the seats first, then the clients.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -343,8 +343,8 @@ impl Network {
 
     const fn endpoint(&self, port: Port) -> Endpoint {
         match port.0.checked_sub(self.seats) {
-            None => Endpoint::Seat(crate::id::Seat(port.0)),
-            Some(client) => Endpoint::Client(crate::id::ClientId(client)),
+            None => Endpoint::Seat(crate::values::id::Seat(port.0)),
+            Some(client) => Endpoint::Client(crate::values::id::ClientId(client)),
         }
     }
 }

@@ -6,9 +6,9 @@
 //! is the same for all messages. So every message that the network delivers still arrives, whatever
 //! the scheduler does.
 
-use crate::id::NodeId;
-use crate::node::Node;
-use crate::protocol::Protocol;
+use crate::contract::protocol::Protocol;
+use crate::run::node::Node;
+use crate::values::id::NodeId;
 
 /// Says whether a message that is due is delayed.
 pub type PutsOff<P> = fn(&Due<'_, P>) -> bool;

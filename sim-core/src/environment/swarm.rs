@@ -20,13 +20,13 @@ pub use self::outages::{Aim, AtMost, Outages};
 pub use self::priorities::Priorities;
 pub use self::shapes::{Partitions, Shape};
 pub use self::traps::Traps;
-use crate::chance::{Chance, Delay};
-use crate::fault::{Family, Fault, FaultKind};
-use crate::hash::content;
-use crate::id::{ClientId, Seat};
-use crate::rng::{Draw, Key, Keys};
-use crate::time::{Duration, Time};
-use crate::world::{Endpoint, LinkSettings, Pace, World};
+use crate::environment::fault::{Family, Fault, FaultKind};
+use crate::environment::world::{Endpoint, LinkSettings, Pace, World};
+use crate::values::chance::{Chance, Delay};
+use crate::values::hash::content;
+use crate::values::id::{ClientId, Seat};
+use crate::values::rng::{Draw, Key, Keys};
+use crate::values::time::{Duration, Time};
 
 /// A range from which one value is drawn for each run. Both ends are included.
 pub type Span<T> = (T, T);
@@ -410,8 +410,8 @@ fn pick<'a, T>(from: &'a [T], draw: &mut Draw) -> &'a T {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::Kind;
-    use crate::trap::{Blow, Tampering, Trap, Trigger};
+    use crate::contract::protocol::Kind;
+    use crate::environment::trap::{Blow, Tampering, Trap, Trigger};
 
     fn swarm() -> Swarm {
         let ms = Duration::from_millis;

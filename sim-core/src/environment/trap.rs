@@ -9,13 +9,13 @@
 //! number and the ordinal of the moment (rule 6). A fault that it causes is from then on one of the
 //! fault schedule.
 
-use crate::chance::{Chance, Delay};
-use crate::fault::{Family, FaultKind};
-use crate::id::Seat;
-use crate::protocol::Kind;
-use crate::rng::Draw;
-use crate::schedule::StepName;
-use crate::time::{Duration, Time};
+use crate::contract::protocol::Kind;
+use crate::environment::fault::{Family, FaultKind};
+use crate::observe::schedule::StepName;
+use crate::values::chance::{Chance, Delay};
+use crate::values::id::Seat;
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// A fault that waits for the protocol to do something.
 ///
@@ -276,8 +276,8 @@ impl StandIns {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::Endpoint;
-    use crate::rng::Key;
+    use crate::values::id::Endpoint;
+    use crate::values::rng::Key;
 
     fn ends(seats: &[Seat]) -> Vec<Endpoint> {
         seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()

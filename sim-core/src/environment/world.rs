@@ -1,18 +1,18 @@
 //! The world of a run as plain data: everything but the protocol and the seed.
 
-use crate::clock::Clock;
-use crate::fault::Fault;
-use crate::id::{NodeId, Seat};
-use crate::rng::Keys;
-use crate::time::Time;
-use crate::trap::Trap;
+use crate::environment::clock::Clock;
+use crate::environment::fault::Fault;
+use crate::environment::trap::Trap;
+use crate::values::id::{NodeId, Seat};
+use crate::values::rng::Keys;
+use crate::values::time::Time;
 
 // The settings of each part are defined beside that part.
-pub use crate::client::{ClientSettings, Pace};
-pub use crate::clock::{ClockError, ClockSettings};
-pub use crate::disk::DiskSettings;
-pub use crate::id::Endpoint;
-pub use crate::network::{LinkSettings, NetworkSettings, Regions, Traffic};
+pub use crate::contract::client::{ClientSettings, Pace};
+pub use crate::environment::clock::{ClockError, ClockSettings};
+pub use crate::environment::disk::DiskSettings;
+pub use crate::environment::network::{LinkSettings, NetworkSettings, Regions, Traffic};
+pub use crate::values::id::Endpoint;
 
 /// Everything about a run but the protocol and the seed. A swarm draws a new world for each seed.
 ///

@@ -7,14 +7,14 @@ use std::hash::Hash;
 use super::Explorable;
 use super::node_state::{Environment, HandlerCall, Input, StepResult};
 use super::search::Move;
-use crate::client::Client;
-use crate::context::Effect;
-use crate::decide::{Left, MidStepCrash, Sent};
-use crate::fault::{Fault, FaultKind};
-use crate::hash::content;
-use crate::id::{NodeId, Seat};
-use crate::schedule::{Chosen, ChosenFate, StepName};
-use crate::time::{Duration, Time};
+use crate::contract::client::Client;
+use crate::contract::context::Effect;
+use crate::environment::fault::{Fault, FaultKind};
+use crate::observe::decide::{Left, MidStepCrash, Sent};
+use crate::observe::schedule::{Chosen, ChosenFate, StepName};
+use crate::values::hash::content;
+use crate::values::id::{NodeId, Seat};
+use crate::values::time::{Duration, Time};
 
 /// The shortest path to a violation, as inputs of a simulation.
 ///

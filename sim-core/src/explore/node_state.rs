@@ -5,17 +5,17 @@ use std::collections::VecDeque;
 use std::hash::Hash;
 
 use super::Explorable;
-use crate::choice::Choice;
-use crate::client::{Answer, Client, ClientAct, ClientContext, ClientSetup};
-use crate::context::{Context, Destination, Effect};
-use crate::decide::{Left, Parcel};
-use crate::disk::{Disk, Unsynced};
-use crate::id::Endpoint;
-use crate::id::{ClientId, NodeId, RequestId, Seat};
-use crate::protocol::{Cluster, DiskDone, Protocol, Tag};
-use crate::rng::Key;
-use crate::schedule::StepName;
-use crate::time::{Duration, Time};
+use crate::contract::choice::Choice;
+use crate::contract::client::{Answer, Client, ClientAct, ClientContext, ClientSetup};
+use crate::contract::context::{Context, Destination, Effect};
+use crate::contract::protocol::{Cluster, DiskDone, Protocol, Tag};
+use crate::environment::disk::{Disk, Unsynced};
+use crate::observe::decide::{Left, Parcel};
+use crate::observe::schedule::StepName;
+use crate::values::id::Endpoint;
+use crate::values::id::{ClientId, NodeId, RequestId, Seat};
+use crate::values::rng::Key;
+use crate::values::time::{Duration, Time};
 
 /// The local state of a node between two steps.
 #[derive(Clone, Hash)]

@@ -13,14 +13,14 @@ use super::search::Move;
 use super::table::{Table, mix};
 use super::{Explorable, Model, Unexplorable};
 use crate::check::{Remembers, Step, builtin};
-use crate::choice::Choice;
-use crate::client::{Client, Scripted};
-use crate::context::Effect;
-use crate::hash::{Names, content};
-use crate::id::{ClientId, NodeId, Seat};
-use crate::panics::panic_message;
-use crate::protocol::{Cluster, Protocol};
-use crate::time::{Duration, Time};
+use crate::contract::choice::Choice;
+use crate::contract::client::{Client, Scripted};
+use crate::contract::context::Effect;
+use crate::contract::protocol::{Cluster, Protocol};
+use crate::run::panics::panic_message;
+use crate::values::hash::{Names, content};
+use crate::values::id::{ClientId, NodeId, Seat};
+use crate::values::time::{Duration, Time};
 
 /// The steps of a protocol, without its types.
 pub(super) trait Steps {

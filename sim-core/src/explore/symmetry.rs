@@ -8,10 +8,10 @@
 use std::hash::Hash;
 
 use super::Model;
-use crate::client::Client;
-use crate::hash::Names;
-use crate::id::NodeId;
-use crate::protocol::Protocol;
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::values::hash::Names;
+use crate::values::id::NodeId;
 
 /// Only the first nodes are interchangeable, up to this number: six nodes have 720 namings.
 const MOST: u32 = 6;

@@ -9,12 +9,12 @@ use std::cell::{RefCell, RefMut};
 use std::fmt;
 use std::rc::Rc;
 
-use crate::id::Endpoint;
-use crate::id::{ClientId, Seat};
-use crate::network::Fate;
-use crate::protocol::Kind;
-use crate::rng::Key;
-use crate::time::Duration;
+use crate::contract::protocol::Kind;
+use crate::environment::network::Fate;
+use crate::values::id::Endpoint;
+use crate::values::id::{ClientId, Seat};
+use crate::values::rng::Key;
+use crate::values::time::Duration;
 
 /// A decider that the run and its owner share.
 ///

@@ -12,17 +12,17 @@ mod values;
 
 use std::fmt::{self, Debug};
 
-use crate::chance::Delay;
 use crate::check::Violation;
-use crate::client::Answer;
-use crate::context::Destination;
-use crate::fault::Fault;
-use crate::history::Outcome;
-use crate::id::{ClientId, Endpoint, NodeId, RequestId, Seat};
-use crate::network::Fate;
-use crate::protocol::{DiskDone, Tag};
+use crate::contract::client::Answer;
+use crate::contract::context::Destination;
+use crate::contract::protocol::{DiskDone, Tag};
+use crate::environment::fault::Fault;
+use crate::environment::network::Fate;
+use crate::observe::history::Outcome;
+use crate::values::chance::Delay;
+use crate::values::id::{ClientId, Endpoint, NodeId, RequestId, Seat};
 
-pub use crate::trace::Undelivered;
+pub use crate::observe::trace::Undelivered;
 pub use follower::Follower;
 pub use untyped::Untyped;
 pub use values::{Message, Payload, Process, Records, State};

@@ -6,8 +6,8 @@ use std::fmt;
 
 pub use reading::{Access, Reading, Value};
 
-use crate::id::{ClientId, RequestId};
-use crate::time::Time;
+use crate::values::id::{ClientId, RequestId};
+use crate::values::time::Time;
 
 /// A point in a history. Events of one instant are ordered by their occurrence.
 ///

@@ -8,11 +8,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::decide::{Decider, Left, MidStepCrash, Sent, StepBegun, StepCause};
-use crate::id::{ClientId, Seat};
-use crate::network::Fate;
-use crate::protocol::Kind;
-use crate::time::Duration;
+use crate::contract::protocol::Kind;
+use crate::environment::network::Fate;
+use crate::observe::decide::{Decider, Left, MidStepCrash, Sent, StepBegun, StepCause};
+use crate::values::id::{ClientId, Seat};
+use crate::values::time::Duration;
 
 /// One fixed decision. Occurrences are counted in the run, from one.
 ///

@@ -8,15 +8,15 @@ use std::panic::Location;
 use std::rc::Rc;
 
 use crate::check::Violation;
-use crate::client::{Answer, Client};
-use crate::context::Effect;
-use crate::fault::Fault;
-use crate::history::Outcome;
-use crate::id::Endpoint;
-use crate::id::{ClientId, NodeId, RequestId, Seat};
-use crate::network::Fate;
-use crate::protocol::{DiskDone, Protocol, Recovered};
-use crate::time::Time;
+use crate::contract::client::{Answer, Client};
+use crate::contract::context::Effect;
+use crate::contract::protocol::{DiskDone, Protocol, Recovered};
+use crate::environment::fault::Fault;
+use crate::environment::network::Fate;
+use crate::observe::history::Outcome;
+use crate::values::id::Endpoint;
+use crate::values::id::{ClientId, NodeId, RequestId, Seat};
+use crate::values::time::Time;
 
 /// Follows a run.
 ///

@@ -1,6 +1,6 @@
 //! Counters of a run. They show that a sweep without violations has exercised something.
 
-use crate::fault::Family;
+use crate::environment::fault::Family;
 
 /// The counters of a run, or of several.
 ///

@@ -2,17 +2,17 @@
 
 use std::collections::VecDeque;
 
-use crate::adversary::Adversary;
-use crate::choice::Stream;
-use crate::clock::Clock;
-use crate::context::Effect;
-use crate::disk::Disk;
-use crate::holders::Holders;
-use crate::id::{NodeId, RequestId, Seat};
-use crate::protocol::{DiskDone, Protocol};
-use crate::rng::{Draw, Key};
-use crate::time::{Duration, Time};
-use crate::timers::{Deadline, Timers};
+use crate::contract::choice::Stream;
+use crate::contract::context::Effect;
+use crate::contract::protocol::{DiskDone, Protocol};
+use crate::environment::adversary::Adversary;
+use crate::environment::clock::Clock;
+use crate::environment::disk::Disk;
+use crate::run::holders::Holders;
+use crate::run::timers::{Deadline, Timers};
+use crate::values::id::{NodeId, RequestId, Seat};
+use crate::values::rng::{Draw, Key};
+use crate::values::time::{Duration, Time};
 
 /// A crash in the middle of the current step that is not in the fault schedule.
 #[derive(Clone, Copy)]

@@ -7,8 +7,8 @@ mod ladder;
 
 use ladder::Ladder;
 
-use crate::rng::Key;
-use crate::time::Time;
+use crate::values::rng::Key;
+use crate::values::time::Time;
 
 /// The number that breaks ties at one instant: first come, first served.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

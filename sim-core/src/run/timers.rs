@@ -5,10 +5,10 @@
 //! change the order of a tie. Arrival numbers are never reused. So an entry whose number is not the
 //! expected one is stale: its timer was set again, or its process is gone.
 
-use crate::hash::content;
-use crate::queue::Arrival;
-use crate::rng::Key;
-use crate::time::{Duration, Time};
+use crate::run::queue::Arrival;
+use crate::values::hash::content;
+use crate::values::rng::Key;
+use crate::values::time::{Duration, Time};
 
 use std::collections::BTreeSet;
 use std::hash::Hash;
@@ -203,7 +203,7 @@ impl Expiry {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::queue::Queue;
+    use crate::run::queue::Queue;
 
     #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
     enum Timer {

@@ -7,8 +7,8 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use crate::rng::Draw;
-use crate::time::Duration;
+use crate::values::rng::Draw;
+use crate::values::time::Duration;
 
 /// A probability in parts per million. It parses the format that it prints: `2%` or `20ppm`.
 ///
@@ -252,7 +252,7 @@ fn scale(length: Duration, factor: f64) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rng::Key;
+    use crate::values::rng::Key;
 
     const MS: Duration = Duration::from_millis(1);
     const TEN_MS: Duration = Duration::from_millis(10);

@@ -6,7 +6,7 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use crate::hash::{write_node, write_nodes};
+use crate::values::hash::{write_node, write_nodes};
 
 /// The identity of a node, to which protocols address messages. Numbered from zero without gaps, in
 /// the order in which the scenario names the nodes.

@@ -8,8 +8,8 @@
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
 
-use crate::chance::Chance;
-use crate::time::Duration;
+use crate::values::chance::Chance;
+use crate::values::time::Duration;
 
 /// The purpose of one draw, or of a family of draws.
 ///

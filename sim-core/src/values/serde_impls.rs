@@ -7,9 +7,9 @@ use std::str::FromStr;
 
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 
-use crate::chance::{Chance, Delay};
-use crate::time::Duration;
-use crate::units::{Bandwidth, Between, DelayShape, Drift, Ppm, Rate, Shift, UnitError};
+use crate::values::chance::{Chance, Delay};
+use crate::values::time::Duration;
+use crate::values::units::{Bandwidth, Between, DelayShape, Drift, Ppm, Rate, Shift, UnitError};
 
 /// Deserializes each type from its text, and names the notation that it expects.
 macro_rules! written {

@@ -13,7 +13,7 @@ use std::str::FromStr;
 pub use self::bandwidth::Bandwidth;
 #[cfg(feature = "serde")]
 pub(crate) use self::lengths::DelayShape;
-use crate::time::Duration;
+use crate::values::time::Duration;
 
 /// An invalid quantity. It prints the error, a semicolon, and the correct notation.
 ///
@@ -261,7 +261,7 @@ fn split(text: &str) -> (&str, &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chance::{Chance, Delay};
+    use crate::values::chance::{Chance, Delay};
 
     fn wrong<T: FromStr<Err = UnitError>>(text: &str) -> String {
         text.parse::<T>().err().map_or_else(|| "accepted".into(), |error| error.to_string())

@@ -9,7 +9,7 @@ use std::fmt;
 use super::list_append::{Lists, Record, values};
 use super::{Anomaly, Dependency, Fate, Finding, Keeps, Kind};
 use crate::check::rows::{Columns, Row};
-use crate::history::{Access, Operation, Outcome, Value};
+use crate::observe::history::{Access, Operation, Outcome, Value};
 
 pub(super) struct Counterexample<'a> {
     pub(super) records: &'a [Record],

@@ -7,8 +7,8 @@ use std::ops::Range;
 use super::counterexample::Counterexample;
 use super::{Access, Fate, Keeps, Level, Transactions, Verdict};
 use crate::check::{Judge, Judgement};
-use crate::history::{self, History, Operation, Outcome, Reading, Value};
-use crate::id::RequestId;
+use crate::observe::history::{self, History, Operation, Outcome, Reading, Value};
+use crate::values::id::RequestId;
 
 /// Returns an operation in a neutral form, as
 /// [`Operations::reading`](crate::subject::Operations::reading) does.

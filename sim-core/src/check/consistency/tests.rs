@@ -1,7 +1,7 @@
 //! Verdicts against definitions that try all orders, on many small histories; and the work on long ones.
 
 use super::*;
-use crate::rng::{Draw, Key};
+use crate::values::rng::{Draw, Key};
 
 #[derive(Clone, Debug)]
 struct Sample {

@@ -5,8 +5,8 @@ use std::fmt;
 use super::Model;
 use super::search::Stuck;
 use crate::check::rows::{COLUMNS, Columns, Row, fit};
-use crate::history::{Moment, Operation, Outcome};
-use crate::id::RequestId;
+use crate::observe::history::{Moment, Operation, Outcome};
+use crate::values::id::RequestId;
 
 /// Why a history is not linearizable. Prints as a few lines of at most 80 columns.
 ///

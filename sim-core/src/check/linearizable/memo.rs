@@ -10,7 +10,7 @@
 
 use std::hash::Hash;
 
-use crate::hash::content;
+use crate::values::hash::content;
 
 use super::bits::subset;
 use super::plan::small;

@@ -4,7 +4,7 @@
 //! [`Moment::order`](crate::history::Moment::order) sorts them.
 
 use super::Model;
-use crate::history::{Operation, Outcome};
+use crate::observe::history::{Operation, Outcome};
 
 /// An operation, by its index in the history, was invoked or returned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

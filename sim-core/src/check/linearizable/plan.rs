@@ -5,7 +5,7 @@
 
 use super::Model;
 use super::partition::Event;
-use crate::history::{Operation, Outcome};
+use crate::observe::history::{Operation, Outcome};
 
 /// The role of an operation in a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use super::Model;
 use super::bits::has;
 use super::plan::{Open, Plan, Spare};
-use crate::history::{Operation, Outcome};
+use crate::observe::history::{Operation, Outcome};
 
 /// A plan, and the history to which its operations belong.
 pub(super) struct Problem<'a, M: Model> {

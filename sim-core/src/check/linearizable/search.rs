@@ -31,7 +31,7 @@ use super::plan::Plan;
 use super::problem::{Choice, Problem};
 use super::relevant::Relevant;
 use super::twins;
-use crate::history::Operation;
+use crate::observe::history::Operation;
 
 /// Asked now and then whether a search may go on. Only a caller outside the simulation can look at a clock.
 pub(super) type GoesOn<'a> = &'a dyn Fn() -> bool;

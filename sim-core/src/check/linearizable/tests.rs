@@ -5,10 +5,10 @@ use super::partition::Event;
 use super::problem::Problem;
 use super::search::{Limit, Start};
 use super::*;
-use crate::history::Outcome;
-use crate::id::{ClientId, RequestId};
-use crate::rng::Key;
-use crate::time::Time;
+use crate::observe::history::Outcome;
+use crate::values::id::{ClientId, RequestId};
+use crate::values::rng::Key;
+use crate::values::time::Time;
 
 /// Registers, identified by numbers.
 struct Registers;

@@ -33,7 +33,7 @@ use super::plan::{Plan, Role, small};
 use super::problem::Problem;
 use super::search::{EASY, End, GoesOn, Limit, Search, Start};
 use super::twins;
-use crate::history::{Operation, Outcome};
+use crate::observe::history::{Operation, Outcome};
 
 /// The buffers of trials, shared by one after another.
 pub(super) struct Buffers<S> {

@@ -22,7 +22,7 @@
 use super::Model;
 use super::plan::Plan;
 use super::problem::Problem;
-use crate::history::Operation;
+use crate::observe::history::Operation;
 
 /// Finds the writes of a plan that no operation can tell apart, and marks them in the plan.
 pub(super) fn find<M: Model>(

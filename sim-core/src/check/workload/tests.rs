@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::*;
 use crate::check::consistency::Fate;
-use crate::rng::{Draw, Key};
+use crate::values::rng::{Draw, Key};
 
 /// Neither violations nor notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];

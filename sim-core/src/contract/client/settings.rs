@@ -1,7 +1,7 @@
 //! The client settings of a world.
 
-use crate::chance::Delay;
-use crate::time::{Duration, Time};
+use crate::values::chance::Delay;
+use crate::values::time::{Duration, Time};
 
 /// The settings of all clients, apart from a script.
 ///

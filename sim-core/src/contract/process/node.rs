@@ -14,12 +14,12 @@ use super::shared::Shared;
 use super::sleepers::Sleeping;
 use super::syncs::{DiskFailed, Syncing};
 use super::tasks::Task;
-use crate::chance::{Chance, Delay};
-use crate::id::{NodeId, NodeSet, Peers, RequestId};
-use crate::protocol::Recovered;
-use crate::rng::Key;
-use crate::signed::Signed;
-use crate::time::Time;
+use crate::contract::protocol::Recovered;
+use crate::contract::signed::Signed;
+use crate::values::chance::{Chance, Delay};
+use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
+use crate::values::rng::Key;
+use crate::values::time::Time;
 
 /// The handle of a [`Program`] to its node: it reads, waits and acts through this. Clones are handles of the same node, for its tasks.
 ///

@@ -8,10 +8,10 @@ use super::sleepers::Sleepers;
 use super::syncs::Syncs;
 use super::tasks::Orders;
 use super::{Process, Program, Sleep};
-use crate::chance::Delay;
-use crate::context::{Context, Effect};
-use crate::id::{NodeId, RequestId};
-use crate::protocol::{Cluster, Recovered};
+use crate::contract::context::{Context, Effect};
+use crate::contract::protocol::{Cluster, Recovered};
+use crate::values::chance::Delay;
+use crate::values::id::{NodeId, RequestId};
 
 pub(super) struct Shared<A: Program> {
     pub(super) me: NodeId,

@@ -10,8 +10,8 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use crate::context::Line;
-use crate::time::Time;
+use crate::contract::context::Line;
+use crate::values::time::Time;
 
 /// When a sleep ends, by the node's own clock, and its number: sleeps that end together end in the order in which
 /// they began.

@@ -7,7 +7,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
-use crate::protocol::{DiskDone, Tag};
+use crate::contract::protocol::{DiskDone, Tag};
 
 /// The disk refused a sync. Records that were written and not yet durable are perhaps lost, and a second sync does not
 /// bring them back.

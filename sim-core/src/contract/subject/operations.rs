@@ -1,8 +1,8 @@
 //! The operations of clients, and their notation in scenarios and histories.
 
-use crate::history::Reading;
-use crate::id::{NodeId, RequestId};
-use crate::rng::Draw;
+use crate::observe::history::Reading;
+use crate::values::id::{NodeId, RequestId};
+use crate::values::rng::Draw;
 
 /// Finds a node by its name.
 pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;

@@ -1,10 +1,10 @@
 //! Quantities that a sweep measures, and their proven values.
 
 use super::{ConfigOf, Subject};
-use crate::protocol::Cluster;
-use crate::sim::Simulation;
-use crate::time::Duration;
-use crate::world::World;
+use crate::contract::protocol::Cluster;
+use crate::environment::world::World;
+use crate::run::sim::Simulation;
+use crate::values::time::Duration;
 
 /// A run of a subject.
 pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>;

@@ -1,7 +1,7 @@
 //! The disk settings of a world.
 
-use crate::chance::{Chance, Delay};
-use crate::time::Duration;
+use crate::values::chance::{Chance, Delay};
+use crate::values::time::Duration;
 
 /// The settings of all disks.
 ///

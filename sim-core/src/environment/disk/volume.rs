@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use super::{Losses, Unsynced};
-use crate::decide::Left;
-use crate::files::{Call, SECTOR, put};
+use crate::contract::files::{Call, SECTOR, put};
+use crate::observe::decide::Left;
 
 /// Decides how many writes to one place become durable at a sync or a crash.
 ///
@@ -423,7 +423,7 @@ mod tests {
         let hash = |calls: &[Call]| {
             let mut volume = after(calls);
             volume.crash(&[], &mut |_| Left::NOTHING, None);
-            crate::hash::content(&volume)
+            crate::values::hash::content(&volume)
         };
         let short = [write("b", 0, &[2]), sync("b"), Call::SyncDirectory];
         let other = [write("a", 0, &[1]), rename("a", "c"), Call::Remove { file: "c".into() }];

@@ -1,7 +1,7 @@
 //! Disk faults.
 
 use super::Family;
-use crate::chance::{Chance, Delay};
+use crate::values::chance::{Chance, Delay};
 
 /// A disk fault, temporary or permanent.
 ///

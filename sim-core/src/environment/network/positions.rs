@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Port;
-use crate::time::Time;
+use crate::values::time::Time;
 
 /// Counts the messages from each sender to each receiver at the present instant. The count tells
 /// them apart (rule 6).
@@ -99,7 +99,7 @@ const fn slot(first: u64) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::time::Duration;
+    use crate::values::time::Duration;
 
     #[test]
     fn each_link_is_counted_anew_at_each_instant() {

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::chance::{Chance, Delay};
-use crate::id::Endpoint;
-use crate::time::Duration;
+use crate::values::chance::{Chance, Delay};
+use crate::values::id::Endpoint;
+use crate::values::time::Duration;
 
 /// The settings of all links.
 ///

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::{Fate, Link, Port, happens, key_of};
-use crate::chance::{Chance, Delay};
-use crate::rng::Key;
-use crate::time::{Duration, Time};
-use crate::units::Bandwidth;
+use crate::values::chance::{Chance, Delay};
+use crate::values::rng::Key;
+use crate::values::time::{Duration, Time};
+use crate::values::units::Bandwidth;
 
 /// The limits of links and nodes, the same for all. By default there are none: a link carries any
 /// number of messages at once, and a node handles a message in no time.

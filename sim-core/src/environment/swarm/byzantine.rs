@@ -1,12 +1,12 @@
 //! Byzantine nodes of a swarm: their number, and the behaviour of each.
 
 use super::{Span, Swarm, between, pick, u32_below};
-use crate::adversary::{How, Lie};
-use crate::fault::{Fault, FaultKind};
-use crate::id::{NodeId, NodeSet, Seat};
-use crate::rng::Draw;
-use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::environment::adversary::{How, Lie};
+use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::world::World;
+use crate::values::id::{NodeId, NodeSet, Seat};
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// Byzantine nodes, for the whole run.
 ///

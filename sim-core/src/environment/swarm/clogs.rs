@@ -1,12 +1,12 @@
 //! Clogs of a swarm: messages are held back, and arrive all at once.
 
 use super::{Span, Swarm, between, ends, shuffled};
-use crate::chance::Chance;
-use crate::fault::{Fault, FaultKind};
-use crate::id::Seat;
-use crate::rng::Draw;
-use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::world::World;
+use crate::values::chance::Chance;
+use crate::values::id::Seat;
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// Random clogs: half of the nodes are isolated from all others, until the messages held back
 /// arrive.

@@ -1,12 +1,12 @@
 //! Disk faults of a swarm: temporary ones, and those that lose data.
 
 use super::{AtMost, Feature, Outages, Span, Swarm, between, chance_between, u32_below};
-use crate::chance::{Chance, Delay};
-use crate::fault::{Ailment, Fault, FaultKind};
-use crate::id::Seat;
-use crate::rng::{Draw, Keys};
-use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::environment::fault::{Ailment, Fault, FaultKind};
+use crate::environment::world::World;
+use crate::values::chance::{Chance, Delay};
+use crate::values::id::Seat;
+use crate::values::rng::{Draw, Keys};
+use crate::values::time::{Duration, Time};
 
 /// The possible disk faults, each independent.
 ///

@@ -1,12 +1,12 @@
 //! Crashes, pauses and clock stops of a swarm: the nodes that they hit, and their duration.
 
 use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
-use crate::chance::Chance;
-use crate::fault::{Fault, FaultKind};
-use crate::id::Seat;
-use crate::rng::Draw;
-use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::world::World;
+use crate::values::chance::Chance;
+use crate::values::id::Seat;
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// Random crashes or pauses.
 ///

@@ -1,11 +1,11 @@
 //! Message priorities of a swarm, for bugs that need a rare order of messages and no fault.
 
 use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
-use crate::fault::{Fault, FaultKind};
-use crate::id::Seat;
-use crate::rng::Draw;
-use crate::time::{Duration, Time};
-use crate::world::{LinkSettings, World};
+use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::world::{LinkSettings, World};
+use crate::values::id::Seat;
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// Message priorities, after a scheduler of threads that looks for rare orders (Burckhardt et al.
 /// 2010, "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs"): few changes of
@@ -89,8 +89,8 @@ impl Priorities {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chance::{Chance, Delay};
-    use crate::rng::Keys;
+    use crate::values::chance::{Chance, Delay};
+    use crate::values::rng::Keys;
 
     #[test]
     fn a_changed_priority_is_the_lowest() {

@@ -2,10 +2,10 @@
 
 use super::disks::is_damaged;
 use super::{AtMost, Swarm, ends, shuffled};
-use crate::fault::{Fault, FaultKind};
-use crate::id::{ClientId, NodeId, Seat};
-use crate::rng::Draw;
-use crate::world::{Endpoint, World};
+use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::world::{Endpoint, World};
+use crate::values::id::{ClientId, NodeId, Seat};
+use crate::values::rng::Draw;
 
 impl Swarm {
     /// Gives all nodes but a smallest possible majority a permanent fault. Nodes that already have

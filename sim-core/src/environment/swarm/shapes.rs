@@ -1,11 +1,11 @@
 //! Partitions of a swarm, in all shapes.
 
 use super::{Span, Swarm, between, ends, pick, shuffled};
-use crate::fault::{Fault, FaultKind};
-use crate::id::Seat;
-use crate::rng::Draw;
-use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::world::World;
+use crate::values::id::Seat;
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// Random partitions.
 ///
@@ -167,8 +167,8 @@ fn majorities_ring(ring: &[Seat]) -> Vec<FaultKind> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::Endpoint;
-    use crate::rng::Key;
+    use crate::values::id::Endpoint;
+    use crate::values::rng::Key;
 
     #[test]
     fn in_a_ring_of_majorities_each_node_reaches_a_different_one() {

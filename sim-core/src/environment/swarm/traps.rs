@@ -1,13 +1,13 @@
 //! Traps of a swarm: faults that the protocol triggers.
 
 use super::{Span, Swarm, between, pick, u32_below};
-use crate::chance::{Chance, Delay};
-use crate::fault::FaultKind;
-use crate::id::Seat;
-use crate::rng::Draw;
-use crate::time::{Duration, Time};
-use crate::trap::{Blow, IT, REST, Tampering, Trap, Trigger, another};
-use crate::world::{Endpoint, World};
+use crate::environment::fault::FaultKind;
+use crate::environment::trap::{Blow, IT, REST, Tampering, Trap, Trigger, another};
+use crate::environment::world::{Endpoint, World};
+use crate::values::chance::{Chance, Delay};
+use crate::values::id::Seat;
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// Traps on random moments of the protocol, with random faults.
 ///
@@ -105,7 +105,7 @@ fn blow(draw: &mut Draw) -> Blow {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rng::Keys;
+    use crate::values::rng::Keys;
 
     #[test]
     fn every_blow_comes_at_every_moment() {

@@ -5,8 +5,8 @@ use std::panic::Location;
 use std::rc::Rc;
 
 use super::Event;
-use crate::id::Endpoint;
-use crate::time::Time;
+use crate::values::id::Endpoint;
+use crate::values::time::Time;
 
 /// Follows runs of any protocol.
 ///

@@ -7,12 +7,12 @@ use std::fmt::Debug;
 use std::panic::Location;
 
 use super::{Effect, Event, Follower, Input, Message, Process};
-use crate::client::{Answer, Client};
-use crate::context;
-use crate::id::Endpoint;
-use crate::protocol::Protocol;
-use crate::time::Time;
-use crate::trace::{Cause, Happening, Trace};
+use crate::contract::client::{Answer, Client};
+use crate::contract::context;
+use crate::contract::protocol::Protocol;
+use crate::observe::trace::{Cause, Happening, Trace};
+use crate::values::id::Endpoint;
+use crate::values::time::Time;
 
 impl<'a, P: Protocol> From<&'a context::Effect<P>> for Effect<'a> {
     fn from(effect: &'a context::Effect<P>) -> Self {

@@ -4,8 +4,8 @@ use std::any::Any;
 use std::fmt::{self, Debug};
 use std::hash::Hash;
 
-use crate::hash::content;
-use crate::protocol::{Found, Kind, Recovered};
+use crate::contract::protocol::{Found, Kind, Recovered};
+use crate::values::hash::content;
 
 /// A message between nodes.
 ///

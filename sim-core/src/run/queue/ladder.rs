@@ -312,7 +312,7 @@ impl Cells {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rng::Key;
+    use crate::values::rng::Key;
     use std::collections::BTreeSet;
 
     /// Pushes and removes keys in turn, never one below the last key removed, and compares with a

@@ -5,18 +5,18 @@ use std::collections::VecDeque;
 use super::deadlines::Overdue;
 use super::{Event, Simulation};
 use crate::check::builtin;
-use crate::client::{Answer, Client, ClientAct, ClientContext, ClientSetup, Scripted};
-use crate::decide::{Parcel, Sent, ask};
-use crate::hash::content;
-use crate::history::Outcome;
-use crate::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
-use crate::network::{Fate, Link, Passage, Port};
-use crate::protocol::Protocol;
-use crate::rng::Key;
-use crate::time::{Duration, Time};
-use crate::timers::{Deadline, Expiry, Surfaced};
-use crate::trace::Happening;
-use crate::world::{Endpoint, Pace};
+use crate::contract::client::{Answer, Client, ClientAct, ClientContext, ClientSetup, Scripted};
+use crate::contract::protocol::Protocol;
+use crate::environment::network::{Fate, Link, Passage, Port};
+use crate::environment::world::{Endpoint, Pace};
+use crate::observe::decide::{Parcel, Sent, ask};
+use crate::observe::history::Outcome;
+use crate::observe::trace::Happening;
+use crate::run::timers::{Deadline, Expiry, Surfaced};
+use crate::values::hash::content;
+use crate::values::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
+use crate::values::rng::Key;
+use crate::values::time::{Duration, Time};
 
 /// Added to the positions of a client's messages, so that their draws differ from those of the seat
 /// beside which it sits.
@@ -149,7 +149,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let seat = &self.clients[client.index()];
         let mut draw = seat.key.about(u64::from(seat.tasks)).about(1).draw();
         let drawn = match self.world.clients.pace {
-            Pace::Open { every } => crate::chance::Delay::exponential(every).draw(&mut draw),
+            Pace::Open { every } => {
+                crate::values::chance::Delay::exponential(every).draw(&mut draw)
+            }
             Pace::Closed { think } => think.draw(&mut draw),
         };
         let gap = ask(self.decider.as_ref(), drawn, |decider, drawn| decider.gap(client, drawn));

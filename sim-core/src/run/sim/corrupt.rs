@@ -1,19 +1,19 @@
 //! Byzantine nodes: the beginning of a corruption, its effect on steps, and its end.
 
 use super::Simulation;
-use crate::adversary::{Adversary, GenericAdversary, How, Lie};
-use crate::choice::Stream;
-use crate::client::Client;
-use crate::context::{Context, Effect};
-use crate::fault::Family;
-use crate::holders::Holder;
-use crate::id::Endpoint;
-use crate::id::{NodeId, Seat};
-use crate::node::{Corruption, Input, Status};
-use crate::protocol::Protocol;
-use crate::rng::Key;
-use crate::trace::Happening;
-use crate::world::World;
+use crate::contract::choice::Stream;
+use crate::contract::client::Client;
+use crate::contract::context::{Context, Effect};
+use crate::contract::protocol::Protocol;
+use crate::environment::adversary::{Adversary, GenericAdversary, How, Lie};
+use crate::environment::fault::Family;
+use crate::environment::world::World;
+use crate::observe::trace::Happening;
+use crate::run::holders::Holder;
+use crate::run::node::{Corruption, Input, Status};
+use crate::values::id::Endpoint;
+use crate::values::id::{NodeId, Seat};
+use crate::values::rng::Key;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Lets an adversary control a seat, from its next step to the end of the run: see
@@ -111,7 +111,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// The protocol's forgery of this name. Equivocation uses the first one.
-    fn forgery(&self, how: How) -> Option<crate::adversary::Forge<P>> {
+    fn forgery(&self, how: How) -> Option<crate::environment::adversary::Forge<P>> {
         let mut forgeries = self.forgeries.iter();
         let found = match how {
             How::Forge(name) => forgeries.find(|(known, _)| *known == name),

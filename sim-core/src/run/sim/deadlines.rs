@@ -1,9 +1,9 @@
 //! The deadlines of liveness goals and of replies. Nothing here is generic, so it is compiled once.
 
 use crate::check::builtin;
-use crate::id::RequestId;
-use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::environment::world::World;
+use crate::values::id::RequestId;
+use crate::values::time::{Duration, Time};
 
 /// The deadlines of a run, and which goals are still open.
 #[derive(Default)]

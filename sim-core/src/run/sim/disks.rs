@@ -1,16 +1,16 @@
 //! Disks at work: flushes, syncs and their results.
 
 use super::{Event, Simulation};
-use crate::chance::Delay;
-use crate::client::Client;
-use crate::decide::{Decider, ask};
-use crate::fault::Family;
-use crate::holders::Holder;
-use crate::id::Seat;
-use crate::node::{Input, Status};
-use crate::protocol::{DiskDone, Protocol, Tag};
-use crate::time::Duration;
-use crate::trace::Happening;
+use crate::contract::client::Client;
+use crate::contract::protocol::{DiskDone, Protocol, Tag};
+use crate::environment::fault::Family;
+use crate::observe::decide::{Decider, ask};
+use crate::observe::trace::Happening;
+use crate::run::holders::Holder;
+use crate::run::node::{Input, Status};
+use crate::values::chance::Delay;
+use crate::values::id::Seat;
+use crate::values::time::Duration;
 
 /// The state of a flush after its start.
 pub(super) enum Barrier {

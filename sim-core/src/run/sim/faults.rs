@@ -1,16 +1,16 @@
 //! Faults: the beginning and the end of each kind.
 
 use super::Simulation;
-use crate::client::Client;
-use crate::context::Context;
-use crate::fault::{Family, Fault, FaultKind};
-use crate::holders::Holder;
-use crate::id::Seat;
-use crate::network::Passage;
-use crate::node::Status;
-use crate::protocol::Protocol;
-use crate::time::Time;
-use crate::trace::Happening;
+use crate::contract::client::Client;
+use crate::contract::context::Context;
+use crate::contract::protocol::Protocol;
+use crate::environment::fault::{Family, Fault, FaultKind};
+use crate::environment::network::Passage;
+use crate::observe::trace::Happening;
+use crate::run::holders::Holder;
+use crate::run::node::Status;
+use crate::values::id::Seat;
+use crate::values::time::Time;
 
 /// The key of the place of a mid-step crash; the families of a swarm have small numbers.
 const MID_STEP: u64 = u64::MAX;

@@ -1,13 +1,13 @@
 //! The start and the crash of a process.
 
 use super::{Code, Simulation};
-use crate::choice::Stream;
-use crate::client::Client;
-use crate::decide::{Decider, ask};
-use crate::id::Seat;
-use crate::node::{Input, Status};
-use crate::protocol::Protocol;
-use crate::trace::Happening;
+use crate::contract::choice::Stream;
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::observe::decide::{Decider, ask};
+use crate::observe::trace::Happening;
+use crate::run::node::{Input, Status};
+use crate::values::id::Seat;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Starts a new process in the seat, with the disk of the last one.

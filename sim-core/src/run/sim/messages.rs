@@ -2,16 +2,16 @@
 
 use super::step::SEND;
 use super::{Code, Event, Simulation, count};
-use crate::client::Client;
-use crate::context::Destination;
-use crate::decide::{Parcel, Sent, ask};
-use crate::hash::content;
-use crate::id::Endpoint;
-use crate::id::{NodeId, Seat};
-use crate::network::{Fate, Link, Passage, Port, position};
-use crate::node::Input;
-use crate::protocol::Protocol;
-use crate::trace::{Happening, Undelivered};
+use crate::contract::client::Client;
+use crate::contract::context::Destination;
+use crate::contract::protocol::Protocol;
+use crate::environment::network::{Fate, Link, Passage, Port, position};
+use crate::observe::decide::{Parcel, Sent, ask};
+use crate::observe::trace::{Happening, Undelivered};
+use crate::run::node::Input;
+use crate::values::hash::content;
+use crate::values::id::Endpoint;
+use crate::values::id::{NodeId, Seat};
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]

@@ -2,13 +2,13 @@
 
 use super::Simulation;
 use crate::check::{Goal, Invariant, Step, builtin};
-use crate::client::Client;
-use crate::context::Effect;
-use crate::id::{NodeId, RequestId, Seat};
-use crate::node::{Node, Status};
-use crate::protocol::Protocol;
-use crate::time::{Duration, Time};
-use crate::trace::Happening;
+use crate::contract::client::Client;
+use crate::contract::context::Effect;
+use crate::contract::protocol::Protocol;
+use crate::observe::trace::Happening;
+use crate::run::node::{Node, Status};
+use crate::values::id::{NodeId, RequestId, Seat};
+use crate::values::time::{Duration, Time};
 
 /// The properties, as the [`Setup`](super::Setup) lists them.
 pub(super) struct Properties<P: Protocol> {

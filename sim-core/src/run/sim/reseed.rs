@@ -2,11 +2,11 @@
 //! differently from some instant on.
 
 use super::Simulation;
-use crate::client::Client;
-use crate::id::Seat;
-use crate::protocol::Protocol;
-use crate::rng::{Key, Keys};
-use crate::time::Time;
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::values::id::Seat;
+use crate::values::rng::{Key, Keys};
+use crate::values::time::Time;
 
 /// Derives all draws from another seed, from an instant on.
 ///

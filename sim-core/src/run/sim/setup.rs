@@ -3,16 +3,16 @@
 use std::rc::Rc;
 
 use super::Reseed;
-use crate::adversary::Forge;
 use crate::check::{Goal, Invariant};
-use crate::client::{Client, Scripted};
-use crate::decide::SharedDecider;
-use crate::id::RequestId;
-use crate::protocol::{Cluster, Protocol};
-use crate::rng::Draw;
-use crate::scheduler::PutsOff;
-use crate::time::Duration;
-use crate::world::World;
+use crate::contract::client::{Client, Scripted};
+use crate::contract::protocol::{Cluster, Protocol};
+use crate::environment::adversary::Forge;
+use crate::environment::scheduler::PutsOff;
+use crate::environment::world::World;
+use crate::observe::decide::SharedDecider;
+use crate::values::id::RequestId;
+use crate::values::rng::Draw;
+use crate::values::time::Duration;
 
 /// Draws the next task of a client.
 ///

@@ -3,15 +3,15 @@
 use super::disks::Barrier;
 use super::unplanned::InputKind;
 use super::{Event, Simulation, count};
-use crate::chance::Delay;
-use crate::client::{Answer, Client};
-use crate::context::{Context, Effect};
-use crate::decide::ask;
-use crate::hash::content;
-use crate::id::{Endpoint, Seat};
-use crate::node::{Input, Suspended};
-use crate::protocol::Protocol;
-use crate::trace::{Cause, Happening};
+use crate::contract::client::{Answer, Client};
+use crate::contract::context::{Context, Effect};
+use crate::contract::protocol::Protocol;
+use crate::observe::decide::ask;
+use crate::observe::trace::{Cause, Happening};
+use crate::run::node::{Input, Suspended};
+use crate::values::chance::Delay;
+use crate::values::hash::content;
+use crate::values::id::{Endpoint, Seat};
 
 /// Kinds of effects in the fingerprint, as [`Effect::discriminant`] numbers them.
 pub(super) const SEND: u64 = 1 << 56;

@@ -4,13 +4,13 @@ use std::any::Any;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use crate::context::Effect;
-use crate::hash::content;
-use crate::id::{ClientId, RequestId};
-use crate::protocol::Protocol;
-use crate::rng::{Draw, Keys};
-use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::contract::context::Effect;
+use crate::contract::protocol::Protocol;
+use crate::environment::world::World;
+use crate::values::hash::content;
+use crate::values::id::{ClientId, RequestId};
+use crate::values::rng::{Draw, Keys};
+use crate::values::time::{Duration, Time};
 
 /// Swaps one reply of a correct node for another one that the same kind of request got earlier in the run.
 pub(super) struct Swap {

@@ -1,19 +1,19 @@
 //! Traps in a run: what triggers them, and the faults that they cause.
 
 use super::{Event, Simulation};
-use crate::client::Client;
-use crate::context::Effect;
-use crate::decide::{MidStepCrash, StepCause, ask};
-use crate::fault::Fault;
-use crate::id::Seat;
-use crate::network::Fate;
-use crate::protocol::{Kind, Protocol};
-use crate::rng::Draw;
-use crate::schedule::StepName;
-use crate::time::{Duration, Time};
-use crate::trace::Happening;
-use crate::trap::{Blow, StandIns, Tampering, Trap, Trigger};
-use crate::world::World;
+use crate::contract::client::Client;
+use crate::contract::context::Effect;
+use crate::contract::protocol::{Kind, Protocol};
+use crate::environment::fault::Fault;
+use crate::environment::network::Fate;
+use crate::environment::trap::{Blow, StandIns, Tampering, Trap, Trigger};
+use crate::environment::world::World;
+use crate::observe::decide::{MidStepCrash, StepCause, ask};
+use crate::observe::schedule::StepName;
+use crate::observe::trace::Happening;
+use crate::values::id::Seat;
+use crate::values::rng::Draw;
+use crate::values::time::{Duration, Time};
 
 /// The key of the draws of traps; the families of a swarm have small numbers.
 const TRAPS: u64 = u64::MAX - 1;

@@ -2,14 +2,14 @@
 //! their node handles others first.
 
 use super::{Code, Event, Simulation};
-use crate::client::Client;
-use crate::id::{ClientId, Endpoint, RequestId, Seat};
-use crate::network::Port;
-use crate::node::Input;
-use crate::protocol::Protocol;
-use crate::scheduler::{Due, PutsOff};
-use crate::time::{Duration, Time};
-use crate::trace::{Happening, Undelivered};
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::environment::network::Port;
+use crate::environment::scheduler::{Due, PutsOff};
+use crate::observe::trace::{Happening, Undelivered};
+use crate::run::node::Input;
+use crate::values::id::{ClientId, Endpoint, RequestId, Seat};
+use crate::values::time::{Duration, Time};
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// The scheduler that the world names, and its delay.

@@ -1,15 +1,15 @@
 //! Crashes outside the fault schedule: a trap or a decider puts them into the middle of a step.
 
 use super::{Event, Simulation};
-use crate::client::Client;
-use crate::context::Effect;
-use crate::decide::{StepBegun, StepCause, ask};
-use crate::fault::Family;
-use crate::holders::Holder;
-use crate::id::Seat;
-use crate::node::{Input, Unplanned};
-use crate::protocol::{Kind, Protocol};
-use crate::time::Time;
+use crate::contract::client::Client;
+use crate::contract::context::Effect;
+use crate::contract::protocol::{Kind, Protocol};
+use crate::environment::fault::Family;
+use crate::observe::decide::{StepBegun, StepCause, ask};
+use crate::run::holders::Holder;
+use crate::run::node::{Input, Unplanned};
+use crate::values::id::Seat;
+use crate::values::time::Time;
 
 /// The kind of input that a handler was called with; the input itself is already consumed.
 pub(super) enum InputKind<T> {

@@ -9,7 +9,7 @@ use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 use super::{ContentHasher, START, content};
-use crate::id::{NodeId, NodeSet};
+use crate::values::id::{NodeId, NodeSet};
 
 /// The marks in the upper halves: random numbers that no real value has.
 pub(super) const NODE: u64 = 0xD1B5_4A32_D192_ED03;

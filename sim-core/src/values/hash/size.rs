@@ -57,8 +57,8 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::hash::Unordered;
-    use crate::id::NodeId;
+    use crate::values::hash::Unordered;
+    use crate::values::id::NodeId;
 
     #[test]
     fn names_of_nodes_count_as_numbers() {

@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::{NumberError, UnitError, scaled, split};
-use crate::time::Duration;
+use crate::values::time::Duration;
 
 /// The bandwidth of a link: `1MB/s`, `10Mbit/s`. The prefixes are decimal, as networks count.
 ///

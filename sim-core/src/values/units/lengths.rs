@@ -3,8 +3,8 @@
 use std::str::FromStr;
 
 use super::{Between, NumberError, Shift, UnitError, scaled, split};
-use crate::chance::Delay;
-use crate::time::Duration;
+use crate::values::chance::Delay;
+use crate::values::time::Duration;
 
 impl FromStr for Duration {
     type Err = UnitError;

@@ -3,7 +3,7 @@
 use std::str::FromStr;
 
 use super::{Drift, NumberError, Ppm, UnitError, scaled, split};
-use crate::chance::Chance;
+use crate::values::chance::Chance;
 
 impl FromStr for Chance {
     type Err = UnitError;
