@@ -9,8 +9,8 @@ use std::panic::resume_unwind;
 use std::thread;
 
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
-use serde_yaml::options::{AliasLimits, NonFiniteFloatPolicy};
-use serde_yaml::{Location, Spanned};
+use serde_saphyr::options::{AliasLimits, NonFiniteFloatPolicy};
+use serde_saphyr::{Location, Spanned};
 
 use crate::correction;
 use crate::tree::{Node, Value};
@@ -57,22 +57,22 @@ pub fn read(text: &str) -> Result<Node, Mistake> {
 }
 
 fn tree(text: &str) -> Result<Node, Mistake> {
-    let options = serde_yaml::options! {
+    let options = serde_saphyr::options! {
         strict_booleans: true,
         with_snippet: false,
         reject_unsupported_tags: true,
         // `.inf` and `.nan` are text here.
         non_finite_float_policy: NonFiniteFloatPolicy::AsString,
-        budget: serde_yaml::budget! { max_nodes: MOST_NODES, max_depth: DEEPEST },
+        budget: serde_saphyr::budget! { max_nodes: MOST_NODES, max_depth: DEEPEST },
         alias_limits: alias_limits(),
     };
-    let raw = serde_yaml::from_str_with_options::<Spanned<Raw>>(text, options)
+    let raw = serde_saphyr::from_str_with_options::<Spanned<Raw>>(text, options)
         .map_err(|error| explain(text, &error))?;
     place(text, raw)
 }
 
 fn alias_limits() -> AliasLimits {
-    serde_yaml::alias_limits! { max_total_replayed_events: MOST_NODES }
+    serde_saphyr::alias_limits! { max_total_replayed_events: MOST_NODES }
 }
 
 /// The values as the library visits them, before they get their text.
@@ -133,12 +133,12 @@ fn bytes(text: &str, location: &Location) -> Range<usize> {
 }
 
 /// Rewords an error of the library, and adds what to write instead.
-fn explain(text: &str, error: &serde_yaml::Error) -> Mistake {
+fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
     let error = error.without_snippet();
     let span = error.location().map_or(0..0, |location| bytes(text, &location));
     let message = error.to_string();
     let message = message.rfind(" at line ").map_or(message.as_str(), |end| &message[..end]);
-    if let serde_yaml::Error::DuplicateMappingKey { key, .. } = error {
+    if let serde_saphyr::Error::DuplicateMappingKey { key, .. } = error {
         let key = key.as_deref().unwrap_or("this key");
         let help = "a map has each key once: remove this one or the one above";
         let correction = correction::without_block(text, &span);
