@@ -2,6 +2,7 @@
 # Counts the instructions that the engine spends on a message (W1 to W3) and on a simulation (W4) of the
 # runner's example `peer`, and fails if there are more than the budget allows. The count does not depend on
 # the load of the machine. Without valgrind it is skipped, with a message, and nothing fails.
+# PEER names a release build of the example that already exists.
 #
 #     sim-core/benches/instructions.sh
 set -euo pipefail
@@ -11,8 +12,8 @@ if ! command -v valgrind > /dev/null; then
     echo "instructions: skipped, because valgrind is not installed"
     exit 0
 fi
-cargo build --quiet --release --example peer
-peer=${CARGO_TARGET_DIR:-target}/release/examples/peer
+[ -n "${PEER:-}" ] || cargo build --quiet --release --example peer
+peer=${PEER:-${CARGO_TARGET_DIR:-target}/release/examples/peer}
 
 # Instructions and delivered messages of one run.
 count() {
@@ -45,6 +46,5 @@ check() {
 check w1 20000 60000 450 message
 check w2 20000 60000 730 message
 check w3 100 300 685 message
-# The runner sets up and summarises a simulation, and this build does not optimise it.
 check w4 50 150 132000 simulation
 exit "$failed"

@@ -52,23 +52,18 @@ fn a_new_crate_is_swept_and_its_flaws_are_found() {
     }
 }
 
-/// Cargo builds the crate as its user would, but with the profile of this workspace, so that most of it is built already.
 #[test]
-#[ignore = "builds the engine once more"]
+#[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn a_new_crate_builds_and_passes_its_tests() {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("a folder above");
-    let manifest = fs::read_to_string(workspace.join("Cargo.toml")).expect("a manifest");
-    let profile = manifest.split("[profile.dev]").nth(1).expect("a profile");
-    let profile = profile.split("[profile.release]").next().unwrap_or_default();
     for style in [&[][..], &["--async"]] {
         let place = Place::new();
-        place.write("profile.toml", &format!("[profile.dev]{profile}"));
         let checkout = workspace.display().to_string();
         place.sim(&[&["new", "ledger", "--path", &checkout], style].concat()).ends_with(0);
         fs::copy(workspace.join("Cargo.lock"), place.at("ledger/Cargo.lock")).expect("versions");
         let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["test", "--config", "../profile.toml", "--target-dir"]);
-        cargo.arg(workspace.join("target")).current_dir(place.at("ledger"));
+        cargo.args(["test", "--target-dir"]);
+        cargo.arg(workspace.join("target/starters")).current_dir(place.at("ledger"));
         let said = Said::by(&mut cargo).ends_with(0);
         assert!(said.out.contains("3 passed"), "{said:#?}");
     }
@@ -103,7 +98,7 @@ fn a_simulation_is_written_beside_a_service() {
 }
 
 #[test]
-#[ignore = "builds the engine and the libraries of services"]
+#[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn the_simulation_of_a_service_builds_and_passes_its_tests() {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("a folder above");
     let place = Place::new();
@@ -113,7 +108,7 @@ fn the_simulation_of_a_service_builds_and_passes_its_tests() {
     let lock = workspace.join("runner/tokio/Cargo.lock");
     fs::copy(lock, place.at("shop/simulation/Cargo.lock")).expect("versions");
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["test", "--target-dir"]).arg(workspace.join("runner/tokio/target"));
+    cargo.args(["test", "--target-dir"]).arg(workspace.join("target/starters"));
     let said = Said::by(cargo.current_dir(place.at("shop/simulation"))).ends_with(0);
     assert!(said.out.contains("3 passed"), "{said:#?}");
 }

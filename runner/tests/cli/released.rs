@@ -48,7 +48,7 @@ fn failures_of_protocols_that_embed_raft_replay() {
 fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
     let folder = release().join(folder);
     fs::copy(workspace().join(lock_file), folder.join("Cargo.lock")).expect("a lock file");
-    let target = workspace().join("target/released-crates");
+    let target = workspace().join("target/starters");
     let mut cargo = Command::new(env!("CARGO"));
     Said::by(cargo.args(["build", "--target-dir"]).arg(&target).current_dir(&folder)).ends_with(0);
 

@@ -1,0 +1,104 @@
+# What the steps share: output, tools, the release build, and the sample. `.ci/run` sets `tier` and `scratch`.
+
+# Results are kept if OUT names a folder.
+out=${OUT:-$scratch/results}
+
+show() { printf '\n=== %s\n' "$*"; "$@"; }
+
+# Records that something was not checked. The summary lists it.
+skip() {
+    printf '\n=== not checked: %s\n' "$*"
+    echo "$*" >>"$scratch/skipped"
+}
+
+is_nightly() { [ "$tier" = nightly ]; }
+
+# Puts a program on the PATH. If it is missing, installs it from conda-forge, where micromamba is available.
+has_tool() {
+    command -v "$1" >/dev/null && return
+    micromamba create --quiet --yes --prefix "$scratch/conda/$1" --channel conda-forge "$1" >/dev/null 2>&1 || return
+    mkdir -p "$scratch/bin"
+    ln -s "$scratch/conda/$1/bin/$1" "$scratch/bin"
+    PATH=$scratch/bin:$PATH
+}
+
+has_target() { [ -d "$(rustc --print target-libdir --target "$1")" ] || rustup target add "$1" >/dev/null 2>&1; }
+
+# Runs a command with the oldest supported Rust. The tests use that version, and everything else the default one.
+oldest_rust=()
+with_oldest_rust() {
+    if [ ${#oldest_rust[@]} = 0 ]; then
+        local version
+        version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
+        oldest_rust=(env)
+        if rustup toolchain install "$version" --profile minimal --no-self-update >/dev/null 2>&1; then
+            oldest_rust+=("RUSTUP_TOOLCHAIN=$version")
+        else
+            skip "the oldest supported Rust: $version cannot be installed, so the tests use the default toolchain"
+        fi
+    fi
+    show "${oldest_rust[@]}" "$@"
+}
+
+# The release build comes from the packages as they would be published, because that is what users install.
+release_target=$PWD/target/package/build
+sim=$release_target/release/sim
+release_job=
+start_release_build() {
+    .ci/packages
+    (
+        cd target/package/crates/sim-runner
+        exec nice -n 19 cargo build --release --bin sim --example peer --target-dir "$release_target"
+    ) >"$scratch/release.log" 2>&1 &
+    release_job=$!
+}
+
+# Makes sure that `$sim` is built.
+needs_release_build() {
+    [ "$release_job" != finished ] || return 0
+    printf '\n=== release build from the packages\n'
+    [ -n "$release_job" ] || start_release_build
+    wait "$release_job" || { cat "$scratch/release.log"; exit 1; }
+    release_job=finished
+}
+
+# The files that changed since BASE, committed or not. By default, BASE is the last commit that is at least a day older
+# than HEAD. Without that much history, every file counts as changed.
+changed_files() {
+    local base=${BASE:-$(git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 86400))" HEAD)}
+    git diff --name-only "${base:-none}" -- 2>/dev/null || git ls-files
+}
+
+# Whether the path of a changed file matches a regular expression.
+has_changed() { grep -qE "$1" <<<"$(changed_files)"; }
+
+# Keeps the lines of standard input that belong to SHARD, which has the form K/N with K from 1 to N.
+shard() {
+    if ! [[ ${SHARD:-1/1} =~ ^([1-9][0-9]*)/([1-9][0-9]*)$ ]] || ((BASH_REMATCH[1] > BASH_REMATCH[2])); then
+        echo "SHARD is \"$SHARD\", but must be K/N with K from 1 to N, such as 2/8" >&2
+        exit 2
+    fi
+    awk -v k="${BASH_REMATCH[1]}" -v n="${BASH_REMATCH[2]}" '(NR - 1) % n == k - 1'
+}
+
+# The protocols for the long checks. The sample has Raft, each protocol whose scenarios changed, and each that depends
+# on a crate that changed, which means all of them after a change to the engine.
+protocols() {
+    if is_nightly || has_changed '^(sim-core/(derive/)?src|protocols/src|runner/crates/(scenario|record)/src)/'; then
+        ls protocols/crates
+        echo maelstrom
+        return
+    fi
+    local name
+    {
+        echo raft
+        ! has_changed '^runner/crates/programs/' || echo maelstrom
+        for name in $(changed_files | sed -n 's|^scenarios/\([^/]*\)/.*\.yaml$|\1|p' | sort -u); do
+            [ ! -d "scenarios/$name" ] || echo "$name"
+        done
+        for name in $(changed_files | sed -n 's|^protocols/crates/\([^/]*\)/.*|\1|p' | sort -u); do
+            cargo tree --invert "sim-${name//_/-}" --edges normal --prefix none |
+                sed -n 's|.*/protocols/crates/\([^/)]*\)).*|\1|p'
+        done
+    } | sort -u
+}

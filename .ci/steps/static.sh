@@ -1,0 +1,54 @@
+# Checks that run no simulation.
+
+# Every workspace of the repository. Those after the first are separate because they patch tokio, need another
+# toolchain, or have large dependencies.
+workspaces=(
+    . runner/tokio runner/tokio/conformance/real protocols/libraries runner/fuzz sim-core/benches/stateright .ci/mutants
+)
+
+step_format() {
+    local workspace
+    for workspace in "${workspaces[@]}"; do
+        show cargo fmt --manifest-path "$workspace/Cargo.toml" --all --check
+    done
+}
+
+step_lint() {
+    local workspace
+    for workspace in "${workspaces[@]}"; do
+        # One target folder lets the workspaces share dependencies. Nothing is linked, so libFuzzer need not be built.
+        CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --manifest-path "$workspace/Cargo.toml" \
+            --target-dir target --workspace --all-targets -- -D warnings
+    done
+    # As a crate from `sim new` uses it.
+    show cargo clippy -p sim-runner-lib --no-default-features -- -D warnings
+    if has_target wasm32-unknown-unknown; then
+        show cargo clippy -p sim-runner-lib --target wasm32-unknown-unknown -- -D warnings
+    else
+        skip "lints for the browser: the target wasm32-unknown-unknown cannot be installed"
+    fi
+}
+
+step_docs() { RUSTDOCFLAGS="-D warnings" show cargo doc --workspace --no-deps; }
+
+step_workflows() {
+    if has_tool shellcheck; then
+        show shellcheck --external-sources --check-sourced .ci/{run,chromium,packages,release,released}
+    else
+        skip "the CI scripts: shellcheck is not installed"
+    fi
+    if has_tool actionlint; then
+        show actionlint .github/workflows/*.yml
+    else
+        skip "the workflows: actionlint is not installed"
+    fi
+}
+
+# Advisories need the network, so the nightly workflow checks those.
+step_dependencies() {
+    if has_tool cargo-deny; then
+        show cargo deny --all-features check --config .ci/deny.toml --hide-inclusion-graph bans licenses sources
+    else
+        skip "the dependencies: cargo-deny is not installed"
+    fi
+}

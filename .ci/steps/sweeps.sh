@@ -1,0 +1,75 @@
+# Sweeps of the shipped scenarios by the release build.
+
+# A change is checked on the same seeds as the one before it, so a new failure is due to the change.
+first=${FIRST:-0}
+
+# The scenario files of this run and shard that have a `matrix` (with `-l`) or that have none (with `-L`).
+scenario_files() {
+    local folders
+    folders=$(protocols | sed 's|^|scenarios/|')
+    # shellcheck disable=SC2086 # one word for each folder
+    grep -r "$1" --include='*.yaml' '^matrix:' scenarios/*.yaml $folders | sort | shard
+}
+
+# Sweeps the scenarios that standard input lists, with these flags.
+sweep() {
+    needs_release_build
+    local files
+    files=$(cat)
+    [ -n "$files" ] || { echo "no scenario was selected" >&2; exit 1; }
+    printf '\n=== sim run: %d scenarios %s\n' "$(wc -l <<<"$files")" "$*"
+    # shellcheck disable=SC2086 # one word for each file
+    "$sim" run $files --out "$out" "$@"
+}
+
+# The main job, as the README describes it.
+step_partition() { sweep --seeds 10000 <<<scenarios/partition.yaml; }
+
+step_sweeps() {
+    local seeds=${SEEDS:-100}
+    if is_nightly; then
+        sweep <<<"$(scenario_files -L)"
+    else
+        sweep --seeds "$first..$((first + seeds))" <<<"$(scenario_files -L)"
+        # Each cell of a grid is a sweep of its own.
+        sweep --seeds "$first..$((first + 2))" <<<"$(scenario_files -l)"
+    fi
+}
+
+step_grids() { sweep <<<"$(scenario_files -l)"; }
+
+# Seeds that no earlier run has tried. The time budget, not a number of seeds, keeps the job within its limit.
+step_swarms() {
+    sweep --salt "${SALT:-$(date -u +%F)}" --budget "${BUDGET:-20m}" <<<"$(scenario_files -L | grep '/swarm\.yaml$')"
+}
+
+# Each known flaw is found by the property that it is said to violate, and the same seeds pass without it.
+step_zoo() {
+    needs_release_build
+    local names depth=(--fast)
+    ! is_nightly || depth=()
+    names=$(protocols | shard)
+    # shellcheck disable=SC2086 # one word for each protocol
+    show "$sim" zoo --quiet --out "$out" "${depth[@]}" $names
+}
+
+# The same seeds give the same summary on one thread and on two, and in debug and release builds.
+step_determinism() {
+    needs_release_build
+    with_oldest_rust cargo test --workspace --no-run --quiet
+    local name
+    for name in partition raft/swarm; do
+        show "$sim" run "scenarios/$name.yaml" --seeds 0..200 --jobs 1 --out "$out/one" --quiet
+        show "$sim" run "scenarios/$name.yaml" --seeds 0..200 --jobs 2 --out "$out/two" --quiet
+        show target/debug/sim run "scenarios/$name.yaml" --seeds 0..200 --out "$out/debug" --quiet
+        show cmp "$out/one/$name/summary.json" "$out/two/$name/summary.json"
+        show cmp "$out/one/$name/summary.json" "$out/debug/$name/summary.json"
+    done
+}
+
+# The number of instructions that a message may cost.
+step_instructions() {
+    command -v valgrind >/dev/null || { skip "the instruction budgets: valgrind is not installed"; return; }
+    needs_release_build
+    PEER=$release_target/release/examples/peer show sim-core/benches/instructions.sh
+}

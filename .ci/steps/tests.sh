@@ -1,0 +1,78 @@
+# Cargo's tests, in every workspace.
+#
+# Tests of the main workspace always name `--workspace`. A single package would get other features, and so would be
+# built again.
+
+step_tests() { with_oldest_rust cargo test --workspace; }
+
+has_chromium() { CHROMIUM=$(.ci/chromium) && export CHROMIUM; }
+
+step_browser() {
+    has_chromium || { skip "the HTML timeline: Chromium cannot be installed"; return; }
+    with_oldest_rust cargo test --workspace --test browser -- --ignored --skip site:: --test-threads 2
+}
+
+step_site() {
+    has_target wasm32-unknown-unknown || { skip "the static site: wasm32-unknown-unknown cannot be installed"; return; }
+    export SITE=${SITE:-$scratch/site}
+    show runner/crates/web/build "$SITE"
+    show cargo clippy -p sim-web --target wasm32-unknown-unknown -- -D warnings
+    has_chromium || { skip "the static site in a browser: Chromium cannot be installed"; return; }
+    with_oldest_rust cargo test --workspace --test browser site:: -- --ignored --test-threads 2
+}
+
+# Redraws the pictures of the manual.
+step_pictures() {
+    has_chromium || { echo "the pictures need Chromium" >&2; exit 1; }
+    BLESS=1 with_oldest_rust cargo test --workspace --test browser pictures -- --ignored
+    # With fewer colours, the files are a third of the size.
+    if command -v pngquant >/dev/null; then
+        pngquant --force --ext .png --skip-if-larger .github/pages/*.png
+    else
+        skip "compressing the pictures: pngquant is not installed"
+    fi
+}
+
+# The commands in the manual, run by the release build because many of them are large sweeps.
+step_manual() {
+    needs_release_build
+    SIM=$sim with_oldest_rust cargo test --workspace --test manual -- --ignored
+}
+
+# The scenario loader on damaged input. libFuzzer needs a build of its own, so it only runs at night.
+step_loader() {
+    if is_nightly && cargo +nightly fuzz --version >/dev/null 2>&1; then
+        mkdir -p runner/fuzz/corpus/loader
+        (cd runner && show cargo +nightly fuzz run loader fuzz/corpus/loader tests/bad tests/good ../scenarios \
+            -- -max_total_time=60)
+        return
+    fi
+    ! is_nightly || skip "the loader under libFuzzer: cargo-fuzz and a nightly toolchain are not installed"
+    LOADER_SECONDS=10 LOADER_SEED=${FIRST:-0} with_oldest_rust cargo test --quiet --workspace --test scenarios loader
+}
+
+# The crates that a release of `sim new` wrote and, at night, also those that it writes today.
+step_starters() {
+    local tests=(released::)
+    ! is_nightly || tests+=(own::)
+    with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 "${tests[@]}"
+}
+
+# The tests of these workspaces compare fingerprints with recorded ones, which a release build must reproduce too.
+step_tokio() {
+    local profile=()
+    ! is_nightly || profile=(--release)
+    (cd runner/tokio && show cargo test --workspace "${profile[@]}")
+    (cd runner/tokio/conformance/real && show cargo test)
+}
+
+step_libraries() {
+    (cd protocols/libraries && show cargo test && show cargo test --release)
+}
+
+# The share of small changes to the protocols that their scenarios detect.
+step_mutants() {
+    local tool=(--manifest-path .ci/mutants/Cargo.toml --target-dir target/mutants/tool)
+    show cargo test "${tool[@]}"
+    show cargo run "${tool[@]}" -- --salt "${SALT:-$(git rev-parse HEAD)}" --count "${MUTANTS:-195}"
+}

@@ -1,0 +1,66 @@
+name: nightly
+on:
+  schedule:
+    - cron: "17 3 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  # One job for each step of `.ci/run nightly`, or for each shard of a long step. GitHub ends a job after six hours.
+  step:
+    name: ${{ matrix.step }} ${{ matrix.shard }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { step: sweeps }
+          - { step: grids, shard: 1/4 }
+          - { step: grids, shard: 2/4 }
+          - { step: grids, shard: 3/4 }
+          - { step: grids, shard: 4/4 }
+          - { step: swarms, shard: 1/2 }
+          - { step: swarms, shard: 2/2 }
+          - { step: zoo, shard: 1/2 }
+          - { step: zoo, shard: 2/2 }
+          - { step: programs }
+          - { step: learn }
+          - { step: loader }
+          - { step: starters }
+          - { step: tokio }
+          - { step: libraries }
+          - { step: compiler }
+          - { step: site }
+          - { step: mutants }
+          - { step: released }
+          - { step: install }
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v4
+        # `released` builds the earlier releases.
+        with: { fetch-depth: 0 }
+      - run: rustup toolchain install stable --profile minimal --component clippy
+      - if: matrix.step == 'loader'
+        run: rustup toolchain install nightly --profile minimal && cargo install --locked cargo-fuzz
+      - run: .ci/run nightly ${{ matrix.step }}
+        env:
+          SHARD: ${{ matrix.shard }}
+          # Other seeds and other mutants every night, whether or not anything has changed.
+          SALT: ${{ github.sha }}-${{ github.run_number }}
+          BUDGET: 120m
+          OUT: results
+          STRICT: "1"
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: results-${{ matrix.step }}-${{ strategy.job-index }}
+          path: results
+
+  advisories:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - run: cargo install --locked cargo-deny
+      - run: cargo deny --all-features check --config .ci/deny.toml advisories
