@@ -47,7 +47,7 @@ impl Work {
     }
 }
 
-/// `most_work`: each node works on the chain with the most work that it knows.
+/// `most_work`: each node mines on the chain with the most work among those it knows.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MostWork {
     work: Work,
@@ -71,11 +71,11 @@ impl Invariant<Nakamoto> for MostWork {
             return Ok(());
         }
         let node = step.node;
-        Err(format!("{node} works on a chain with work {own}, but knows one with work {most}"))
+        Err(format!("{node} is mining on a chain with work {own}, but knows one with work {most}"))
     }
 }
 
-/// `first_seen_kept`: no node leaves its chain for one with the same work.
+/// `first_seen_kept`: no node switches to another chain with the same amount of work.
 ///
 /// That holds in a restart too, unless the node breaks ties at random.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -95,7 +95,7 @@ impl Invariant<Nakamoto> for FirstSeenKept {
         // After a restart a node may have other rules, and refuse its last block.
         if before != incarnation && !state.tree().contains(left) && !state.refused.contains(&left) {
             return Err(format!(
-                "{} worked on the chain of {left}, and lost it in a crash",
+                "{} was mining on the chain ending in {left}, but lost it in a crash",
                 step.node
             ));
         }
@@ -103,7 +103,8 @@ impl Invariant<Nakamoto> for FirstSeenKept {
             left != tip && state.tree().contains(left) && state.config().ties == Ties::FirstSeen;
         if is_choice && self.work.of(left) == self.work.of(tip) {
             return Err(format!(
-                "{} left the chain of {left} for that of {tip}, which has the same work",
+                "{} switched from the chain ending in {left} to the one ending in {tip}, \
+                 which has the same work",
                 step.node
             ));
         }
@@ -152,7 +153,7 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
             if blocks < state.config().confirmations as usize {
                 let node = step.node;
                 return Err(format!(
-                    "{node} shipped for {payment} after too few confirmations: {blocks}"
+                    "{node} shipped goods for {payment} after too few confirmations: {blocks}"
                 ));
             }
         }
@@ -160,7 +161,8 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
     }
 }
 
-/// `ships_once`: a payee ships as soon as a payment has enough confirmations, and never again.
+/// `ships_once`: a payee ships the goods exactly once, as soon as the payment has enough
+/// confirmations.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct ShipsOnce {
     /// The shipments that payees have written, and whether the record is durable for certain.
@@ -174,10 +176,10 @@ impl Invariant<Nakamoto> for ShipsOnce {
         let node = step.node;
         for payment in shipped(step) {
             if payment.to != node {
-                return Err(format!("{node} ships for {payment}, which pays another node"));
+                return Err(format!("{node} shipped goods for {payment}, which pays another node"));
             }
             if self.shipped.insert((node, payment.coin), step.state.is_some()) == Some(true) {
-                return Err(format!("{node} ships for {payment} a second time"));
+                return Err(format!("{node} shipped goods for {payment} a second time"));
             }
         }
         let Some(state) = honest(step) else { return Ok(()) };
@@ -188,14 +190,14 @@ impl Invariant<Nakamoto> for ShipsOnce {
             |coin| self.shipped.contains_key(&(node, coin)) && state.has_shipped_for(coin);
         match new.flat_map(|it| it.payments()).find(|it| it.to == node && !is_shipped(it.coin)) {
             Some(payment) => {
-                Err(format!("{node} has not shipped for {payment}, which is confirmed"))
+                Err(format!("{node} has not shipped goods for {payment}, which is confirmed"))
             }
             None => Ok(()),
         }
     }
 }
 
-/// `work_is_done`: a block claims the work that its miner does.
+/// `work_is_done`: a block claims exactly the amount of work that its miner did.
 ///
 /// A block claims the work for which its miner has drawn the time to find it.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -211,7 +213,7 @@ impl Invariant<Nakamoto> for WorkIsDone {
         }
         match self.0.get(&node) {
             Some(done) if *done != due && !state.config().hash_power.is_never() => {
-                Err(format!("{node} does work {done} for a block that claims {due}"))
+                Err(format!("{node} did work {done} for a block that claims work {due}"))
             }
             _ => Ok(()),
         }
@@ -235,7 +237,7 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
             let is_lost = |it: &&Payment| it.to != node && self.shipped.contains(&(node, it.coin));
             if let Some(lost) = new.iter().flat_map(|block| block.payments()).find(is_lost) {
                 return Err(format!(
-                    "{node} shipped goods for {}, but its chain now pays that to {}",
+                    "{node} shipped goods for {}, but its chain now pays that coin to {}",
                     lost.coin, lost.to
                 ));
             }
@@ -245,7 +247,8 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
     }
 }
 
-/// `fair_share`: no miner finds a larger share of 500 blocks than its hash power, but by chance.
+/// `fair_share`: over 500 blocks, no miner's share exceeds its share of the hash power by more than
+/// chance allows.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct FairShare {
     /// The hash power of each node, and the sum.
@@ -299,7 +302,7 @@ impl Invariant<Nakamoto> for FairShare {
     }
 }
 
-/// `one_chain`: at some moment all nodes work on the same chain.
+/// `one_chain`: at some point, all nodes mine on the same chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneChain {
     tips: BTreeMap<NodeId, BlockId>,
@@ -337,7 +340,10 @@ impl Goal<Nakamoto> for OneChain {
         let other = first.and_then(|(_, tip)| nodes.find(|(_, other)| *other != tip));
         first.zip(other).map_or_else(String::new, |((node, _), (other, _))| {
             let different: BTreeSet<&BlockId> = self.tips.values().collect();
-            format!("{node} and {other} work on different chains, of {}", different.len())
+            format!(
+                "{node} and {other} are mining on different chains ({} chains in total)",
+                different.len()
+            )
         })
     }
 }
@@ -370,7 +376,7 @@ mod tests {
         let error = check.observe(&step(0, &node, &[writes(&first)]));
         assert_eq!(
             error,
-            Err("n0 works on a chain with work 0, but knows one with work 1000".into())
+            Err("n0 is mining on a chain with work 0, but knows one with work 1000".into())
         );
         grow(&mut node, BlockId::GENESIS, 1, vec![]);
         assert_eq!(check.observe(&step(0, &node, &[])), Ok(()));
@@ -410,7 +416,10 @@ mod tests {
         let ships = [Effect::Write { record: Record::Shipped(pay(7, 0)) }];
         let first = grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 0)]);
         let error = ShipsWhenConfirmed.observe(&step(0, &node, &ships));
-        assert_eq!(error, Err("n0 shipped for coin 7 to n0 after too few confirmations: 1".into()));
+        assert_eq!(
+            error,
+            Err("n0 shipped goods for coin 7 to n0 after too few confirmations: 1".into())
+        );
         grow(&mut node, first, 2, vec![]);
         assert_eq!(ShipsWhenConfirmed.observe(&step(0, &node, &ships)), Ok(()));
         let mut check = ShippedGoodsStayPaid::default();
@@ -423,7 +432,7 @@ mod tests {
         let error = check.observe(&step(0, &node, &[]));
         assert_eq!(
             error,
-            Err("n0 shipped goods for coin 7, but its chain now pays that to n2".into())
+            Err("n0 shipped goods for coin 7, but its chain now pays that coin to n2".into())
         );
     }
 
@@ -460,7 +469,7 @@ mod tests {
         goal.observe(&step(1, &one, &[]));
         assert_eq!(
             (goal.met_since(), goal.waiting_for()),
-            (None, "n0 and n1 work on different chains, of 2".into())
+            (None, "n0 and n1 are mining on different chains (2 chains in total)".into())
         );
         goal.crashed(Time::from_nanos(2), NodeId(1));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
@@ -471,12 +480,15 @@ mod tests {
         let mut node = node(Config { confirmations: 1, ..Config::default() });
         grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 0)]);
         let error = ShipsOnce::default().observe(&step(0, &node, &[]));
-        assert_eq!(error, Err("n0 has not shipped for coin 7 to n0, which is confirmed".into()));
+        assert_eq!(
+            error,
+            Err("n0 has not shipped goods for coin 7 to n0, which is confirmed".into())
+        );
         let ships = [Effect::Write { record: Record::Shipped(pay(7, 0)) }];
         let mut check = ShipsOnce::default();
         assert_eq!(check.observe(&step(0, &node, &ships)), Ok(()));
         let error = check.observe(&step(0, &node, &ships));
-        assert_eq!(error, Err("n0 ships for coin 7 to n0 a second time".into()));
+        assert_eq!(error, Err("n0 shipped goods for coin 7 to n0 a second time".into()));
     }
 
     #[test]
@@ -487,7 +499,7 @@ mod tests {
         assert_eq!(check.observe(&step(0, &node, &mines)), Ok(()));
         grow(&mut node, BlockId::GENESIS, 300, vec![]);
         let error = check.observe(&step(0, &node, &[]));
-        assert_eq!(error, Err("n0 does work 1000 for a block that claims 2000".into()));
+        assert_eq!(error, Err("n0 did work 1000 for a block that claims work 2000".into()));
         assert_eq!(check.observe(&step(0, &node, &mines)), Ok(()));
     }
 }

@@ -11,7 +11,7 @@ pub enum Flaw {
     #[breaks(most_work, first_seen_kept)]
     #[flaw(trigger = "length_misleads", scenario = "nakamoto/partition")]
     CountsBlocks,
-    /// Of two chains with the same work, the one that arrived last is preferred.
+    /// Of two chains with the same work, a node prefers the one that arrived last.
     ///
     /// A chain with as much work as its own is preferred.
     #[breaks(first_seen_kept)]
@@ -21,7 +21,7 @@ pub enum Flaw {
     #[breaks(ships_when_confirmed)]
     #[flaw(trigger = "reorganised", scenario = "nakamoto/slow_network")]
     CountsOnAnyChain,
-    /// Payments of abandoned blocks are made again, even if the new chain includes them.
+    /// Payments from abandoned blocks are mined again, even if the new chain already includes them.
     #[breaks(spent_once)]
     #[flaw(trigger = "reorganised", scenario = "nakamoto/slow_network")]
     ReturnsUnchecked,

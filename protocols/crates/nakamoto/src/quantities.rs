@@ -7,7 +7,7 @@ use super::{Block, Nakamoto, ProofOfWork, Strategy, Tree};
 pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
     Quantity {
         name: "revenue",
-        about: "the share of the chain that selfish miners found",
+        about: "the share of the chain's blocks that selfish miners found",
         gauge: Gauge::Share(revenue),
     },
     Quantity {
@@ -17,7 +17,7 @@ pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
     },
     Quantity {
         name: "block_interval",
-        about: "the time from one block of the chain to the next, by the clocks of their miners",
+        about: "the time between consecutive blocks of the chain, according to their miners' clocks",
         gauge: Gauge::Lengths(block_intervals),
     },
 ];

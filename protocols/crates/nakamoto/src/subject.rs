@@ -25,7 +25,7 @@ impl Subject for ProofOfWork {
 
     const NAME: &'static str = "nakamoto";
     const PROMISE: &'static str =
-        "a permissionless ledger, where each confirmation makes a payment harder to reverse";
+        "a permissionless ledger in which each confirmation makes a payment harder to reverse";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["node", "miner", "thief", "selfish"];
@@ -50,7 +50,7 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
         let parts = text.strip_prefix("pay ").and_then(|rest| rest.split_once(" with coin "));
         let (name, coin) = parts.ok_or("write `pay B with coin 7`")?;
         let to = node(name.trim()).ok_or_else(|| format!("there is no node `{name}`"))?;
-        let coin = coin.trim().parse().map_err(|_| format!("coins have numbers, not `{coin}`"))?;
+        let coin = coin.trim().parse().map_err(|_| format!("`{coin}` is not a coin number"))?;
         Ok(Request(Payment { coin: Coin(coin), to }))
     },
     parse_told: |text| parse_word(text, &[Reply::Paid, Reply::Spent]),
@@ -60,22 +60,26 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[point(
     "pay with coin",
-    "a node replies by its own chain, which others may have left; the chains are compared instead",
+    "a node replies based on its own chain, which others may have abandoned; the chains \
+     are compared instead",
 )];
 
 const POINTS: &[Point] = &[
     point("tied", "a node received a chain with as much work as its own"),
-    point("length_misleads", "of two chains that a node knew, the longer one had no more work"),
+    point("length_misleads", "a node knew two chains, and the longer one did not have more work"),
     point("orphaned", "a node received a block whose parent it did not know"),
     point("refused", "a node rejected a block"),
-    point("reorganised", "a node abandoned a block for another chain"),
+    point("reorganised", "a node abandoned a block and switched to another chain"),
     point("six_abandoned", "a node abandoned six blocks or more at once"),
-    point("spent_twice", "a node received a second payment with a spent coin"),
-    point("payment_undone", "a payment of an abandoned block was not on the new chain"),
+    point("spent_twice", "a node received a payment with a coin that was already spent"),
+    point("payment_undone", "a payment in an abandoned block was missing from the new chain"),
     point("shipped", "a payee shipped goods for a confirmed payment"),
     point("payment_reversed", "a payment was reversed after its goods were shipped"),
-    point("attacked", "an attacker paid, and began a secret chain to reverse that"),
-    point("secret_told", "an attacker had the goods and the most work, and published its chain"),
+    point("attacked", "an attacker paid, and started a secret chain to reverse the payment"),
+    point(
+        "secret_told",
+        "an attacker published its secret chain once it had the goods and the most work",
+    ),
     point("gave_up", "an attacker fell too far behind, and gave up"),
 ];
 

@@ -49,7 +49,7 @@ impl Acceptances {
     }
 }
 
-/// `agreement`: at most one value is ever accepted by a majority in one ballot.
+/// `agreement`: at most one value is ever chosen (accepted by a majority in a single ballot).
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Agreement {
     acceptances: Acceptances,
@@ -70,7 +70,10 @@ impl Invariant<Paxos> for Agreement {
             return Ok(());
         }
         let Proposal { ballot, value } = first;
-        Err(format!("{value} was chosen in ballot {ballot}, and {} in {}", new.value, new.ballot))
+        Err(format!(
+            "{value} was chosen in ballot {ballot}, but {} was chosen in {}",
+            new.value, new.ballot
+        ))
     }
 }
 
@@ -87,11 +90,14 @@ impl Invariant<Paxos> for OneValuePerBallot {
         if other == value {
             return Ok(());
         }
-        Err(format!("in ballot {ballot} {first} accepted {other}, and {} {value}", step.node))
+        Err(format!(
+            "in ballot {ballot}, {first} accepted {other} but {} accepted {value}",
+            step.node
+        ))
     }
 }
 
-/// `promises_kept`: an acceptor promises no ballot below its last promise, and accepts in none.
+/// `promises_kept`: an acceptor never promises or accepts a ballot lower than its last promise.
 ///
 /// See Paxos Made Simple, P1a. To accept in a ballot is to promise it.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -130,7 +136,7 @@ impl Invariant<Paxos> for PromisesKept {
     }
 }
 
-/// `chosen_stays`: once a value is chosen, no other is proposed in a higher ballot.
+/// `chosen_stays`: once a value is chosen, no other value is proposed in a higher ballot.
 ///
 /// See Paxos Made Simple, P2b. A proposer that breaks this is wrong even if no majority accepts its
 /// proposal.
@@ -174,7 +180,7 @@ impl Invariant<Paxos> for ChosenStays {
     }
 }
 
-/// `answered_is_chosen`: each value that a client is told is chosen.
+/// `answered_is_chosen`: every value returned to a client has been chosen.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct AnsweredIsChosen {
     acceptances: Acceptances,
@@ -192,11 +198,12 @@ impl Invariant<Paxos> for AnsweredIsChosen {
         let new = self.acceptances.newly_chosen(step);
         self.chosen.extend(new.map(|proposal| proposal.value));
         let node = step.node;
-        step.replies()
-            .find(|(_, reply)| !self.chosen.contains(reply))
-            .map_or(Ok(()), |(id, reply)| {
-                Err(format!("{node} told {id} that {reply} is chosen, and it is not"))
-            })
+        step.replies().find(|(_, reply)| !self.chosen.contains(reply)).map_or(
+            Ok(()),
+            |(id, reply)| {
+                Err(format!("{node} replied to {id} that {reply} was chosen, but it was not"))
+            },
+        )
     }
 }
 
@@ -215,7 +222,7 @@ impl Judge<Request, Value> for Validity {
             if !proposed.into_iter().any(|other| other.asked == Request(*told)) {
                 let id = operation.id;
                 return Judgement::Violated(format!(
-                    "{id} was told {told}, which no client proposed"
+                    "{id} returned {told}, which no client proposed"
                 ));
             }
         }
@@ -311,7 +318,7 @@ mod tests {
         assert_eq!(see(&mut check, 2, Some(proposal(2, 1, 8)), &[]), Ok(()), "nothing is chosen");
         assert_eq!(see(&mut check, 1, Some(proposal(1, 0, 7)), &[]), Ok(()));
         let error = see(&mut check, 0, Some(proposal(2, 1, 8)), &[]).expect_err("8 too");
-        assert_eq!(error, "7 was chosen in ballot 1/n0, and 8 in 2/n1");
+        assert_eq!(error, "7 was chosen in ballot 1/n0, but 8 was chosen in 2/n1");
     }
 
     #[test]
@@ -321,7 +328,7 @@ mod tests {
         let cut = [says(Message::Accepted { proposal: proposal(1, 0, 8) })];
         let cut = Step { state: None, ..step(1, &*node, &cut) };
         let error = check.observe(&cut).expect_err("another value");
-        assert_eq!(error, "in ballot 1/n0 n0 accepted 7, and n1 8");
+        assert_eq!(error, "in ballot 1/n0, n0 accepted 7 but n1 accepted 8");
     }
 
     #[test]
@@ -355,7 +362,7 @@ mod tests {
         let told = [Effect::Reply { request, reply: Value(7) }];
         assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
         let error = see(&mut check, 2, None, &told).expect_err("one acceptor");
-        assert_eq!(error, "n2 told c1#1 that 7 is chosen, and it is not");
+        assert_eq!(error, "n2 replied to c1#1 that 7 was chosen, but it was not");
         assert_eq!(see(&mut check, 1, Some(proposal(1, 0, 7)), &told), Ok(()), "in that very step");
     }
 
@@ -369,7 +376,7 @@ mod tests {
             Validity.judge(&history)
         };
         assert_eq!(judge(7), Judgement::Holds);
-        let wrong = Judgement::Violated("c1#1 was told 8, which no client proposed".into());
+        let wrong = Judgement::Violated("c1#1 returned 8, which no client proposed".into());
         assert_eq!(judge(8), wrong);
     }
 

@@ -67,20 +67,26 @@ const OPERATIONS: OperationsOf<SingleDecree> = Operations {
 
 const POINTS: &[Point] = &[
     point("learned", "a node learned the chosen value"),
-    point("told_another", "a client was told another value than its own"),
-    point("outbid", "a proposer heard of a higher ballot than its own"),
-    point("same_round", "an acceptor promised a second ballot of one round"),
-    point("adopted", "a proposer adopted the value of another one"),
-    point("two_values_accepted", "the promises to a proposer named two accepted values"),
+    point("told_another", "a client got back a value other than the one it proposed"),
+    point("outbid", "a proposer learned of a ballot higher than its own"),
+    point("same_round", "an acceptor promised a second ballot with the same round number"),
+    point("adopted", "a proposer adopted another proposer's value"),
+    point(
+        "two_values_accepted",
+        "the promises that a proposer received reported two different accepted values",
+    ),
     point("nothing_to_propose", "a ballot found no accepted value, and no client had proposed one"),
     point("half_promised", "exactly half of the acceptors had promised"),
-    point("copied_promise", "a proposer received a duplicate of a promise"),
+    point("copied_promise", "a proposer received a duplicate promise"),
     point("stale_promise", "a proposer received a promise for an earlier ballot"),
-    point("accept_refused", "an acceptor refused to accept because of a promise"),
-    point("accepted_unpromised", "an acceptor accepted in a ballot that it had not promised"),
-    point("restarted_with_ballot", "a proposer restarted after it had begun a ballot"),
-    point("restarted_with_promise", "an acceptor restarted after a promise"),
-    point("restarted_with_acceptance", "an acceptor restarted after an acceptance"),
+    point(
+        "accept_refused",
+        "an acceptor rejected a proposal because it had promised a higher ballot",
+    ),
+    point("accepted_unpromised", "an acceptor accepted a ballot that it had not promised"),
+    point("restarted_with_ballot", "a proposer restarted after starting a ballot"),
+    point("restarted_with_promise", "an acceptor restarted after making a promise"),
+    point("restarted_with_acceptance", "an acceptor restarted after accepting a value"),
 ];
 
 const PROPERTIES: &[Property<SingleDecree>] = &[
@@ -91,8 +97,10 @@ const PROPERTIES: &[Property<SingleDecree>] = &[
     Property::of::<AnsweredIsChosen>(Check::Invariant(|cluster| {
         Box::new(AnsweredIsChosen::among(cluster))
     })),
-    Property::of_the_history("validity", "each value that a client is told was proposed", || {
-        Box::new(Validity)
-    }),
+    Property::of_the_history(
+        "validity",
+        "every value returned to a client was proposed by some client",
+        || Box::new(Validity),
+    ),
     Property::of::<Learned>(Check::Goal(|cluster| Box::new(Learned::among(cluster)))),
 ];

@@ -46,7 +46,7 @@ fn votes<'a, M: Machine>(
     sent.filter(move |vote| vote.phase == phase)
 }
 
-/// `agreement`: no two honest replicas execute different batches at one number.
+/// `agreement`: no two honest replicas execute different batches at the same sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
     executed: BTreeMap<Sequence, (NodeId, Digest)>,
@@ -60,7 +60,8 @@ impl<M: Machine> Invariant<Pbft<M>> for Agreement {
             if other != digest {
                 let node = step.node;
                 return Err(format!(
-                    "sequence number {sequence}: {first} executed batch {other}, {node} {digest}"
+                    "sequence number {sequence}: {first} executed batch {other}, but \
+                     {node} executed {digest}"
                 ));
             }
         }
@@ -72,7 +73,7 @@ impl<M: Machine> Invariant<Pbft<M>> for Agreement {
     }
 }
 
-/// `in_order`: each replica executes the sequence numbers in order, each once.
+/// `in_order`: each replica executes the sequence numbers in order, and each only once.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InOrder(Progress);
 
@@ -94,12 +95,13 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
         if due == executed {
             Ok(())
         } else {
-            Err(format!("{node} is at sequence number {executed}, and executed up to {due}"))
+            Err(format!("{node} is at sequence number {executed}, but has executed up to {due}"))
         }
     }
 }
 
-/// `one_certificate`: no two honest replicas have different batches prepared at one number in one view.
+/// `one_certificate`: no two honest replicas prepare different batches for the same view and
+/// sequence number.
 ///
 /// See §4.2. A replica has a batch prepared when it sends a `Commit` for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -115,8 +117,8 @@ impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
             if other != digest {
                 let node = step.node;
                 return Err(format!(
-                    "view {view}, sequence number {sequence}: {first} has batch {other} prepared, \
-                     {node} has {digest}"
+                    "view {view}, sequence number {sequence}: {first} prepared batch \
+                     {other}, but {node} prepared {digest}"
                 ));
             }
         }
@@ -128,7 +130,7 @@ impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
     }
 }
 
-/// `one_proposal`: no honest primary proposes two batches at one sequence number in its view.
+/// `one_proposal`: no honest primary proposes two batches for the same view and sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneProposal {
     proposed: BTreeMap<(View, Sequence), Digest>,
@@ -174,7 +176,8 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
             }
             None => kept.find(|it| **it <= low || **it > high).map_or(Ok(()), |sequence| {
                 Err(format!(
-                    "{} keeps sequence number {sequence}, with the water marks {low} and {high}",
+                    "{} keeps sequence number {sequence}, outside its water marks {low} \
+                     and {high}",
                     step.node
                 ))
             }),
@@ -182,7 +185,8 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
     }
 }
 
-/// `patience_returns`: once a backup's oldest request is executed, it gives the next one no more time than at first.
+/// `patience_returns`: once a backup's oldest request is executed, its view-change timeout returns
+/// to the initial value.
 ///
 /// The time that a backup gives to its primary grows only while no request that it waits for is executed (§4.5.2).
 /// Otherwise each fault would make the next one last longer.
@@ -206,7 +210,8 @@ impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
         });
         match given.filter(|given| state.state.is_past(id) && *given > state.config.patience) {
             Some(given) => Err(format!(
-                "{id} is executed, and {} waits {given} for the next request, not {}",
+                "{id} has been executed, but {} waits {given} for the next request \
+                 instead of {}",
                 step.node, state.config.patience
             )),
             None => Ok(()),
@@ -214,7 +219,8 @@ impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
     }
 }
 
-/// `requests_are_timed`: the timer of a backup runs whenever it waits for a request.
+/// `requests_are_timed`: a backup's view-change timer runs whenever it is waiting for a request to
+/// be executed.
 ///
 /// See §4.4.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -230,7 +236,7 @@ impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
     }
 }
 
-/// `votes_in_its_view`: a replica votes in the view that it has entered, and in no other.
+/// `votes_in_its_view`: a replica votes only in the view that it has entered.
 ///
 /// Its view change has reported all that it prepared before (§4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -241,12 +247,14 @@ impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
         let Some(state) = step.state else { return Ok(()) };
         let mut votes = votes(step, Phase::Prepare).chain(votes(step, Phase::Commit));
         let stray = votes.find(|vote| !state.entered || vote.view != state.view);
-        stray.map_or(Ok(()), |vote| Err(format!("{} is {state:?}, and sends {vote:?}", step.node)))
+        stray.map_or(Ok(()), |vote| {
+            Err(format!("{} sent {vote:?} while in state {state:?}", step.node))
+        })
     }
 }
 
-/// `promises_are_durable`: a replica that restarted now would have its view, and the batches that it has accepted and
-/// prepared.
+/// `promises_are_durable`: after a restart, a replica would still have its view and the batches
+/// that it has accepted and prepared.
 ///
 /// Each replica has a double here, which restores what the replica writes.
 #[derive(Clone, Default, Hash, Described)]
@@ -276,7 +284,9 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
         }
         let place = |it: &Pbft<M>| (it.view, it.entered, it.reign(), it.stable.sequence());
         if place(state) != place(double) {
-            return Err(format!("{node} is {state:?}, and would restart as {double:?}"));
+            return Err(format!(
+                "{node} is in state {state:?}, but would restart in state {double:?}"
+            ));
         }
         for (sequence, slot) in state.slots.iter().take_while(|_| has_promised) {
             let promises = |slot: &Slot<M::Command>| {
@@ -292,7 +302,7 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
                 .find(|(made, found)| made.is_some() && made != found)
             {
                 return Err(format!(
-                    "{node} has voted for {vote:?}, and would not know it after a restart"
+                    "{node} has voted for {vote:?}, but would forget that after a restart"
                 ));
             }
         }
@@ -355,7 +365,7 @@ mod tests {
         let vote = format!("Prepare(view 0, seq 1: {})", batch.digest());
         for (view, entered, place) in [(1, true, "view 1"), (0, false, "before view 0")] {
             (backup.view, backup.entered) = (View(view), entered);
-            let error = format!("n2 is backup, {place}, executed 0, and sends {vote}");
+            let error = format!("n2 sent {vote} while in state backup, {place}, executed 0");
             assert_eq!(VotesInItsView.observe(&step(2, &backup, &votes)), Err(error));
         }
     }
@@ -368,7 +378,7 @@ mod tests {
         assert_eq!(check.clone().observe(&step(1, &backup, &votes)), Ok(()));
         votes.retain(|effect| !matches!(effect, Effect::Write { .. }));
         let vote = format!("PrePrepare(view 0, seq 1: {})", batch.digest());
-        let error = format!("n1 has voted for {vote}, and would not know it after a restart");
+        let error = format!("n1 has voted for {vote}, but would forget that after a restart");
         assert_eq!(check.observe(&step(1, &backup, &votes)), Err(error));
     }
 }

@@ -7,17 +7,17 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "pbft/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Votes are counted for a sequence number, whichever batch they are for.
+    /// Votes are counted per sequence number, regardless of which batch they are for.
     ///
     /// A vote for one batch counts for every other batch at its sequence number.
     #[breaks(one_certificate, agreement)]
     #[flaw(trigger = "PrePrepare", scenario = "pbft/equivocating_primary")]
     VotesNotPerDigest,
-    /// The primary's proposal counts as a second vote, as if it were a backup.
+    /// The primary's proposal also counts as a prepare vote, as if the primary were a backup.
     #[breaks(one_certificate)]
     #[flaw(trigger = "PrePrepare", scenario = "pbft/equivocating_primary")]
     PrimaryCountsAsPreparer,
-    /// A batch is committed by one vote less than a quorum.
+    /// A batch is committed with one vote fewer than a quorum.
     #[breaks(agreement)]
     #[flaw(trigger = "Commit", scenario = "pbft/lone_commit", no_swarm, name = "commit_quorum_2f")]
     CommitQuorumTooSmall,
@@ -37,39 +37,42 @@ pub enum Flaw {
     #[breaks(in_order, agreement)]
     #[flaw(trigger = "committed_early", scenario = "pbft/normal")]
     ExecutesOutOfOrder,
-    /// A signature covers only the digest, and is valid for any sequence number and phase.
+    /// A signature covers only the digest, so it is valid for any sequence number and phase.
     #[breaks(agreement)]
     #[flaw(trigger = "proof_refused", scenario = "pbft/relabelled_votes")]
     SignsDigestOnly,
-    /// A backup waits as long as the primary says anything, though it serves no request.
+    /// A backup keeps waiting as long as the primary sends any message, even if it serves no
+    /// requests.
     ///
     /// A backup gives a primary more time with each of its messages.
     #[breaks(reply)]
     #[flaw(trigger = "out_of_patience", scenario = "pbft/deaf_primary", no_swarm)]
     SignOfLifeSuffices,
-    /// A new view carries over the batch that was prepared first at a number, not last.
+    /// A new view carries over the oldest prepared batch for a sequence number instead of the
+    /// newest.
     #[breaks(agreement)]
     #[flaw(trigger = "carried_over", scenario = "pbft/two_certificates", no_swarm)]
     OldestCertificateWins,
-    /// A quorum is 2f + 1 nodes, and not only of 3f + 1: two halves of six go on alone.
+    /// A quorum is 2f + 1 nodes even if there are more than 3f + 1, so both halves of six nodes
+    /// make progress.
     #[breaks(agreement, linearizable, one_certificate)]
     #[flaw(trigger = "new_view", scenario = "pbft/six_nodes", name = "quorum_2f_plus_1")]
     Quorum2fPlus1,
-    /// A backup has no timer for a request, and waits for a crashed primary for ever.
+    /// A backup sets no timer for a request, so it waits forever for a crashed primary.
     #[breaks(reply)]
     #[flaw(trigger = "out_of_patience", scenario = "pbft/dead_primary", no_swarm)]
     NeverSuspects,
-    /// A node learns at its start whether it is the primary, and no other takes over.
+    /// The primary is fixed at startup, so no other node ever takes over.
     ///
     /// The first node is the primary of every view.
     #[breaks(reply)]
     #[flaw(trigger = "new_view", scenario = "pbft/dead_primary", no_swarm)]
     RoleIsFixed,
-    /// A backup waits twice as long after each timeout, and never as briefly as before again.
+    /// A backup doubles its timeout each time it expires, and never resets it.
     #[breaks(patience_returns)]
     #[flaw(trigger = "out_of_patience", scenario = "pbft/dead_primary")]
     StaysPatient,
-    /// A request that its client sends again is executed again, and undoes later writes.
+    /// A request that its client retries is executed again, and overwrites later writes.
     #[breaks(linearizable)]
     #[flaw(trigger = "answered_again", scenario = "pbft/retried")]
     ExecutesAgain,

@@ -14,12 +14,12 @@ use super::wire::Message;
 pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
     Forgery {
         name: "null_request",
-        about: "proposes the null request, and votes for it, at every sequence number",
+        about: "proposes and votes for the null request at every sequence number",
         forge: null_request,
     },
     Forgery {
         name: "conceals_prepared",
-        about: "claims in view changes that nothing was prepared before",
+        about: "claims in view changes that nothing was prepared",
         forge: conceals_prepared,
     },
     Forgery {
@@ -39,12 +39,13 @@ pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
     },
     Forgery {
         name: "half_proven",
-        about: "with authenticators, proves its votes and checkpoints to every second node only",
+        about: "with authenticators, makes its votes and checkpoints valid for only every second \
+         node",
         forge: half_proven,
     },
     Forgery {
         name: "swaps_the_batch",
-        about: "puts the null request under votes that are for another batch",
+        about: "attaches the null request to votes that are for another batch",
         forge: swaps_the_batch,
     },
 ];

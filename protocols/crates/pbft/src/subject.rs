@@ -24,8 +24,8 @@ impl Subject for PbftKv {
     type Client = EqualReplies<Kv>;
 
     const NAME: &'static str = "pbft";
-    const PROMISE: &'static str =
-        "a linearizable replicated state machine, with fewer than a third of the nodes Byzantine";
+    const PROMISE: &'static str = "a linearizable replicated state machine, as long as fewer than a third of the \
+         nodes are Byzantine";
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["backup", "primary"];
@@ -55,7 +55,7 @@ const UNJUDGED: &[Point] = &[
 ];
 
 const OUTVOTED: &str =
-    "a client believes what f + 1 replicas say alike, so one swapped reply has no effect";
+    "a client waits for f + 1 matching replies, so one swapped reply has no effect";
 
 const POINTS: &[Point] = &[
     point("answered_again", "a replica answered a repeated request from the client's session"),
@@ -64,15 +64,15 @@ const POINTS: &[Point] = &[
     point("two_proposals", "a backup received two batches for one sequence number in one view"),
     point("checkpoint_stable", "a checkpoint became stable: a quorum vouched for it"),
     point("committed_early", "a batch was committed before that of an earlier sequence number"),
-    point("proof_refused", "a replica refused a certificate whose commits have no valid proof"),
-    point("told_what_is_committed", "a replica that lagged behind received a commit certificate"),
-    point("state_transferred", "a replica adopted the checkpoint of another"),
-    point("out_of_patience", "a backup's timer for the primary expired"),
+    point("proof_refused", "a replica rejected a certificate whose commits had no valid proof"),
+    point("told_what_is_committed", "a lagging replica received a commit certificate"),
+    point("state_transferred", "a replica adopted another replica's checkpoint"),
+    point("out_of_patience", "a backup timed out waiting for the primary"),
     point("joined_view_change", "a replica joined a view change because f + 1 others wanted one"),
-    point("unsound_view_change", "a replica refused a view change with an invalid proof"),
+    point("unsound_view_change", "a replica rejected a view change with an invalid proof"),
     point("new_view", "a replica entered a new view"),
-    point("new_view_refused", "a replica refused a new view with wrong proofs or proposals"),
-    point("carried_over", "a new view proposed a batch that was prepared before it"),
+    point("new_view_refused", "a replica rejected a new view with invalid proofs or proposals"),
+    point("carried_over", "a new view proposed a batch that was prepared in an earlier view"),
 ];
 
 const PROPERTIES: &[Property<PbftKv>] = &[

@@ -19,7 +19,8 @@ impl Invariant<Percolator> for TimestampsGrow {
             let (&Reply::Start(now) | &Reply::End { end: now, .. }) = reply else { continue };
             if now <= self.latest {
                 return Err(format!(
-                    "{id} got timestamp {now:?}, which is not above the latest, {:?}",
+                    "{id} got timestamp {now:?}, which is not greater than the latest \
+                     one, {:?}",
                     self.latest
                 ));
             }
@@ -37,7 +38,7 @@ fn settled<'a>(step: &Step<'a, Percolator>) -> impl Iterator<Item = (Timestamp, 
     })
 }
 
-/// `one_fate`: no node commits what another node aborts.
+/// `one_fate`: no node commits a transaction that another node aborts.
 ///
 /// All nodes record the same outcome of a transaction, with the same end.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -60,7 +61,7 @@ impl Invariant<Percolator> for OneFate {
     }
 }
 
-/// `locks_last`: a restarted node has every lock that it confirmed to a client.
+/// `locks_last`: a restarted node still holds every lock that it confirmed to a client.
 ///
 /// A node that knows the outcome needs the lock no longer.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -80,7 +81,8 @@ impl Invariant<Percolator> for LocksLast {
             if let Some(start) = held.iter().find(|start| !state.knows(**start)) {
                 let node = step.node;
                 return Err(format!(
-                    "{node} confirmed the locks of transaction {start:?}, and lost them in a crash"
+                    "{node} confirmed the locks of transaction {start:?}, but lost them \
+                     in a crash"
                 ));
             }
         }
@@ -95,7 +97,8 @@ impl Invariant<Percolator> for LocksLast {
     }
 }
 
-/// `first_committer_wins`: of two concurrent transactions that write one key, only one commits.
+/// `first_committer_wins`: of two concurrent transactions that write the same key, at most one
+/// commits.
 ///
 /// A transaction that commits a write began after the last one that wrote the key had ended.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -132,7 +135,7 @@ impl Invariant<Percolator> for FirstCommitterWins {
     }
 }
 
-/// `unlocked`: at some moment no key is locked.
+/// `unlocked`: at some point, no key is locked.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Unlocked {
     waiting: Waiting<Timestamp>,
@@ -155,6 +158,8 @@ impl Goal<Percolator> for Unlocked {
 
     fn waiting_for(&self) -> String {
         let locks = self.waiting.nodes();
-        locks.map(|(node, start)| format!("{node} has locks of transaction {start:?}")).join(", ")
+        locks
+            .map(|(node, start)| format!("{node} still holds locks for transaction {start:?}"))
+            .join(", ")
     }
 }

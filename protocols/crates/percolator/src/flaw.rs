@@ -7,17 +7,19 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "percolator/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A write conflicts with later starts, not with commits since its own: one is lost.
+    /// A write checks for transactions that started later instead of those that committed since it
+    /// started, so an update is lost.
     ///
     /// A write conflicts with transactions that began later, instead of those that committed since.
     #[breaks(first_committer_wins, snapshot_isolation)]
     #[flaw(trigger = "write_conflict", scenario = "percolator/busy")]
     ComparesStarts,
-    /// A snapshot includes all that began before it, and changes when that commits.
+    /// A snapshot includes every transaction that started before it, so it changes when one of them
+    /// commits.
     #[breaks(snapshot_isolation)]
     #[flaw(trigger = "read_the_past", scenario = "percolator/busy")]
     VisibleByStart,
-    /// A read does not wait for locks, and sees a part of another transaction.
+    /// A read does not wait for locks, so it sees part of another transaction.
     #[breaks(snapshot_isolation)]
     #[flaw(trigger = "read_waited", scenario = "percolator/busy")]
     ReadsPastLocks,
@@ -25,13 +27,13 @@ pub enum Flaw {
     #[breaks(first_committer_wins, snapshot_isolation)]
     #[flaw(trigger = "found_locked", scenario = "percolator/busy")]
     LocksTwice,
-    /// A node confirms locks that a crash loses, and a part of the transaction is lost.
+    /// A node confirms locks before they are durable, so a crash loses part of a transaction.
     ///
     /// A confirmed lock may be lost in a crash.
     #[breaks(locks_last, snapshot_isolation)]
     #[flaw(trigger = "locks_kept", scenario = "percolator/crashes")]
     LockNotDurable,
-    /// A node aborts what a silent client may have committed elsewhere.
+    /// A node aborts a silent client's transaction, although it may have committed on another node.
     #[breaks(one_fate, snapshot_isolation)]
     #[flaw(trigger = "in_doubt", scenario = "percolator/lossy")]
     UndoesWhenInDoubt,
@@ -45,11 +47,11 @@ pub enum Flaw {
     #[breaks(one_fate, snapshot_isolation)]
     #[flaw(trigger = "committed_too_late", scenario = "percolator/late")]
     CommitsWithoutLock,
-    /// After a crash the oracle hands out the same timestamps again.
+    /// After a crash, the oracle hands out the same timestamps again.
     #[breaks(timestamps_grow)]
     #[flaw(trigger = "oracle_back", scenario = "percolator/crashes")]
     ReusesTimestamps,
-    /// A read from before the oldest kept version finds an empty list.
+    /// A read at a timestamp before the oldest retained version returns an empty list.
     ///
     /// A version that is no longer kept counts as an empty list.
     #[breaks(snapshot_isolation)]

@@ -22,7 +22,7 @@ impl Subject for SnapshotStore {
 
     const NAME: &'static str = "percolator";
     const PROMISE: &'static str =
-        "atomic transactions over many nodes, each of which reads from one snapshot";
+        "atomic transactions across many nodes, each reading from a single snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = transactions::OPERATIONS;
@@ -40,20 +40,23 @@ impl Subject for SnapshotStore {
 
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[
-    point("Commit", "a client drops the reply to another transaction"),
-    point("Read at", "a client drops the reply to another transaction"),
+    point("Commit", "a client ignores a reply that belongs to another transaction"),
+    point("Read at", "a client ignores a reply that belongs to another transaction"),
 ];
 
 const POINTS: &[Point] = &[
     point("read_waited", "a read had to wait for a lock"),
     point("read_the_past", "a read returned an older version, as of the start of its transaction"),
     point("past_forgotten", "a read needed a version that was no longer kept"),
-    point("found_locked", "a transaction found a key locked that it writes"),
-    point("write_conflict", "a transaction found a key written since its start that it writes"),
+    point("found_locked", "a transaction tried to write a key that was locked"),
+    point(
+        "write_conflict",
+        "a transaction tried to write a key that had been written since it started",
+    ),
     point("prewritten_too_late", "a transaction tried to lock keys after it was aborted"),
     point("committed_too_late", "a client tried to commit an aborted transaction"),
-    point("client_undone", "a transaction was aborted: its client did not commit in time"),
-    point("in_doubt", "a node asked another one for the outcome of a transaction"),
+    point("client_undone", "a transaction was aborted because its client did not commit in time"),
+    point("in_doubt", "a node asked another node for the outcome of a transaction"),
     point("undone_unseen", "a node was asked about a transaction that it did not know"),
     point("locks_kept", "a node restarted after a crash with a lock on its disk"),
     point("oracle_back", "the oracle restarted after a crash"),
@@ -66,12 +69,14 @@ const PROPERTIES: &[Property<SnapshotStore>] = &[
     Property::invariant::<FirstCommitterWins>(),
     Property::of_the_history(
         "snapshot_isolation",
-        "each transaction reads from one snapshot, with all that was answered before it",
+        "each transaction reads from one snapshot, which includes every transaction that \
+         returned before it started",
         || consistent(Level::Snapshot, Keeps::Time),
     ),
     Property::of_the_history(
         "serializable",
-        "transactions take effect one after another. Promised only if all lock what they read",
+        "transactions appear to run one at a time (guaranteed only if they all lock what \
+         they read)",
         || consistent(Level::Serializable, Keeps::Time),
     ),
     Property::goal::<Unlocked>(),

@@ -33,7 +33,7 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
     }
 }
 
-/// `answered_is_kept`: each new primary has all requests that clients got a reply to.
+/// `answered_is_kept`: each new primary has applied every request that a client got a reply to.
 ///
 /// Each server that becomes primary, or restarts as primary, has applied every request that a client got a reply to.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -57,7 +57,8 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
             if let Some(id) = ids.find(is_lost) {
                 let (node, view) = (step.node, server.view().number);
                 return Err(format!(
-                    "{node} is primary of view {view} without {id}, which was answered"
+                    "{node} is primary of view {view} but lacks {id}, which was already \
+                     acknowledged"
                 ));
             }
         }
@@ -81,7 +82,8 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
     }
 }
 
-/// `in_step`: primary and backup of the latest view are up, know that view, and have the same state.
+/// `in_step`: the primary and backup of the latest view are up, know that view, and have the same
+/// state.
 ///
 /// The latest view has a primary and a backup; both are up and know that view; their states are equal, and the primary
 /// knows that. Under load this holds only for short times, from the reply to one request until the next request.
@@ -181,7 +183,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &first, &[writes(1), answers, writes(2)])), Ok(()));
         let mut next = server(2, view(2, 2, None));
         let error = check.clone().observe(&step(2, &next, &[])).expect_err("it has no request");
-        assert_eq!(error, "n2 is primary of view 2 without c1#1, which was answered");
+        assert_eq!(error, "n2 is primary of view 2 but lacks c1#1, which was already acknowledged");
         next.asked(1, PUT);
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()));
     }

@@ -7,7 +7,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "primary_backup/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A primary replies without its backup: split brain after it was deposed.
+    /// A primary replies without waiting for its backup, which causes split brain once it is
+    /// deposed.
     #[breaks(answered_is_kept, linearizable)]
     #[flaw(trigger = "old_primary_refused", scenario = "primary_backup/deposed_unawares")]
     AnswersAlone,
@@ -29,21 +30,23 @@ pub enum Flaw {
     #[breaks(answered_is_kept, linearizable)]
     #[flaw(trigger = "waits_for_the_primary", scenario = "primary_backup/hunted_primaries")]
     ReadyAtOnce,
-    /// The view service makes a backup primary that may not have the state yet.
+    /// The view service promotes a backup that may not have the state yet.
     #[breaks(answered_is_kept, linearizable)]
     #[flaw(trigger = "waits_for_the_primary", scenario = "primary_backup/hunted_primaries")]
     MovesOnUnacknowledged,
-    /// A delayed copy of the state replaces newer operations of the backup.
+    /// A delayed state transfer overwrites newer operations on the backup.
     #[breaks(in_step, answered_is_kept, linearizable)]
     #[flaw(trigger = "late_state", scenario = "primary_backup/hunted_primaries")]
     LateStateInstalled,
-    /// The backup acknowledges an operation that a crash takes, and then becomes the primary.
+    /// The backup acknowledges an operation before syncing it, loses it in a crash, and then
+    /// becomes primary.
     ///
     /// The backup acknowledges operations that are not on its disk yet.
     #[breaks(answered_is_kept, linearizable, in_step, reply)]
     #[flaw(trigger = "Acknowledge", scenario = "primary_backup/reborn_backup")]
     AcknowledgesBeforeSync,
-    /// A server that receives nothing pings on, and the view service keeps it in its place.
+    /// A server that receives no messages keeps sending pings, so the view service never replaces
+    /// it.
     ///
     /// A server that receives nothing goes on showing itself.
     #[breaks(reply)]

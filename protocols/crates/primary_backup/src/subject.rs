@@ -18,8 +18,8 @@ impl Subject for PrimaryBackupKv {
     type Client = OneReply<PrimaryBackup<Kv>>;
 
     const NAME: &'static str = "primary_backup";
-    const PROMISE: &'static str =
-        "two servers behave like one, and one alone goes on if the view service permits it";
+    const PROMISE: &'static str = "two servers behave like one, and either can continue alone if the view service \
+         allows it";
     const MESSAGES: &'static [&'static str] = Message::<Kv>::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["view_service", "primary", "backup", "idle"];
@@ -39,21 +39,24 @@ impl Subject for PrimaryBackupKv {
 
 const POINTS: &[Point] = &[
     point("took_over", "a backup became primary"),
-    point("primary_deposed", "a primary learned that it was replaced"),
+    point("primary_deposed", "a primary learned that it had been replaced"),
     point("old_primary_refused", "a server refused operations from a deposed primary"),
     point(
         "waits_for_the_primary",
-        "the primary is silent, and no other server is known to have its state",
+        "the primary was silent, and no other server was known to have its state",
     ),
-    point("late_state", "a backup received an older copy of the state than it had"),
-    point("answered_again", "a client retried a request that was executed"),
-    point("hears_no_one", "a server stopped its pings because it received nothing"),
+    point("late_state", "a backup received a copy of the state that was older than its own"),
+    point("answered_again", "a client retried a request that had already been executed"),
+    point("hears_no_one", "a server stopped sending pings because it was receiving no messages"),
 ];
 
 const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
     Property::invariant::<OnePrimaryPerView>(),
     Property::invariant::<AnsweredIsKept>(),
     linearizability(Kv::linearizable),
-    Property::eventually::<StableLeader<u64>>("stable_leader", "one primary, which stays"),
+    Property::eventually::<StableLeader<u64>>(
+        "stable_leader",
+        "there is exactly one primary, and it does not change",
+    ),
     Property::goal::<InStep>(),
 ];

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Attempt, Message, Node, Record, Rows, Run, Sum, Total};
 
-/// `outputs_exist`: the coordinator selects only outputs that the exchange has.
+/// `outputs_exist`: the coordinator selects only outputs that are stored in the exchange.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OutputsExist(BTreeMap<Run, BTreeSet<Attempt>>);
 
@@ -25,7 +25,7 @@ impl Invariant<Node> for OutputsExist {
             let is_missing = |it: &&Attempt| !stored.is_some_and(|stored| stored.contains(it));
             if let Some(attempt) = selected.iter().find(is_missing) {
                 return Err(format!(
-                    "{attempt:?} counts as finished, and its output is not stored"
+                    "{attempt:?} counts as finished, but its output is not stored"
                 ));
             }
         }
@@ -43,9 +43,11 @@ impl Judge<Sum, Total> for CountedOnce {
             let (Sum(rows), id) = (operation.asked, operation.id);
             let right = Rows { after: 0, to: rows }.sum();
             if told != right {
-                let off = if told > right { "more than once" } else { "not at all" };
+                let off =
+                    if told > right { "were counted more than once" } else { "were not counted" };
                 return Judgement::Violated(format!(
-                    "{id} asked for sum {rows} and got {told} instead of {right}: some rows count {off}"
+                    "{id} asked for sum {rows} and got {told} instead of {right}: some \
+                     rows {off}"
                 ));
             }
         }

@@ -7,23 +7,24 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "query_tasks/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A task that was executed twice counts twice.
+    /// A task that was executed twice is counted twice.
     #[breaks(counted_once)]
     #[flaw(trigger = "executed_twice", scenario = "query_tasks/slow_worker")]
     CountsEveryAttempt,
-    /// The answer lacks the rows of a worker that is late.
+    /// The result omits the rows of a worker that is late.
     #[breaks(counted_once)]
     #[flaw(trigger = "retried", scenario = "query_tasks/slow_worker")]
     AnswersWithout,
-    /// A worker says that it has finished, and its output never arrives.
+    /// A worker reports a task as finished before its output is stored, and the output never
+    /// arrives.
     #[breaks(outputs_exist)]
     #[flaw(trigger = "Store", scenario = "query_tasks/lossy")]
     FinishesBeforeStoring,
-    /// The exchange loses outputs in a crash, and their queries wait for ever.
+    /// The exchange loses outputs in a crash, so their queries wait forever.
     #[breaks(reply)]
     #[flaw(trigger = "exchange_back", scenario = "query_tasks/exchange_restarts")]
     KeepsOutputsInMemory,
-    /// A restarted coordinator gives a query the name of an earlier one, and gets its outputs.
+    /// A restarted coordinator reuses the ID of an earlier query, and gets that query's outputs.
     #[breaks(counted_once)]
     #[flaw(trigger = "coordinator_back", scenario = "query_tasks/coordinator_restarts")]
     BeginsAtOne,
@@ -31,7 +32,7 @@ pub enum Flaw {
     #[breaks(reply)]
     #[flaw(trigger = "retried", scenario = "query_tasks/dies")]
     WaitsForTheDead,
-    /// A task is given to its dead worker again and again.
+    /// A task is repeatedly reassigned to the same dead worker.
     #[breaks(reply)]
     #[flaw(trigger = "retried", scenario = "query_tasks/dies")]
     AsksTheSame,

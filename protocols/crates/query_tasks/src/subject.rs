@@ -19,8 +19,8 @@ impl Subject for QueryTasks {
     type Client = OneReply<Node>;
 
     const NAME: &'static str = "query_tasks";
-    const PROMISE: &'static str =
-        "a query engine that survives its workers: a task that is executed twice counts once";
+    const PROMISE: &'static str = "a query engine that survives worker failures: a task that is executed twice is \
+         counted once";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["coordinator", "exchange", "worker"];
@@ -54,15 +54,17 @@ fn parse_told(text: &str) -> Result<Total, String> {
 const POINTS: &[Point] = &[
     point("retried", "a worker was silent, and its task was executed again"),
     point("executed_twice", "two workers executed the same task"),
-    point("exchange_back", "the exchange restarted, with the outputs of a query"),
-    point("coordinator_back", "the coordinator restarted, without its queries"),
+    point("exchange_back", "the exchange restarted while it held the outputs of a query"),
+    point("coordinator_back", "the coordinator restarted and lost its queries"),
 ];
 
 const PROPERTIES: &[Property<QueryTasks>] = &[
     Property::invariant::<OutputsExist>(),
-    Property::of_the_history("counted_once", "an answer has each row of its query once", || {
-        Box::new(CountedOnce)
-    }),
+    Property::of_the_history(
+        "counted_once",
+        "a result counts each row of its query exactly once",
+        || Box::new(CountedOnce),
+    ),
 ];
 
 #[cfg(test)]

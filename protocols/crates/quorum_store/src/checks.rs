@@ -68,7 +68,8 @@ impl Invariant<QuorumStore> for AnsweredIsHeld {
                     if number == request.number && held < self.quorum {
                         let quorum = self.quorum;
                         return Err(format!(
-                            "{request} was acknowledged with {key:?} on {held} of {quorum} disks"
+                            "{request} was acknowledged while {key:?} was on only {held} \
+                             of the required {quorum} disks"
                         ));
                     }
                 }
@@ -79,7 +80,8 @@ impl Invariant<QuorumStore> for AnsweredIsHeld {
     }
 }
 
-/// `answers_never_regress`: no reply has an older version than one sent before its client asked.
+/// `answers_never_regress`: no reply carries an older version than a reply that was sent before its
+/// request began.
 ///
 /// So the order of the versions is an order in which all reads and writes could have happened at one instant each
 /// (Lynch 1996, Lemma 13.16).
@@ -111,7 +113,8 @@ impl Invariant<QuorumStore> for AnswersNeverRegress {
                 && version < before
             {
                 return Err(format!(
-                    "{id} got {key:?} in version {version:?} after a client got {before:?}"
+                    "{id} returned version {version:?} of {key:?} after a client had \
+                     already seen {before:?}"
                 ));
             }
             let answered = self.answered.entry(key).or_insert(version);
@@ -121,7 +124,7 @@ impl Invariant<QuorumStore> for AnswersNeverRegress {
     }
 }
 
-/// `versions_never_regress`: no replica replaces a version by an older one.
+/// `versions_never_regress`: no replica replaces a version with an older one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VersionsNeverRegress {
     latest: BTreeMap<(NodeId, Key), Version>,
@@ -134,7 +137,7 @@ impl Invariant<QuorumStore> for VersionsNeverRegress {
             if version < *latest {
                 let node = step.node;
                 return Err(format!(
-                    "{node} replaces version {latest:?} of {key:?} by the older {version:?}"
+                    "{node} replaced version {latest:?} of {key:?} with the older {version:?}"
                 ));
             }
             *latest = version;
@@ -156,7 +159,7 @@ impl Invariant<QuorumStore> for OneValuePerVersion {
             if first != stored.value {
                 let (node, first) = (step.node, Stored { value: first, ..stored });
                 return Err(format!(
-                    "{node} has {key:?} = {stored:?}, and another node has {first:?}"
+                    "{node} has {key:?} = {stored:?}, but another node has {first:?}"
                 ));
             }
         }
@@ -189,7 +192,7 @@ mod tests {
         let buffers = [writes(stored(1, 0, 7), false)];
         assert_eq!(check.observe(&step(1, &nodes[1], &buffers)), Ok(()));
         let error = check.clone().observe(&step(0, &nodes[0], &answers())).expect_err("one");
-        let says = "c1#1 was acknowledged with x on 1 of 2 disks";
+        let says = "c1#1 was acknowledged while x was on only 1 of the required 2 disks";
         assert_eq!(error, says);
         assert_eq!(check.observe(&step(1, &nodes[1], &[Effect::Flush])), Ok(()));
         assert_eq!(check.observe(&step(0, &nodes[0], &answers())), Ok(()));
@@ -218,7 +221,10 @@ mod tests {
         assert_eq!(check.observe(&step(0, &newer, &answers(1))), Ok(()));
         assert_eq!(check.observe(&step(0, &nodes[1], &asks(2))), Ok(()));
         let error = check.observe(&step(0, &nodes[1], &answers(2))).expect_err("older");
-        assert!(error.ends_with("x in version 0/n0 after a client got 1/n1"), "{error}");
+        assert!(
+            error.ends_with("version 0/n0 of x after a client had already seen 1/n1"),
+            "{error}"
+        );
     }
 
     #[test]
@@ -229,9 +235,9 @@ mod tests {
         assert_eq!(rise.observe(&step(0, &node, &newer)), Ok(()));
         assert_eq!(one.observe(&step(0, &node, &newer)), Ok(()));
         let error = rise.observe(&step(0, &node, &[writes(stored(2, 0, 7), false)]));
-        assert_eq!(error.expect_err("older"), "n0 replaces version 2/n1 of x by the older 2/n0");
+        assert_eq!(error.expect_err("older"), "n0 replaced version 2/n1 of x with the older 2/n0");
         let error = one.observe(&step(1, &node, &[writes(stored(2, 1, 8), false)]));
-        assert_eq!(error.expect_err("two"), "n1 has x = 8 (2/n1), and another node has 7 (2/n1)");
+        assert_eq!(error.expect_err("two"), "n1 has x = 8 (2/n1), but another node has 7 (2/n1)");
     }
 
     #[test]

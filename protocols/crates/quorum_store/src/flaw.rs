@@ -7,7 +7,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "quorum_store/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A read returns a version that few nodes have; the next one may find an older one.
+    /// A read returns a version without writing it back to a quorum, so the next read may return an
+    /// older one.
     ///
     /// A read returns the newest version that it found, even if no write quorum has it.
     #[breaks(answers_never_regress, linearizable)]
@@ -17,29 +18,30 @@ pub enum Flaw {
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "Value", scenario = "quorum_store/lossy")]
     FirstAnswerWins,
-    /// A delayed reply to an earlier request counts for the present one.
+    /// A delayed reply to an earlier request counts towards the current one.
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "late_answer", scenario = "quorum_store/half_written")]
     LateAnswersCounted,
-    /// Versions are wall-clock times: a write is lost to an earlier one of a fast clock.
+    /// Versions are wall-clock times, so a write loses to an earlier one from a node with a fast
+    /// clock.
     ///
     /// A version is the wall-clock time of its coordinator.
     #[breaks(versions_never_regress, answers_never_regress, one_value_per_version, linearizable)]
     #[flaw(trigger = "Write", scenario = "quorum_store/wrong_clocks")]
     VersionByClock,
-    /// Two of four nodes count as a quorum: two halves have no node in common.
+    /// Two of four nodes count as a quorum, so two quorums may not overlap.
     ///
     /// Half of an even number of nodes counts as a quorum.
     #[breaks(answered_is_held, linearizable)]
     #[flaw(trigger = "Value", scenario = "quorum_store/even_cluster")]
     HalfQuorumOfEven,
-    /// On a retry, nodes that have not acknowledged the write count as holders.
+    /// On a retry, nodes that have not acknowledged the write are counted as having it.
     ///
     /// A node that has not acknowledged a write by the time of a retry counts as a holder.
     #[breaks(answered_is_held, linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     SilenceCountsAsAck,
-    /// A duplicated acknowledgement counts as that of another node.
+    /// A duplicated acknowledgement is counted as coming from another node.
     #[breaks(answered_is_held, linearizable)]
     #[flaw(trigger = "copied_ack", scenario = "quorum_store/lossy")]
     CopiedAcksCounted,
@@ -47,7 +49,7 @@ pub enum Flaw {
     #[breaks(answered_is_held, linearizable)]
     #[flaw(trigger = "Written", scenario = "quorum_store/lossy")]
     AckNotDurable,
-    /// A replica overwrites a newer version by an older one that arrives later.
+    /// A replica overwrites a newer version with an older one that arrives later.
     #[breaks(versions_never_regress, linearizable)]
     #[flaw(trigger = "late_write", scenario = "quorum_store/lossy")]
     LateWriteOverwrites,
@@ -67,25 +69,29 @@ pub enum Flaw {
     #[breaks(linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     RetryWritesAgain,
-    /// A coordinator loses a sent version in a crash, and gives it to another value.
+    /// A coordinator sends a version before storing it, loses it in a crash, and reuses it for
+    /// another value.
     ///
     /// A coordinator sends a version before it is on its own disk.
     #[breaks(one_value_per_version, linearizable)]
     #[flaw(trigger = "Write", scenario = "quorum_store/reborn")]
     TellsBeforeItStores,
-    /// A read that meets a newer version takes the nodes with the older one for its holders.
+    /// A read that finds a newer version counts the nodes with the older version as having the new
+    /// one.
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "wrote_back", scenario = "quorum_store/half_written_of_five", no_swarm)]
     OlderHoldersCounted,
-    /// A write without a quorum is reported as failed, and later reads may return it.
+    /// A write that misses its quorum is reported as failed, although later reads may return it.
     #[breaks(linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     DoubtIsFailure,
-    /// A write without a quorum is undone by deleting its key, with the value of before.
+    /// A write that misses its quorum is rolled back by deleting the key, which also loses the
+    /// previous value.
     #[breaks(versions_never_regress, answered_is_held, answers_never_regress, linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     UndoesByDeleting,
-    /// A request waits for all nodes, so one that is down or receives nothing stops the store.
+    /// A request waits for all nodes, so a single node that is down or unreachable blocks the
+    /// store.
     #[breaks(reply)]
     #[flaw(trigger = "Read", scenario = "quorum_store/deaf_node", no_swarm)]
     WaitsForAll,

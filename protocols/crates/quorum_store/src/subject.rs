@@ -41,13 +41,13 @@ impl Subject for QuorumKv {
 }
 
 const POINTS: &[Point] = &[
-    point("wrote_back", "a read found a version that no write quorum was known to have"),
-    point("late_answer", "a reply to an earlier request of the client arrived"),
-    point("late_write", "a replica received an older version than it had"),
+    point("wrote_back", "a read found a version that was not known to be on a write quorum"),
+    point("late_answer", "a reply to one of the client's earlier requests arrived"),
+    point("late_write", "a replica received a version older than its own"),
     point("copied_ack", "a replica acknowledged the same write twice"),
-    point("told_again", "a client retried a request whose result no write quorum had yet"),
-    point("answered_again", "a client retried a request that was completed"),
-    point("caught_up", "a node received a missed version by anti-entropy"),
+    point("told_again", "a client retried a request whose result was not yet on a write quorum"),
+    point("answered_again", "a client retried a request that had already completed"),
+    point("caught_up", "a node received a missed version through anti-entropy"),
 ];
 
 const PROPERTIES: &[Property<QuorumKv>] = &[

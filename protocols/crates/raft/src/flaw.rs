@@ -7,21 +7,22 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "raft/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A vote is not written to disk: after a restart a node may vote twice in a term.
+    /// Votes are not written to disk, so a node that restarts may vote twice in one term.
     #[breaks(one_vote_per_term)]
     #[flaw(trigger = "vote_remembered", scenario = "raft/lost_vote")]
     VoteNotDurable,
-    /// A leader replies when it has an entry, before a majority has it.
+    /// A leader replies as soon as it has an entry itself, before a majority has it.
     #[breaks(acknowledged_is_committed)]
     #[flaw(trigger = "entry_committed", scenario = "raft/leader_crashes")]
     AcknowledgedBeforeCommitted,
-    /// A leader commits an entry of an earlier term by counting (Raft §5.4.2, Figure 8).
+    /// A leader commits an entry from an earlier term by counting replicas (Raft §5.4.2, Figure 8).
     ///
     /// A leader commits entries of earlier terms as soon as a majority has them.
     #[breaks(leader_completeness)]
     #[flaw(trigger = "old_term_counted", scenario = "raft/hunted_leaders")]
     CommitsOldTerms,
-    /// A follower commits entries beyond a message, which may be of an earlier leader.
+    /// A follower commits entries past those in the leader's message, although they may come from
+    /// an earlier leader.
     ///
     /// A follower commits up to its leader's commit index, as far as its own log reaches.
     #[breaks(state_machine_safety)]
@@ -31,7 +32,7 @@ pub enum Flaw {
     #[breaks(leader_completeness)]
     #[flaw(trigger = "vote_refused_log", scenario = "partition")]
     NoUpToDateCheck,
-    /// A candidate counts votes of earlier terms.
+    /// A candidate counts votes from earlier terms.
     #[breaks(one_leader_per_term, leader_completeness)]
     #[flaw(trigger = "stale_vote", scenario = "raft/slow_votes")]
     StaleVoteReply,
@@ -47,7 +48,7 @@ pub enum Flaw {
     #[breaks(one_leader_per_term, leader_completeness)]
     #[flaw(trigger = "copied_vote", scenario = "raft/copied_votes")]
     DuplicateVotesCounted,
-    /// A leader serves reads without confirming that it still leads (dissertation §6.4).
+    /// A leader serves reads without confirming that it is still the leader (dissertation §6.4).
     #[breaks(linearizable)]
     #[flaw(
         trigger = "read_confirmed",
@@ -55,7 +56,7 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     NoReadIndex,
-    /// A lease starts when it is confirmed, not when it was requested.
+    /// A lease is timed from when it was confirmed, not from when it was requested.
     #[breaks(linearizable, lease_is_exclusive)]
     #[flaw(
         trigger = "read_by_lease",
@@ -63,7 +64,7 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     LeaseFromAnswer,
-    /// A lease ignores the drift of clocks (dissertation §6.4.1).
+    /// A lease has no margin for clock drift (dissertation §6.4.1).
     #[breaks(lease_is_exclusive)]
     #[flaw(
         trigger = "lease_margin_kept",
@@ -71,7 +72,8 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     LeaseWithoutMargin,
-    /// A leader changes the members before it has committed an entry of its term (2015).
+    /// A leader changes the membership before committing an entry in its own term (a bug in the
+    /// dissertation, corrected in 2015).
     #[breaks(leader_completeness)]
     #[flaw(
         trigger = "change_held_back",
@@ -79,20 +81,22 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     SingleServerWithoutOwnTermCommit,
-    /// Several voters are replaced at once: two majorities may be disjoint (Raft §6).
+    /// Several voters are replaced at once without joint consensus, so two majorities may be
+    /// disjoint (Raft §6).
     ///
     /// A leader replaces several voters at once, without a joint configuration.
     #[breaks(one_leader_per_term, leader_completeness)]
     #[flaw(trigger = "joint_entered", scenario = "raft/all_replaced", no_swarm)]
     NoJointConsensus,
-    /// A node that was added and removed starts no elections: it may still have a vote.
+    /// A node that was added and then removed never starts an election, although it may still be a
+    /// voter.
     ///
     /// A node with a vote neither in the last configuration nor in the last committed one does not start elections,
     /// even if one between them gives it a vote.
     #[breaks(stable_leader, same_log)]
     #[flaw(trigger = "voter_in_between", scenario = "raft/leader_removes_itself", no_swarm)]
     IgnoresMembersBetween,
-    /// A follower truncates its log at every append: a delayed one removes entries.
+    /// A follower truncates its log on every append, so a delayed append removes newer entries.
     #[breaks(commit_monotone, leader_completeness)]
     #[flaw(trigger = "late_append", scenario = "raft/lossy")]
     TruncateAlways,
@@ -100,7 +104,7 @@ pub enum Flaw {
     #[breaks(log_matching, same_log, state_machine_safety)]
     #[flaw(trigger = "log_truncated", scenario = "partition")]
     NeverTruncate,
-    /// A follower does not check that it has the entry before the new ones (Raft §5.3).
+    /// A follower does not check that it has the entry preceding the new ones (Raft §5.3).
     ///
     /// A follower appends entries without checking the entry before them.
     #[breaks(state_machine_safety, log_matching, leader_completeness)]
@@ -114,11 +118,11 @@ pub enum Flaw {
     #[breaks(leader_completeness, same_log, counts_its_own_term)]
     #[flaw(trigger = "entry_committed", scenario = "raft/slow_disk")]
     UnsyncedTail,
-    /// A leader counts itself for an entry before its disk has synced it.
+    /// A leader counts itself towards a majority before it has synced the entry to disk.
     #[breaks(leader_completeness, acknowledged_is_committed, state_machine_safety)]
     #[flaw(trigger = "entries_synced_together", scenario = "raft/slow_disk", no_swarm)]
     LeaderCountsUnsynced,
-    /// A node with a corrupt disk continues with the readable records.
+    /// A node with a corrupt disk carries on with the records that it can still read.
     #[breaks(
         leader_completeness,
         commit_monotone,
@@ -128,11 +132,11 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "corrupt_disk", scenario = "raft/rotten_disk")]
     IgnoresCorruption,
-    /// A snapshot claims to cover the whole log, but has only the applied entries.
+    /// A snapshot claims to cover the whole log, but contains only the applied entries.
     #[breaks(snapshot_is_the_prefix)]
     #[flaw(trigger = "snapshot_taken", scenario = "raft/snapshot_to_a_laggard", no_swarm)]
     SnapshotOfUnapplied,
-    /// A snapshot lacks the client sessions: a retry is applied again.
+    /// Snapshots omit the client sessions, so a retried request is applied twice.
     #[breaks(snapshot_is_the_prefix)]
     #[flaw(trigger = "snapshot_taken", scenario = "raft/snapshot_to_a_laggard", no_swarm)]
     SnapshotWithoutSessions,
@@ -145,7 +149,8 @@ pub enum Flaw {
     #[flaw(
         trigger = "entry_committed",
         scenario = "raft/leader_crashes",
-        about = "Raft as in an exercise: votes are not durable, old ones count, replies are early"
+        about = "a student exercise's version of Raft: votes are not durable, stale votes count, \
+         and replies are sent too early"
     )]
     ExerciseAsWritten,
     /// The Raft of the lecture.
@@ -154,7 +159,7 @@ pub enum Flaw {
         trigger = "half_voted",
         scenario = "raft/even_cluster",
         swarm = "raft/swarm_everything",
-        about = "Raft as in a lecture: half of an even number of nodes counts as a majority"
+        about = "a lecture's version of Raft: half of an even number of nodes counts as a majority"
     )]
     LectureAsWritten,
     /// The Raft of the lab.
@@ -162,24 +167,25 @@ pub enum Flaw {
     #[flaw(
         trigger = "leader_elected",
         scenario = "raft/every_election",
-        about = "Raft as in a lab: votes are random, and leaders send no messages"
+        about = "a lab's version of Raft: votes are random, and leaders send no messages"
     )]
     LabAsWritten,
-    /// A leader that receives no replies goes on, and its heartbeats prevent an election.
+    /// A leader that receives no replies does not step down, and its heartbeats prevent an
+    /// election.
     #[breaks(reply)]
     #[flaw(trigger = "lonely_leader_resigned", scenario = "raft/deaf_leader", no_swarm)]
     DeafLeaderStays,
-    /// A candidate needs every vote, so while one node is down there is no election.
+    /// A candidate needs every vote, so no leader can be elected while any node is down.
     ///
     /// A candidate needs the votes of all nodes.
     #[breaks(stable_leader, reply, same_log)]
     #[flaw(trigger = "leader_elected", scenario = "raft/leader_dies", no_swarm)]
     NeedsEveryVote,
-    /// A node keeps its vote when the term rises, and votes for no other candidate again.
+    /// A node keeps its vote when the term increases, and never votes for another candidate.
     #[breaks(stable_leader, reply, same_log)]
     #[flaw(trigger = "leader_elected", scenario = "raft/leader_dies")]
     VoteOutlivesTerm,
-    /// A leader that hands over still reads by its lease.
+    /// A leader keeps serving reads under its lease while it transfers leadership.
     #[breaks(lease_is_exclusive)]
     #[flaw(
         trigger = "told_to_stand",
@@ -187,15 +193,16 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     LeaseOutlivesTransfer,
-    /// A leader counts acknowledgements from an earlier term of its own.
+    /// A leader counts acknowledgements from an earlier term in which it was also leader.
     #[breaks(counts_its_own_term, leader_completeness, state_machine_safety)]
     #[flaw(trigger = "log_truncated", scenario = "raft/late_acknowledgement")]
     CountsOldAnswers,
-    /// A leader sends the next heartbeat when all followers have replied, so a dead one silences it.
+    /// A leader waits for all followers to reply before the next heartbeat, so one dead follower
+    /// stops the heartbeats.
     #[breaks(stable_leader, same_log, reply)]
     #[flaw(trigger = "leader_elected", scenario = "raft/leader_dies", no_swarm)]
     AwaitsEveryFollower,
-    /// A leader ignores later terms, and still leads when its partition has healed.
+    /// A leader ignores higher terms, and still acts as leader after a partition heals.
     #[breaks(same_log, stable_leader, reply)]
     #[flaw(trigger = "leader_deposed", scenario = "partition")]
     NeverStepsDown,

@@ -98,8 +98,8 @@ impl TracedNodes<Raft<Kv>> for Nodes {
                 let (base, last) = (state.log.base().index, state.log.last().index);
                 if index == Index(0) || index > last.next() {
                     return Err(format!(
-                        "entry {index} cannot follow entry {last}: a log that does not begin with entry 1 \
-                         begins with the event `snapshot`"
+                        "entry {index} cannot follow entry {last}: a log that does not \
+                         start at entry 1 must start with a `snapshot` event"
                     ));
                 }
                 // Only the leader of a term makes entries of it.

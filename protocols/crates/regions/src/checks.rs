@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use super::replica::index;
 use super::{Entry, Epoch, Message, Record, Server, Shard, Transaction, Version, Write};
 
-/// `one_home`: a shard has one home in each epoch.
+/// `one_home`: a shard has at most one leaseholder (its home node) in each epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneHome(BTreeMap<(Shard, Epoch), NodeId>);
 
@@ -16,14 +16,17 @@ impl Invariant<Server> for OneHome {
             let (epoch, node) = (update.part.epoch, step.node);
             let home = *self.0.entry((*shard, epoch)).or_insert(node);
             if home != node {
-                return Err(format!("{home} and {node} are homes of {shard:?} in {epoch:?}"));
+                return Err(format!(
+                    "{home} and {node} are both leaseholders of {shard:?} in {epoch:?}"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `lease_is_exclusive`: while a home reads by its lease, no other node is the home in a later epoch.
+/// `lease_is_exclusive`: while a node serves reads under its lease, no other node holds the shard's
+/// lease in a later epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseIsExclusive(BTreeMap<Shard, (Epoch, NodeId)>);
 
@@ -41,7 +44,8 @@ impl Invariant<Server> for LeaseIsExclusive {
         };
         match self.0.get(&shard).filter(|(latest, home)| *latest > epoch && *home != step.node) {
             Some((latest, home)) => Err(format!(
-                "{} reads as the home of {shard:?} in {epoch:?}, and {home} is its home in {latest:?}",
+                "{} serves reads as the leaseholder of {shard:?} in {epoch:?}, but {home} \
+                 is its leaseholder in {latest:?}",
                 step.node
             )),
             None => Ok(()),
@@ -82,7 +86,7 @@ impl Committed {
     }
 }
 
-/// `committed_is_final`: all replicas take in the same writes in the same order.
+/// `committed_is_final`: all replicas apply the same writes in the same order.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommittedIsFinal(Committed);
 
@@ -92,14 +96,15 @@ impl Invariant<Server> for CommittedIsFinal {
         self.0.follow(step, |shard, entry, first, _| match entry == first {
             true => Ok(()),
             false => Err(format!(
-                "{node} commits {:?} in {shard:?}, and another replica {:?} in its place",
+                "{node} committed {:?} in {shard:?}, but another replica committed {:?} \
+                 at the same position",
                 entry.write, first.write
             )),
         })
     }
 }
 
-/// `one_shard`: a row is written in one shard at a time.
+/// `one_shard`: a row is written in only one shard at a time.
 ///
 /// A shard that was divided writes no row that has left it.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -118,9 +123,10 @@ impl Invariant<Server> for OneShard {
                 *left = from.min(*left);
             }
             match (entry.write.row(), left.get(&shard)) {
-                (Some(row), Some(left)) if is_new && row >= *left => {
-                    Err(format!("{shard:?} takes in {:?}, and {row:?} has left it", entry.write))
-                }
+                (Some(row), Some(left)) if is_new && row >= *left => Err(format!(
+                    "{shard:?} applied {:?}, but {row:?} has moved to another shard",
+                    entry.write
+                )),
                 _ => Ok(()),
             }
         })
@@ -170,14 +176,14 @@ impl Invariant<Server> for Atomic {
                 Write::Finish(..) | Write::Put(..) | Write::Prepare(_) | Write::Split(..) => None,
             };
             match half {
-                Some(it) => Err(format!("one row of {it:?} is written, and not the other")),
+                Some(it) => Err(format!("only one of the two rows of {it:?} was written")),
                 None => Ok(()),
             }
         })
     }
 }
 
-/// `survives`: an acknowledged write is on disks in two regions, unless its row is pinned to one.
+/// `survives`: an acknowledged write is on disk in two regions, unless its row is pinned to one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Survives(BTreeMap<(Shard, NodeId), Version>);
 
@@ -209,7 +215,7 @@ impl Invariant<Server> for Survives {
         let with = copies.map(|((_, node), has)| (*node, u64::from(*has >= version)));
         if server.truth.in_two(with) == 0 {
             return Err(format!(
-                "{} acknowledges version {version:?} of {shard:?}, which one region has",
+                "{} acknowledged version {version:?} of {shard:?}, which only one region has",
                 step.node
             ));
         }
@@ -217,7 +223,8 @@ impl Invariant<Server> for Survives {
     }
 }
 
-/// `promises_are_kept`: a node obeys no older epoch than it has promised, and keeps that and its logs in a crash.
+/// `promises_are_kept`: a node never accepts an epoch older than the one it promised, and keeps its
+/// promises and logs across a crash.
 ///
 /// After a restart it has each of its shards, with that epoch and its log.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -237,7 +244,7 @@ impl Invariant<Server> for PromisesAreKept {
             let replica = &server.replicas[shard];
             if replica.promised < epoch || !is_home && replica.duty.is_some() {
                 return Err(format!(
-                    "{node} is bound to {epoch:?} of {shard:?}, and obeys an older one"
+                    "{node} promised {epoch:?} of {shard:?}, but accepted an older epoch"
                 ));
             }
         }
@@ -247,7 +254,8 @@ impl Invariant<Server> for PromisesAreKept {
                 let replica = server.replicas.get(shard);
                 if replica.is_none_or(|it| it.promised < *epoch || it.version() < *version) {
                     return Err(format!(
-                        "{node} obeyed {epoch:?} and had version {version:?} of {shard:?}, and has less after a crash"
+                        "{node} had promised {epoch:?} and had version {version:?} of \
+                         {shard:?}, but lost some of that in a crash"
                     ));
                 }
             }
@@ -258,7 +266,7 @@ impl Invariant<Server> for PromisesAreKept {
     }
 }
 
-/// `stays_in_region`: no node outside its region stores a pinned row.
+/// `stays_in_region`: a pinned row is never stored outside its region.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct StaysInRegion;
 
@@ -272,7 +280,10 @@ impl Invariant<Server> for StaysInRegion {
             if let Record::Log(shard, _) | Record::Divided(shard, _) = record
                 && is_away(shard)
             {
-                return Err(format!("{} stores {shard:?}, which is pinned elsewhere", step.node));
+                return Err(format!(
+                    "{} stores {shard:?}, which is pinned to another region",
+                    step.node
+                ));
             }
         }
         Ok(())
@@ -327,8 +338,10 @@ impl Goal<Server> for Replicated {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told =
-            self.behind.iter().map(|(shard, node)| format!("{node} is behind in {shard:?}"));
+        let mut told = self
+            .behind
+            .iter()
+            .map(|(shard, node)| format!("{node}'s replica of {shard:?} is behind"));
         told.join("; ")
     }
 }
@@ -364,12 +377,15 @@ mod tests {
             (PromisesAreKept::default(), node(1, None), node(1, None));
         bound.finds([Record::Promised(Shard(0), Epoch(2))]);
         let error = check.observe(&step(1, &unbound, &promises));
-        assert_eq!(error, Err("n1 is bound to Epoch(2) of shard 1, and obeys an older one".into()));
+        assert_eq!(
+            error,
+            Err("n1 promised Epoch(2) of shard 1, but accepted an older epoch".into())
+        );
         assert_eq!(check.observe(&step(1, &bound, &promises)), Ok(()));
         let restarts =
             |node: &Server| check.clone().observe(&Step { incarnation: 1, ..step(1, node, &[]) });
         assert_eq!(restarts(&bound), Ok(()));
-        let error = "n1 obeyed Epoch(2) and had version 1.0 of shard 1, and has less after a crash";
+        let error = "n1 had promised Epoch(2) and had version 1.0 of shard 1, but lost some of that in a crash";
         assert_eq!(restarts(&unbound), Err(error.into()));
     }
 }

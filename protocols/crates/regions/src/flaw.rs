@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "regions/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A write is acknowledged when its home region has it, and no other one.
+    /// A write is acknowledged when only the leaseholder's region has it.
     #[breaks(survives, linearizable)]
     #[flaw(trigger = "Update", scenario = "regions/region_lost")]
     AcknowledgesEarly,
@@ -15,47 +15,50 @@ pub enum Flaw {
     #[breaks(reply)]
     #[flaw(trigger = "Update", scenario = "regions/dies", no_swarm)]
     NeedsEveryRegion,
-    /// A client writes at the home, and does not find its write in the nearby copy.
+    /// A client writes through the leaseholder, and then does not see its write on a nearby
+    /// replica.
     #[breaks(reads_its_writes)]
     #[flaw(trigger = "read_nearby", scenario = "regions/swarm")]
     ForgetsSessions,
-    /// The age of a copy is the difference between the wall clocks of two regions.
+    /// A replica's staleness is computed by comparing the wall clocks of two regions.
     #[breaks(within_bound, reads_its_writes, reply)]
     #[flaw(trigger = "read_nearby", scenario = "regions/swarm")]
     TrustsWallClocks,
-    /// A home that is cut off serves reads, while another one accepts writes.
+    /// A partitioned leaseholder keeps serving reads while its successor accepts writes.
     #[breaks(lease_is_exclusive, linearizable, within_bound, reads_its_writes)]
     #[flaw(trigger = "moved", scenario = "regions/cut_off")]
     ReadsWithoutLease,
-    /// A new home serves reads before it has taken in all writes of the old one.
+    /// A new leaseholder serves reads before it has applied all of its predecessor's writes.
     #[breaks(linearizable, atomic, within_bound, reads_its_writes)]
     #[flaw(trigger = "moved", scenario = "regions/swarm")]
     ReadsAtOnce,
-    /// The home moves and the epoch stays, so replicas obey the old home and the new one.
+    /// The epoch stays the same when the lease moves, so replicas obey both the old and the new
+    /// leaseholder.
     #[breaks(one_home, committed_is_final)]
     #[flaw(trigger = "moved", scenario = "regions/swarm")]
     KeepsTheEpoch,
-    /// A replica accepts the writes of an older epoch.
+    /// A replica accepts writes from an older epoch.
     #[breaks(committed_is_final, lease_is_exclusive, replicated, linearizable)]
     #[flaw(trigger = "moved", scenario = "regions/swarm")]
     ObeysOldHomes,
-    /// Where the regions differ, the longest log wins and not the latest.
+    /// When the logs of regions differ, the longest log wins instead of the most recent.
     #[breaks(committed_is_final, linearizable)]
     #[flaw(trigger = "Promise", scenario = "regions/both_write")]
     LongestLogWins,
-    /// A transaction is committed in one region when the region of its coordinator is lost.
+    /// One region commits a transaction on its own when the coordinator's region is lost.
     #[breaks(atomic)]
     #[flaw(trigger = "AskOutcome", scenario = "regions/swarm")]
     CommitsAlone,
-    /// A transaction is aborted in one region when the region of its coordinator is lost.
+    /// One region aborts a transaction on its own when the coordinator's region is lost.
     #[breaks(atomic)]
     #[flaw(trigger = "AskOutcome", scenario = "regions/swarm")]
     AbortsAlone,
-    /// A client reads one row of a transaction before it was written, and the other one after.
+    /// Reads ignore locks, so a client sees one row before a transaction and the other row after
+    /// it.
     #[breaks(linearizable)]
     #[flaw(trigger = "Prepared", scenario = "regions/swarm")]
     ReadsLockedRows,
-    /// A duplicate of a message writes a row again, over later values.
+    /// A duplicated message writes a row again, overwriting later values.
     #[breaks(linearizable)]
     #[flaw(trigger = "Prepare", scenario = "regions/duplicates")]
     RepeatsTransactions,
@@ -63,11 +66,12 @@ pub enum Flaw {
     #[breaks(stays_in_region)]
     #[flaw(trigger = "Update", scenario = "regions/pinned")]
     CopiesEverywhere,
-    /// A home goes on writing rows that leave its shard, and the new shard lacks those writes.
+    /// A leaseholder keeps writing rows that are being split off, so the new shard lacks those
+    /// writes.
     #[breaks(one_shard, linearizable, reads_its_writes, within_bound)]
     #[flaw(trigger = "divided", scenario = "regions/split")]
     WritesWhatLeaves,
-    /// A home goes on serving rows that have left its shard.
+    /// A leaseholder keeps serving rows that have been split off into another shard.
     #[breaks(one_shard, linearizable, atomic, one_home, reads_its_writes, within_bound)]
     #[flaw(trigger = "divided", scenario = "regions/split")]
     ServesBothHalves,
@@ -75,19 +79,21 @@ pub enum Flaw {
     #[breaks(linearizable, reads_its_writes)]
     #[flaw(trigger = "divided", scenario = "regions/split_retried", no_swarm)]
     ForgetsRetries,
-    /// A row that a transaction has locked leaves its shard, and the transaction does not write it.
+    /// A row loses its lock when it is split off, so the transaction that locked it does not write
+    /// it.
     #[breaks(linearizable)]
     #[flaw(trigger = "divided", scenario = "regions/split_locked")]
     ForgetsLocks,
-    /// A new shard counts its versions from one, although clients have seen later ones.
+    /// A new shard restarts its versions from one, although clients have seen later ones.
     #[breaks(reads_its_writes, within_bound, atomic, linearizable)]
     #[flaw(trigger = "divided", scenario = "regions/split")]
     RestartsEpochs,
-    /// Nodes are dealt to regions in turn: pinned rows leave theirs, and two nodes of one count as two.
+    /// Nodes are assigned to regions round-robin, ignoring their real regions, so pinned rows leave
+    /// their region and one region counts as two.
     #[breaks(stays_in_region, survives)]
     #[flaw(trigger = "Update", scenario = "regions/place_by_place", no_swarm)]
     IgnoresRegions,
-    /// The lease of a home begins when it hears an answer, and not when it asked for it.
+    /// A lease is timed from when it was granted, not from when it was requested.
     #[breaks(lease_is_exclusive, linearizable)]
     #[flaw(trigger = "moved", scenario = "regions/swarm")]
     LeaseFromAnswer,

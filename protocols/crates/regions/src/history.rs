@@ -120,7 +120,8 @@ impl Judge<Request, Reply> for WithinBound {
                 && found < version
             {
                 return Judgement::Violated(format!(
-                    "{} read version {found:?} of {key:?}, although {version:?} was acknowledged {} before",
+                    "{} read version {found:?} of {key:?}, although {version:?} had been \
+                     acknowledged {} earlier",
                     operation.id,
                     invoked.since(ended)
                 ));
@@ -155,7 +156,8 @@ impl Judge<Request, Reply> for ReadsItsWrites {
                     continue;
                 }
                 return Judgement::Violated(format!(
-                    "{id} read version {found:?} of {:?}, although its client knew {last:?}",
+                    "{id} read version {found:?} of {:?}, although its client had already \
+                     seen {last:?}",
                     ask.key()
                 ));
             }

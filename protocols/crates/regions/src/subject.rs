@@ -31,7 +31,7 @@ impl Subject for Regions {
 
     const NAME: &'static str = "regions";
     const PROMISE: &'static str =
-        "a database over several regions: acknowledged writes survive the loss of one";
+        "a multi-region database in which acknowledged writes survive the loss of one region";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["home", "replica"];
@@ -82,7 +82,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
             Some((one, other)) => {
                 let (one, other) = (parse_key(one)?, parse_key(other)?);
                 if one == other {
-                    return Err("a transaction writes two different rows".into());
+                    return Err("the two rows of a transaction must be different".into());
                 }
                 Ok(Ask::PutBoth(one.min(other), one.max(other), parse_value(value)?))
             }
@@ -128,16 +128,22 @@ fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Rea
 }
 
 const POINTS: &[Point] = &[
-    point("read_nearby", "a node read its own copy of a row"),
-    point("too_old", "a read was refused, because the copy was too old and no home was known"),
-    point("moved", "a shard had a new home"),
-    point("handed_over", "a home gave its shard up, because a client moved it or it was busy"),
-    point("divided", "a part of the rows of a shard became a shard of its own"),
+    point("read_nearby", "a node served a read from its local replica"),
+    point(
+        "too_old",
+        "a read was refused because the replica was too stale and no leaseholder was known",
+    ),
+    point("moved", "a shard got a new leaseholder"),
+    point(
+        "handed_over",
+        "a leaseholder handed over a shard, because a client moved it or the node was overloaded",
+    ),
+    point("divided", "a shard was split"),
 ];
 
 const QUANTITIES: &[Quantity<Regions>] = &[Quantity {
     name: "busiest_node",
-    about: "the share of the requests to homes that the busiest node serves",
+    about: "the busiest node's share of all requests served by leaseholders",
     gauge: Gauge::Share(busiest_node),
 }];
 
@@ -157,17 +163,19 @@ const PROPERTIES: &[Property<Regions>] = &[
     Property::invariant::<StaysInRegion>(),
     Property::of_the_history(
         "linearizable",
-        "every operation at a home takes effect at one instant between its request and its reply",
+        "every operation at a leaseholder appears to take effect at a single instant \
+         between its request and its reply",
         || Box::new(Linearizable),
     ),
     Property::of_the_history(
         "within_bound",
-        "a read of a copy shows every write that was acknowledged before its bound",
+        "a bounded-staleness read sees every write that was acknowledged longer ago than \
+         its bound",
         || Box::new(WithinBound),
     ),
     Property::of_the_history(
         "reads_its_writes",
-        "a client reads nothing older than it has written or read before",
+        "a client never reads a value older than one it has already written or read",
         || Box::new(ReadsItsWrites),
     ),
     Property::goal::<Replicated>(),

@@ -13,7 +13,7 @@ fn registry<'a>(step: &Step<'a, Discovery>) -> Option<&'a Registry> {
     }
 }
 
-/// `leased`: no client is told of a service that has been silent for longer than its lease.
+/// `leased`: no reply lists a service that has been silent for longer than its lease.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Leased {
     /// When each service was heard last: by the registry's clock, and in simulated time.
@@ -37,29 +37,31 @@ impl Invariant<Discovery> for Leased {
             });
             if let Some((service, (_, heard))) = silent {
                 let silence = step.time.since(*heard);
-                return Err(format!("{id} was told of {service}, silent for {silence}"));
+                return Err(format!(
+                    "the reply to {id} listed {service}, which had been silent for {silence}"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `up_to_date`: no client waits for a change that has already come.
+/// `up_to_date`: no client keeps waiting for a change that has already happened.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UpToDate;
 
 impl Invariant<Discovery> for UpToDate {
     fn observe(&mut self, step: &Step<'_, Discovery>) -> Result<(), String> {
         match registry(step).and_then(Registry::left_behind) {
-            Some(client) => {
-                Err(format!("{client} waits for a change, and was not told of the last"))
-            }
+            Some(client) => Err(format!(
+                "{client} is waiting for a change, but was not notified of the last one"
+            )),
             None => Ok(()),
         }
     }
 }
 
-/// `remembers`: a change that a client was told of survives a crash of the registry.
+/// `remembers`: a change that was reported to a client survives a crash of the registry.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Remembers {
     /// The list of which a client was told last, until the registry writes a change.
@@ -77,14 +79,14 @@ impl Invariant<Discovery> for Remembers {
         }
         match registry(step).map(Registry::list).zip(self.told.as_ref()) {
             Some((list, told)) if list != told => {
-                Err(format!("{REGISTRY} lists {list:?}, and a client was told of {told:?}"))
+                Err(format!("{REGISTRY} lists {list:?}, but had returned {told:?} to a client"))
             }
             _ => Ok(()),
         }
     }
 }
 
-/// `discovered`: in the end the list names the services that are up, and no others.
+/// `discovered`: eventually the list contains exactly the services that are up.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Discovered {
     up: BTreeSet<NodeId>,
@@ -119,6 +121,6 @@ impl Goal<Discovery> for Discovered {
     }
 
     fn waiting_for(&self) -> String {
-        format!("{REGISTRY} lists {:?}, and the services that are up are {:?}", self.list, self.up)
+        format!("{REGISTRY} lists {:?}, but the services that are up are {:?}", self.list, self.up)
     }
 }

@@ -8,15 +8,15 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "registry/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A service stays in the list when its lease is over, so that clients call a dead one.
+    /// A service stays listed after its lease expires, so clients call a dead service.
     #[breaks(leased, discovered)]
     #[flaw(trigger = "registered", scenario = "registry/service_dies")]
     KeepsTheSilent,
-    /// A client that watches waits for the next change, and misses one that came before it asked again.
+    /// A watch always waits for the next change, so the client misses changes between two watches.
     #[breaks(up_to_date)]
     #[flaw(trigger = "registered", scenario = "registry/service_dies")]
     WaitsForTheNext,
-    /// A client is told of a change that is not on disk, and the registry forgets it in a crash.
+    /// A client is notified of a change before it is on disk, and the registry loses it in a crash.
     #[breaks(remembers)]
     #[flaw(trigger = "registered", scenario = "registry/registry_restarts")]
     TellsUnwritten,

@@ -17,7 +17,8 @@ impl Subject for ServiceDiscovery {
     type Client = OneReply<Discovery>;
 
     const NAME: &'static str = "registry";
-    const PROMISE: &'static str = "service discovery: a service is listed while it renews its lease, and clients hear of changes";
+    const PROMISE: &'static str = "service discovery: a service is listed while it renews its lease, and clients are \
+     notified of changes";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["registry", "service"];
@@ -43,7 +44,7 @@ const OPERATIONS: OperationsOf<ServiceDiscovery> = Operations {
 const POINTS: &[Point] = &[
     point("registered", "a service was added to the list"),
     point("lease_over", "a service was silent for too long, and was removed"),
-    point("told_of_a_change", "a client that watched was told of a change"),
+    point("told_of_a_change", "a watching client was notified of a change"),
 ];
 
 const PROPERTIES: &[Property<ServiceDiscovery>] = &[

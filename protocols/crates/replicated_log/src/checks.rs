@@ -13,7 +13,7 @@ const fn broker<'a>(step: &Step<'a, ReplicatedLog>) -> Option<&'a Broker> {
     }
 }
 
-/// `one_leader_per_epoch`: no two brokers lead in the same epoch.
+/// `one_leader_per_epoch`: no two brokers are leader in the same epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLeaderPerEpoch {
     leaders: BTreeMap<Epoch, NodeId>,
@@ -27,7 +27,7 @@ impl Invariant<ReplicatedLog> for OneLeaderPerEpoch {
         if first == step.node {
             return Ok(());
         }
-        Err(format!("{first} and {} both lead in {epoch:?}", step.node))
+        Err(format!("{first} and {} are both leader in {epoch:?}", step.node))
     }
 }
 
@@ -75,8 +75,8 @@ impl Told {
             if log.digest(told.end) != Some(told.digest) {
                 let (node, offset, id, before) = (step.node, told.end - 1, told.id, told.epoch);
                 return Err(format!(
-                    "{node} leads in {epoch:?} without the records up to offset {offset}, of which \
-                     {id} was told in {before:?}"
+                    "{node} is leader in {epoch:?} without the records up to offset \
+                     {offset}, which were confirmed to {id} in {before:?}"
                 ));
             }
             self.records.remove(&earlier);
@@ -153,7 +153,7 @@ impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
     }
 }
 
-/// `no_gaps`: offsets count the records of a log without gaps.
+/// `no_gaps`: the offsets in a log are consecutive.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct NoGaps;
 
@@ -165,14 +165,14 @@ impl Invariant<ReplicatedLog> for NoGaps {
         match last.and_then(|last| log.get(last)).map(|record| record.offset) {
             Some(offset) if Some(offset) != last => {
                 let (node, records) = (step.node, log.end().offset);
-                Err(format!("{node} has {records} records, and the last one has offset {offset}"))
+                Err(format!("{node} has {records} records, but the last one has offset {offset}"))
             }
             _ => Ok(()),
         }
     }
 }
 
-/// `appended_once`: no request has two committed records.
+/// `appended_once`: no request results in two committed records.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AppendedOnce {
     offsets: BTreeMap<RequestId, u64>,
@@ -266,7 +266,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &leader(1, 1, &[]), &[])), Ok(()));
         assert_eq!(check.observe(&step(2, &leader(2, 2, &[]), &[])), Ok(()));
         let error = check.observe(&step(3, &leader(3, 2, &[]), &[])).expect_err("two");
-        assert_eq!(error, "n2 and n3 both lead in epoch 2");
+        assert_eq!(error, "n2 and n3 are both leader in epoch 2");
     }
 
     #[test]
@@ -278,8 +278,7 @@ mod tests {
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "it has the first record");
         assert_eq!(check.observe(&step(1, &first, &tells(1))), Ok(()));
         let error = check.observe(&step(2, &next, &[])).expect_err("it lacks the second one");
-        let says = "n2 leads in epoch 2 without the records up to offset 1, of which c1#1 was told \
-                    in epoch 1";
+        let says = "n2 is leader in epoch 2 without the records up to offset 1, which were confirmed to c1#1 in epoch 1";
         assert_eq!(error, says);
         let reads =
             [Effect::Reply { request: request(1), reply: Reply::Record { value: 2, offset: 1 } }];
@@ -310,7 +309,7 @@ mod tests {
         assert_eq!(NoGaps.observe(&step(1, &node, &[])), Ok(()));
         node.finds([Stored::Appended(record(5, 1))]);
         let error = NoGaps.observe(&step(1, &node, &[])).expect_err("a gap");
-        assert_eq!(error, "n1 has 3 records, and the last one has offset 5");
+        assert_eq!(error, "n1 has 3 records, but the last one has offset 5");
     }
 
     #[test]

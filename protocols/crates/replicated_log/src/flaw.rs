@@ -7,11 +7,13 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "replicated_log/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A new follower removes committed records above its high watermark, and then leads (KIP-101).
+    /// A new follower truncates its log to its high watermark, loses committed records, and then
+    /// becomes leader (KIP-101).
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "LeaderAndIsr", scenario = "replicated_log/lost_message")]
     TruncatesToHighWatermark,
-    /// A follower keeps records of an epoch that the leader never had: the logs diverge (KIP-279).
+    /// A follower keeps records from an epoch that the leader never had, so the logs diverge
+    /// (KIP-279).
     ///
     /// A leader compares its log with that of a follower by offsets alone.
     #[breaks(
@@ -23,39 +25,43 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "unknown_epoch", scenario = "replicated_log/fast_failover")]
     ComparesOffsetsAlone,
-    /// A leader counts records of a follower that are not its own, and are removed next (KAFKA-13141).
+    /// A leader counts a follower's divergent records, which are about to be truncated, as
+    /// replicated (KAFKA-13141).
     #[breaks(acknowledged_is_kept, read_is_kept, reply_fits, same_below_high_watermark, same_log)]
     #[flaw(trigger = "truncated", scenario = "replicated_log/hunted_leaders")]
     CountsDiverged,
-    /// A follower counts as in sync at the high watermark of a new leader, which lags behind (KAFKA-7128).
+    /// A follower counts as in sync once it reaches a new leader's high watermark, which may be
+    /// stale (KAFKA-7128).
     ///
     /// A follower joins the in-sync replicas when it has the records up to the leader's high watermark.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "follower_joined", scenario = "replicated_log/lagging_high_watermark")]
     JoinsAtHighWatermark,
-    /// A record is committed without a follower that the controller has just made eligible.
+    /// A record is committed without a follower that the controller has just added to the in-sync
+    /// replicas.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "follower_joined", scenario = "replicated_log/hunted_leaders")]
     IgnoresJoining,
-    /// A leader commits without a slow follower before the controller has made it ineligible.
+    /// A leader commits without a slow follower before the controller has removed it from the
+    /// in-sync replicas.
     ///
     /// A record is committed without a follower that the controller still counts as in sync (KIP-497).
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "AlterIsr", scenario = "replicated_log/isolated_leader")]
     RemovesUnregistered,
-    /// The high watermark rises before all in-sync replicas have the record.
+    /// The high watermark advances before all in-sync replicas have the record.
     ///
     /// A record is committed when one follower has it.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "Fetch", scenario = "replicated_log/last_one_left")]
     OneFollowerSuffices,
-    /// An in-sync replica lacks acknowledged records after a crash, and leads (KIP-966).
+    /// An in-sync replica loses acknowledged records in a crash, and then becomes leader (KIP-966).
     ///
     /// A follower acknowledges records that are not on its disk yet.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "Fetched", scenario = "replicated_log/power_cut")]
     FetchesUnflushed,
-    /// After a crash the controller gives an epoch to a second leader.
+    /// After a crash, the controller assigns the same epoch to a second leader.
     ///
     /// The controller announces a leader before it has stored the epoch.
     #[breaks(
@@ -71,27 +77,29 @@ pub enum Flaw {
     #[breaks(read_is_kept)]
     #[flaw(trigger = "took_over", scenario = "replicated_log/last_one_left")]
     ReadsUncommitted,
-    /// A retried request appends a second record: a producer without idempotence (KIP-98).
+    /// A retried request appends a second record, as with a non-idempotent producer (KIP-98).
     #[breaks(appended_once)]
     #[flaw(trigger = "asked_again", scenario = "replicated_log/hunted_leaders")]
     AppendsAgain,
-    /// A follower appends records again that arrive twice, so that offsets no longer match.
+    /// A follower appends duplicated records a second time, so its offsets no longer match the
+    /// leader's.
     ///
     /// A follower appends records that are not the next ones.
     #[breaks(no_gaps)]
     #[flaw(trigger = "late_answer", scenario = "replicated_log/lossy")]
     AppendsLateRecords,
-    /// A follower that fetches nothing stays in sync, and no record is committed without it.
+    /// A follower that stops fetching stays in the in-sync replicas, so no record can be committed.
     ///
     /// A follower that does not catch up stays among the in-sync replicas.
     #[breaks(reply, all_in_sync)]
     #[flaw(trigger = "Fetch", scenario = "replicated_log/deaf_follower", no_swarm)]
     WaitsForTheSlow,
-    /// A consumer gets the value of the record before: offsets are counted from one.
+    /// Offsets are counted from one, so a consumer gets the value of the previous record.
     #[breaks(reply_fits)]
     #[flaw(trigger = "Fetch", scenario = "replicated_log/lossy")]
     ReadsTheOneBefore,
-    /// A leader remembers the offsets of records that it has removed, and tells them to producers that retry.
+    /// A leader remembers the offsets of truncated records, and returns them to producers that
+    /// retry.
     #[breaks(reply_fits, acknowledged_is_kept)]
     #[flaw(trigger = "truncated", scenario = "replicated_log/hunted_leaders")]
     RemembersTheRemoved,

@@ -45,7 +45,7 @@ fn draw(operation: usize, _: Scope, id: RequestId, _: &mut Draw) -> Request {
 }
 
 fn parse(text: &str, _: NodeByName<'_>) -> Result<Request, String> {
-    let number = |text: &str| text.parse().map_err(|_| format!("`{text}` is no whole number"));
+    let number = |text: &str| text.parse().map_err(|_| format!("`{text}` is not a whole number"));
     match *text.split_whitespace().collect::<Vec<_>>().as_slice() {
         ["produce", value] => Ok(Request::Produce(number(value)?)),
         ["consume"] => Ok(Request::Consume(None)),

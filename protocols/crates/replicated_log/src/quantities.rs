@@ -8,7 +8,8 @@ use super::{Broker, PartitionLog, ReplicatedLog};
 
 pub(super) const QUANTITIES: &[Quantity<PartitionLog>] = &[Quantity {
     name: "lost",
-    about: "the share of the acknowledged records that the last leader does not have at the end",
+    about: "the share of acknowledged records that are missing from the last leader's log at the \
+     end of the run",
     gauge: Gauge::Share(lost),
 }];
 

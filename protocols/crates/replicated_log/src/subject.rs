@@ -44,16 +44,16 @@ impl Subject for PartitionLog {
 
 const POINTS: &[Point] = &[
     point("took_over", "a follower became the leader"),
-    point("leader_deposed", "a leader learned that its epoch is over"),
-    point("follower_left", "a follower that lagged behind left the in-sync replicas"),
+    point("leader_deposed", "a leader learned that its epoch had ended"),
+    point("follower_left", "a lagging follower left the in-sync replicas"),
     point("follower_joined", "a follower that had caught up joined the in-sync replicas"),
     point("truncated", "a follower removed records that the leader does not have"),
-    point("unknown_epoch", "a follower had records of an epoch of which the leader has none"),
-    point("old_fetch", "a fetch of an earlier epoch arrived"),
-    point("late_answer", "an answer to an earlier fetch arrived"),
-    point("no_in_sync_replica", "the leader is down, and no other in-sync replica is up"),
-    point("too_few_in_sync", "a request was refused for lack of in-sync replicas"),
-    point("asked_again", "a client retried a request whose record is in the log"),
+    point("unknown_epoch", "a follower had records from an epoch for which the leader has none"),
+    point("old_fetch", "a fetch from an earlier epoch arrived"),
+    point("late_answer", "a response to an earlier fetch arrived"),
+    point("no_in_sync_replica", "the leader was down, and no other in-sync replica was up"),
+    point("too_few_in_sync", "a request was refused because there were too few in-sync replicas"),
+    point("asked_again", "a client retried a request whose record was already in the log"),
 ];
 
 const PROPERTIES: &[Property<PartitionLog>] = &[
@@ -63,11 +63,11 @@ const PROPERTIES: &[Property<PartitionLog>] = &[
     Property::invariant::<SameBelowHighWatermark>(),
     Property::invariant::<NoGaps>(),
     Property::invariant::<AppendedOnce>(),
-    Property::always::<ReplyFits<Request>>(
-        "reply_fits",
-        "each reply is what the log of the leader has",
+    Property::always::<ReplyFits<Request>>("reply_fits", "each reply matches the leader's log"),
+    Property::eventually::<StableLeader<Epoch>>(
+        "stable_leader",
+        "there is exactly one leader, and it does not change",
     ),
-    Property::eventually::<StableLeader<Epoch>>("stable_leader", "one leader, which stays"),
     Property::eventually::<SameLog<Epoch>>(
         "same_log",
         "all brokers that are up have the same log and the same high watermark",

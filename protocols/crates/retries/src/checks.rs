@@ -16,7 +16,7 @@ fn config(step: &Step<'_, Retries>) -> Option<Config> {
     }
 }
 
-/// `backs_off`: the pause before a further call is as long as configured, and doubles each time.
+/// `backs_off`: the pause before a retry is as long as configured, and doubles each time.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BacksOff {
     calls: Calls,
@@ -38,7 +38,9 @@ impl Invariant<Retries> for BacksOff {
             // The caller measures it by its own clock, which may run a little fast.
             if waited < Duration::from_nanos(least.as_nanos() / 100 * 99) {
                 let node = step.node;
-                return Err(format!("{node} called again after {waited}, not after {least}"));
+                return Err(format!(
+                    "{node} retried after {waited}, but should have waited at least {least}"
+                ));
             }
         }
         for (id, _) in step.replies() {
@@ -48,7 +50,7 @@ impl Invariant<Retries> for BacksOff {
     }
 }
 
-/// `tries_enough`: a caller gives up after as many calls as configured, neither sooner nor later.
+/// `tries_enough`: a caller gives up after exactly the configured number of attempts.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TriesEnough {
     calls: Calls,
@@ -69,7 +71,7 @@ impl Invariant<Retries> for TriesEnough {
         for (id, reply) in step.replies() {
             let made = self.calls.remove(&(step.node, id)).map_or(0, |(number, _)| number);
             if *reply == Outcome::GaveUp && made < attempts {
-                return Err(format!("{} gave up {id} after {made} calls", step.node));
+                return Err(format!("{} gave up on {id} after {made} calls", step.node));
             }
         }
         Ok(())
@@ -106,7 +108,7 @@ mod tests {
         assert_eq!(at(0, &mut check, calls(1)), Ok(()));
         assert_eq!(at(1_200, &mut check, calls(2)), Ok(()));
         let error = at(2_400, &mut check, calls(3)).expect_err("the pause did not double");
-        assert_eq!(error, "n1 called again after 1200ms, not after 2200ms");
+        assert_eq!(error, "n1 retried after 1200ms, but should have waited at least 2200ms");
     }
 
     #[test]
@@ -117,6 +119,6 @@ mod tests {
         let gives_up = || Effect::Reply { request: request(1), reply: Outcome::GaveUp };
         assert_eq!(at(2, &mut check, gives_up()), Ok(()));
         assert_eq!(at(3, &mut check, calls(2)), Ok(()));
-        assert_eq!(at(4, &mut check, gives_up()), Err("n1 gave up c1#1 after 2 calls".into()));
+        assert_eq!(at(4, &mut check, gives_up()), Err("n1 gave up on c1#1 after 2 calls".into()));
     }
 }

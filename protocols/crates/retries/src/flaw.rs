@@ -8,15 +8,16 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "retries/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The pause before each further call is as long as the first one.
+    /// The pause between retries never grows.
     #[breaks(backs_off)]
     #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
     NeverDoubles,
-    /// The number of attempts counts retries, so that a caller makes one call more.
+    /// The first call is not counted as an attempt, so a caller makes one call too many.
     #[breaks(tries_enough)]
     #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
     CountsRetries,
-    /// The pause counts from the call and not from its timeout, so a slow service gets no rest.
+    /// The pause is timed from the call instead of from its timeout, so a slow service gets no time
+    /// to recover.
     #[breaks(backs_off)]
     #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
     PausesFromTheCall,

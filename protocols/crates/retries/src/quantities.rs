@@ -17,7 +17,7 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
     },
     Quantity {
         name: "attempts",
-        about: "the calls for a request",
+        about: "the number of calls made for a request",
         gauge: Gauge::Lengths(|run| {
             let attempts = all(run).flat_map(|it| &it.attempts);
             attempts.map(|attempts| Duration::from_secs(u64::from(*attempts))).collect()
@@ -25,7 +25,7 @@ pub(super) const QUANTITIES: &[Quantity<RetriedCalls>] = &[
     },
     Quantity {
         name: "peak",
-        about: "the retries that the service gets in its busiest tenth of a second",
+        about: "the number of retries that the service receives in its busiest 100 ms",
         gauge: Gauge::Lengths(|run| {
             let times = all(run).flat_map(|it| it.retries.iter().map(|(time, _)| *time)).collect();
             vec![Duration::from_secs(busiest(times, Duration::from_millis(100)))]

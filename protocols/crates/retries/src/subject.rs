@@ -17,8 +17,8 @@ impl Subject for RetriedCalls {
     type Client = OneReply<Retries>;
 
     const NAME: &'static str = "retries";
-    const PROMISE: &'static str =
-        "exponential back-off with jitter: callers of a service that was down return one by one";
+    const PROMISE: &'static str = "exponential back-off with jitter: callers spread out their retries to a service \
+         that was down";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["service", "caller"];
@@ -40,7 +40,7 @@ const OPERATIONS: OperationsOf<RetriedCalls> = Operations {
 
 const POINTS: &[Point] = &[
     point("retried", "a caller called the service again after a pause"),
-    point("gave_up", "a caller made its last attempt, and got no answer"),
+    point("gave_up", "a caller's last attempt got no reply"),
 ];
 
 const PROPERTIES: &[Property<RetriedCalls>] =

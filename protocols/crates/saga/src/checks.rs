@@ -80,7 +80,8 @@ impl Seats {
     }
 }
 
-/// `all_or_nothing`: once a trip has ended, every service has a seat for it, or no service has one.
+/// `all_or_nothing`: once a trip's saga has ended, either every service holds a seat for it or none
+/// does.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AllOrNothing {
     seats: Seats,
@@ -92,8 +93,10 @@ impl AllOrNothing {
     fn check(&self, id: RequestId) -> Result<(), String> {
         let Some(&is_booked) = self.ended.get(&id) else { return Ok(()) };
         match self.seats.has(id).into_iter().find(|(_, has)| *has != is_booked) {
-            Some((node, false)) => Err(format!("{id} is booked, and {node} has no seat for it")),
-            Some((node, true)) => Err(format!("{id} is undone, and {node} has a seat for it")),
+            Some((node, false)) => Err(format!("{id} is booked, but {node} has no seat for it")),
+            Some((node, true)) => {
+                Err(format!("{id} was compensated, but {node} still holds a seat for it"))
+            }
             None => Ok(()),
         }
     }
@@ -124,7 +127,10 @@ impl<P: Sagas> Invariant<P> for DoneOnce {
             if let Some(Record::Done { id, .. }) = P::record(record)
                 && self.seats.of(step.node).contains(&id)
             {
-                return Err(format!("{} had a seat for {id}, and took another", step.node));
+                return Err(format!(
+                    "{} already held a seat for {id}, and took another",
+                    step.node
+                ));
             }
         }
         self.seats.see(step);
@@ -132,7 +138,7 @@ impl<P: Sagas> Invariant<P> for DoneOnce {
     }
 }
 
-/// `last_first`: steps are undone in reverse order.
+/// `last_first`: steps are compensated in reverse order.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LastFirst {
     seats: Seats,
@@ -145,7 +151,7 @@ impl<P: Sagas> Invariant<P> for LastFirst {
             let later = self.seats.has(id).into_iter().rev();
             let mut later = later.take_while(|(service, _)| *service != step.node);
             if let Some((last, _)) = later.find(|(_, has)| *has) {
-                return Err(format!("{} gave up its seat for {id} before {last} did", step.node));
+                return Err(format!("{} released its seat for {id} before {last} did", step.node));
             }
         }
         self.seats.see(step);
@@ -153,7 +159,8 @@ impl<P: Sagas> Invariant<P> for LastFirst {
     }
 }
 
-/// `isolated`: no client is told that a day is full because of a trip that is undone later; sagas do not promise this.
+/// `isolated`: no booking is refused as sold out because of a trip that is later compensated (sagas
+/// do not guarantee this).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Isolated {
     days: BTreeMap<RequestId, Key>,
@@ -221,7 +228,7 @@ impl Goal<Saga> for Settled {
 
     fn waiting_for(&self) -> String {
         match self.partial.first() {
-            Some(id) => format!("{id} has a seat at some services, but not at all"),
+            Some(id) => format!("{id} has a seat at only some of the services"),
             None => "every trip has a seat at all services or at none".into(),
         }
     }
@@ -282,9 +289,9 @@ mod tests {
         assert_eq!(judged(&[(1, DONE), (2, DONE), (0, booked)]), Ok(()));
         assert_eq!(judged(&[(1, DONE), (1, UNDONE), (0, sold_out)]), Ok(()));
         let error = judged(&[(1, DONE), (0, booked)]).expect_err("n2 has none");
-        assert_eq!(error, "c1#1 is booked, and n2 has no seat for it");
+        assert_eq!(error, "c1#1 is booked, but n2 has no seat for it");
         let error = judged(&[(0, sold_out), (1, DONE)]).expect_err("the step came after the end");
-        assert_eq!(error, "c1#1 is undone, and n1 has a seat for it");
+        assert_eq!(error, "c1#1 was compensated, but n1 still holds a seat for it");
     }
 
     #[test]
@@ -310,7 +317,7 @@ mod tests {
         let judged = judged::<LastFirst>;
         assert_eq!(judged(&[(1, DONE), (2, DONE), (2, UNDONE), (1, UNDONE)]), Ok(()));
         let error = judged(&[(1, DONE), (2, DONE), (1, UNDONE)]).expect_err("n2 has its seat");
-        assert_eq!(error, "n1 gave up its seat for c1#1 before n2 did");
+        assert_eq!(error, "n1 released its seat for c1#1 before n2 did");
     }
 
     #[test]

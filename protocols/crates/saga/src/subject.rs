@@ -24,7 +24,7 @@ impl Subject for Trips {
 
     const NAME: &'static str = "saga";
     const PROMISE: &'static str =
-        "in the end a trip is booked at all services or at none, without locks";
+        "a trip is eventually booked at all services or at none, without locks";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = ROLES;
@@ -33,7 +33,7 @@ impl Subject for Trips {
         draw: |_, scope, _, draw| trip(scope, draw),
         parse: |text, _| match text.split_once(' ') {
             Some(("book", day)) => parse_key(day.trim()).map(Trip),
-            _ => Err("write `book x`, or another day, `y` or `k7`".into()),
+            _ => Err("write `book x`, or name another day, such as `y` or `k7`".into()),
         },
         parse_told: parse_outcome,
         ..Operations::NONE
@@ -80,8 +80,14 @@ impl Subject for KindsOfTrips {
 
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[
-    point("book", "none compares the outcome that a client is told with that of the trip"),
-    point("book as", "none compares the outcome that a client is told with that of the trip"),
+    point(
+        "book",
+        "no property compares the outcome returned to a client with the trip's actual outcome",
+    ),
+    point(
+        "book as",
+        "no property compares the outcome returned to a client with the trip's actual outcome",
+    ),
 ];
 
 const ROLES: &[&str] = &["coordinator", "service"];
@@ -127,7 +133,9 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
                 match parse_node(step, node)? {
                     COORDINATOR => return Err(format!("`{step}` is the coordinator")),
                     service if services.contains(&service) => {
-                        return Err(format!("`{step}` performs one step of a saga"));
+                        return Err(format!(
+                            "`{step}` is listed twice: a service performs only one step of a saga"
+                        ));
                     }
                     service => services.push(service),
                 }
@@ -143,17 +151,20 @@ fn parse_outcome(text: &str) -> Result<Outcome, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("went_back", "a service had no seat or did not answer, and the trip was undone"),
+    point("went_back", "a service had no seat or did not reply, and the trip was compensated"),
+    point("gave_up", "a service did not reply in time, although it may have performed its step"),
+    point("undo_unanswered", "a service did not confirm in time that it had compensated its step"),
     point(
-        "gave_up",
-        "a service did not answer for too long, though it may have performed its step",
+        "undone_unseen",
+        "a service was asked to compensate a trip whose request had not arrived",
     ),
-    point("undo_unanswered", "a service did not confirm in time that it has undone its step"),
-    point("undone_unseen", "a service was told to undo a trip whose request had not arrived"),
-    point("came_too_late", "a request arrived at a service that had already undone the trip"),
-    point("done_before", "a service received a repeated request for a step that it had performed"),
+    point("came_too_late", "a request arrived at a service that had already compensated the trip"),
+    point(
+        "done_before",
+        "a service received a repeated request for a step that it had already performed",
+    ),
     point("began_again", "the coordinator restarted, and resumed a trip"),
-    point("service_back", "a service restarted with seats that were taken before"),
+    point("service_back", "a service restarted with some seats already taken"),
 ];
 
 const fn properties<S, G>() -> [Property<S>; 5]
@@ -168,7 +179,7 @@ where
         Property::invariant::<Isolated>(),
         Property::eventually::<G>(
             "settled",
-            "at some moment every trip has a seat at all services or at none",
+            "at some point, every trip has a seat at all services or at none",
         ),
     ]
 }

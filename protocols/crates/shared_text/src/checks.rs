@@ -33,7 +33,7 @@ impl<C: Configures> Editor for SharedText<C> {
     }
 }
 
-/// `one_edit_per_name`: no two edits have the same name.
+/// `one_edit_per_name`: no two edits have the same ID.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneEditPerName {
     edits: BTreeMap<Name, Edit>,
@@ -45,7 +45,7 @@ impl<C: Configures> Invariant<SharedText<C>> for OneEditPerName {
             let first = self.edits.entry(edit.name).or_insert(*edit);
             if first != edit {
                 return Err(format!(
-                    "{} has ({edit:?}), but the name was already given to ({first:?})",
+                    "{} has ({edit:?}), but that ID was already given to ({first:?})",
                     step.node
                 ));
             }
@@ -54,7 +54,7 @@ impl<C: Configures> Invariant<SharedText<C>> for OneEditPerName {
     }
 }
 
-/// `answered_is_kept`: after a crash a node has every edit that it confirmed to its users.
+/// `answered_is_kept`: after a crash, a node still has every edit that it confirmed to its users.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     /// The number of its own edits that each node had when it last confirmed one.
@@ -102,7 +102,8 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
         for (other, (knew, had)) in &self.nodes {
             if *other != node && *knew == *known && *had != text {
                 return Err(format!(
-                    "{node} and {other} know the same edits, and have {text:?} and {had:?}"
+                    "{node} and {other} know the same edits, but their texts are {text:?} \
+                     and {had:?}"
                 ));
             }
         }
@@ -111,7 +112,8 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
     }
 }
 
-/// `shows_what_was_typed`: a node shows each letter that it knows and that was not erased, and no other.
+/// `shows_what_was_typed`: a node shows exactly the letters that it has received and that have not
+/// been erased.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ShowsWhatWasTyped {
     nodes: BTreeMap<NodeId, (u32, BTreeSet<Name>)>,
@@ -138,7 +140,7 @@ impl<C: Configures> Invariant<SharedText<C>> for ShowsWhatWasTyped {
         if edits(step).next().is_none() || shows == typed {
             return Ok(());
         }
-        Err(format!("{node} shows {shows} letters, and {typed} were typed and not erased"))
+        Err(format!("{node} shows {shows} letters, but {typed} were typed and not erased"))
     }
 }
 
@@ -155,14 +157,17 @@ impl<C: Configures> Invariant<SharedText<C>> for KeepsItsPlace {
                 [Some(after), Some(edit.name), before].map(|name| state.text().place(name?));
             if left >= here || right.is_some_and(|right| here > Some(right)) {
                 let node = step.node;
-                return Err(format!("{node} has {letter} in another place than it was typed at"));
+                return Err(format!(
+                    "{node} has {letter} in a different place from where it was typed"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `words_stay_whole`: a letter stays right behind the one that it was typed after, unless others were typed there too.
+/// `words_stay_whole`: a letter stays directly after the one that it was typed after, unless other
+/// letters were typed there too.
 ///
 /// So words do not interleave (*forward non-interleaving*; Weidner and Kleppmann 2023, Definition 2). Where erased
 /// letters are dropped this is no promise: concurrent words are ordered by the letters that they were typed after, and
@@ -183,7 +188,7 @@ impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
             // next.
             if [here - 1, here].into_iter().any(|place| text.is_torn(place)) {
                 let (node, text) = (step.node, text.shown());
-                return Err(format!("{node} has a word torn apart: {text:?}"));
+                return Err(format!("{node} has interleaved words: {text:?}"));
             }
         }
         Ok(())
@@ -214,7 +219,7 @@ impl<C: Configures> Goal<SharedText<C>> for FewTombstones {
 
     fn waiting_for(&self) -> String {
         let mut told = self.many.nodes().map(|(node, (erased, visible))| {
-            format!("{node} keeps {erased} erased letters, and shows {visible}")
+            format!("{node} keeps {erased} erased letters, but shows only {visible}")
         });
         told.join("; ")
     }
@@ -257,7 +262,7 @@ mod tests {
         assert_eq!(WordsStayWhole.observe(&step(2, &correct, &writes(&world))), Ok(()));
         let (flawed, world) = two_words(Some(Flaw::InterleavesWords));
         let error = WordsStayWhole.observe(&step(2, &flawed, &writes(&world)));
-        assert_eq!(error.expect_err("mixed"), "n2 has a word torn apart: \"HWeolrllod\"");
+        assert_eq!(error.expect_err("mixed"), "n2 has interleaved words: \"HWeolrllod\"");
     }
 
     #[test]
@@ -271,7 +276,7 @@ mod tests {
         nodes[1].hears(0, words[0].clone());
         let error =
             check.observe(&step(1, &*nodes[1], &writes(&words[0]))).expect_err("by arrival");
-        assert_eq!(error, "n1 and n0 know the same edits, and have \"ba\" and \"ab\"");
+        assert_eq!(error, "n1 and n0 know the same edits, but their texts are \"ba\" and \"ab\"");
     }
 
     #[test]

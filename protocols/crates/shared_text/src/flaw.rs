@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "shared_text/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Letters typed at one place are ordered by arrival, which differs between nodes.
+    /// Letters typed at the same position are ordered by arrival, which differs between nodes.
     #[breaks(same_edits_same_text, keeps_its_place, same_text)]
     #[flaw(trigger = "typed_at_one_place", scenario = "shared_text/two_words")]
     TieByArrival,
@@ -15,7 +15,7 @@ pub enum Flaw {
     #[breaks(words_stay_whole, keeps_its_place)]
     #[flaw(trigger = "typed_at_one_place", scenario = "shared_text/two_words")]
     InterleavesWords,
-    /// An erased letter loses its place, while others may still type beside it.
+    /// An erased letter leaves no tombstone, although other users may still type next to it.
     #[breaks(
         keeps_its_place,
         same_edits_same_text,
@@ -25,19 +25,20 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "typed_beside_erased", scenario = "shared_text/offline")]
     ForgetsErased,
-    /// A duplicate of an edit counts as the next one, so the real next one is ignored.
+    /// A duplicated edit is counted as the next one, so the real next edit is ignored.
     #[breaks(same_edits_same_text, words_stay_whole, keeps_its_place, answered_is_kept, same_text)]
     #[flaw(trigger = "heard_again", scenario = "shared_text/lossy")]
     CountsCopies,
-    /// A node that receives an edit claims to know all earlier ones, and never receives them.
+    /// A node that receives an edit claims to have all earlier ones, so it is never sent those it
+    /// missed.
     #[breaks(same_edits_same_text, words_stay_whole, keeps_its_place, same_text)]
     #[flaw(trigger = "heard_too_early", scenario = "shared_text/lossy")]
     TakesTheLatest,
-    /// An erasure that arrives before its letter is dropped, and the letter is shown.
+    /// An erasure that arrives before its letter is dropped, so the letter stays visible.
     #[breaks(same_edits_same_text, same_text, shows_what_was_typed)]
     #[flaw(trigger = "heard_too_early", scenario = "shared_text/lossy")]
     DropsEarlyErasures,
-    /// A node broadcasts edits before they are on disk, and after a crash reuses their names.
+    /// A node broadcasts edits before they are on disk, and reuses their IDs after a crash.
     #[breaks(answered_is_kept, one_edit_per_name, same_edits_same_text, same_text)]
     #[flaw(trigger = "Edits", scenario = "shared_text/offline")]
     TellsBeforeItStores,
@@ -45,7 +46,8 @@ pub enum Flaw {
     #[breaks(same_text)]
     #[flaw(trigger = "told_again", scenario = "shared_text/offline")]
     TellsOnce,
-    /// Letters are sorted by paths as in Logoot, and words typed at one place interleave.
+    /// Letters are sorted by position paths, as in Logoot, so words typed at the same position
+    /// interleave.
     #[breaks(words_stay_whole)]
     #[flaw(trigger = "typed_at_one_place", scenario = "shared_text/two_words")]
     PositionPaths,
@@ -55,11 +57,12 @@ pub enum Flaw {
     #[breaks(keeps_its_place, words_stay_whole)]
     #[flaw(trigger = "typed_at_one_place", scenario = "shared_text/between")]
     NoSiteInPath,
-    /// Erased letters are kept for ever, so a text of constant length takes more and more room.
+    /// Erased letters are kept forever, so a text of constant length uses more and more memory.
     #[breaks(few_tombstones)]
     #[flaw(trigger = "collected", scenario = "shared_text/tombstones", no_swarm)]
     KeepsTombstones,
-    /// A received state takes the place of the receiver's, whose own edits are lost.
+    /// A received state replaces the receiver's state instead of being merged, so local edits are
+    /// lost.
     #[breaks(
         answered_is_kept,
         same_edits_same_text,

@@ -29,7 +29,8 @@ macro_rules! subject {
 
             const NAME: &'static str = "shared_text";
             const PROMISE: &'static str =
-                "users see their edits at once, connected or not, and in the end all copies are equal";
+                "users see their own edits immediately, even offline, and all copies \
+                 eventually converge";
             const MESSAGES: &'static [&'static str] = Message::NAMES;
             const TIMERS: &'static [&'static str] = Timer::NAMES;
             const OPERATIONS: OperationsOf<Self> = OPERATIONS;
@@ -82,7 +83,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Comma
 pub(super) fn command(text: &str) -> Result<Command, String> {
     let help = "write `type hello at 0`, `erase 2 at 5` or `read`";
     let words: Vec<&str> = text.split_whitespace().collect();
-    let number = |text: &str| text.parse().map_err(|_| format!("`{text}` is no number: {help}"));
+    let number = |text: &str| text.parse().map_err(|_| format!("`{text}` is not a number: {help}"));
     match *words.as_slice() {
         ["type", word, "at", at] => Ok(Command::Type { word: word.into(), at: number(at)? }),
         ["erase", letters, "at", at] => {
@@ -96,19 +97,20 @@ pub(super) fn command(text: &str) -> Result<Command, String> {
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[point(
     "read",
-    "a node may lack any edit of the others; the texts of the nodes are compared instead",
+    "a node may be missing any of the other nodes' edits; the nodes' texts are compared \
+     instead",
 )];
 
 const POINTS: &[Point] = &[
     point(
         "typed_at_one_place",
-        "a node received a letter that was typed at the same place as a concurrent one",
+        "a node received a letter that was typed at the same position as a concurrent one",
     ),
-    point("typed_beside_erased", "a node received a letter that was typed beside an erased one"),
-    point("heard_again", "a node received an edit that it knew"),
-    point("heard_too_early", "a node received an edit before one that it builds on"),
-    point("told_again", "a node sent another one the edits that it lacked"),
-    point("asked_again", "a user retried a request that was already done"),
+    point("typed_beside_erased", "a node received a letter that was typed next to an erased one"),
+    point("heard_again", "a node received an edit that it already had"),
+    point("heard_too_early", "a node received an edit before one that it depends on"),
+    point("told_again", "a node sent another node the edits that it was missing"),
+    point("asked_again", "a user retried a request that had already completed"),
     point("collected", "a node dropped an erased letter, because every node knew of the erasure"),
 ];
 

@@ -18,7 +18,8 @@ impl Detector for Swim {
     }
 }
 
-/// `own_incarnation`: no member is said to be in an incarnation that it has not begun.
+/// `own_incarnation`: no member is reported with an incarnation number that it has not reached
+/// itself.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OwnIncarnation {
     latest: BTreeMap<NodeId, u32>,
@@ -38,7 +39,8 @@ impl Invariant<Swim> for OwnIncarnation {
             if status.incarnation > latest {
                 let node = step.node;
                 return Err(format!(
-                    "{node} says that {member} is {status:?}, and its latest incarnation is {latest}"
+                    "{node} reports {member} as {status:?}, but that member's latest \
+                     incarnation is {latest}"
                 ));
             }
         }
@@ -46,7 +48,8 @@ impl Invariant<Swim> for OwnIncarnation {
     }
 }
 
-/// `views_never_regress`: what a member says of another is never older than what it has said before.
+/// `views_never_regress`: a member never reports an older status for another member than it has
+/// reported before.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ViewsNeverRegress {
     said: BTreeMap<(NodeId, NodeId), (u32, Status)>,
@@ -60,7 +63,7 @@ impl Invariant<Swim> for ViewsNeverRegress {
             if now < *said {
                 let (node, before) = (step.node, said.1);
                 return Err(format!(
-                    "{node} said that {member} is {before:?}, and says {status:?}"
+                    "{node} reported {member} as {before:?}, but now reports {status:?}"
                 ));
             }
             *said = now;
@@ -69,7 +72,7 @@ impl Invariant<Swim> for ViewsNeverRegress {
     }
 }
 
-/// `time_to_refute`: a member is declared dead only after it had the time to refute a suspicion.
+/// `time_to_refute`: a member is declared dead only after it has had time to refute the suspicion.
 ///
 /// No incarnation of a member is declared dead before it was suspected for as long as it has to refute that.
 #[derive(Clone, Hash, Debug, Described)]
@@ -107,7 +110,8 @@ impl Invariant<Swim> for TimeToRefute {
                         if had < self.suspicion {
                             let node = step.node;
                             return Err(format!(
-                                "{node} says that {member} is {status:?}, and it had {had} to refute that"
+                                "{node} reports {member} as {status:?}, but that member \
+                                 had only {had} to refute it"
                             ));
                         }
                     }
@@ -119,7 +123,7 @@ impl Invariant<Swim> for TimeToRefute {
     }
 }
 
-/// `helpers_are_alive`: a member asks only those to ping another one that it does not believe to be dead.
+/// `helpers_are_alive`: a member never asks a member that it believes dead to ping on its behalf.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct HelpersAreAlive;
 
@@ -133,7 +137,8 @@ impl Invariant<Swim> for HelpersAreAlive {
             {
                 let node = step.node;
                 return Err(format!(
-                    "{node} asks {helper} to ping {target}, and believes that {helper} is dead"
+                    "{node} asked {helper} to ping {target}, although it believes that \
+                     {helper} is dead"
                 ));
             }
         }
@@ -141,7 +146,8 @@ impl Invariant<Swim> for HelpersAreAlive {
     }
 }
 
-/// `news_is_bounded`: a message has a few items of news, and a member tells each O(log n) times.
+/// `news_is_bounded`: a message carries a bounded number of updates, and a member sends each update
+/// O(log n) times.
 ///
 /// A message has at most `news` items, and a member tells each item O(log n) times (§4.1). The doubt that a receiver
 /// has to refute does not count.
@@ -170,10 +176,15 @@ impl Invariant<Swim> for NewsIsBounded {
                 let (said, times) = self.told.entry((node, member)).or_insert((now, 0));
                 *times = if std::mem::replace(said, now) == now { *times + 1 } else { 1 };
                 if items > config.news {
-                    return Err(format!("{node} sends {to} more than {} items", config.news));
+                    return Err(format!(
+                        "{node} sent {to} more than {} updates in one message",
+                        config.news
+                    ));
                 }
                 if *times > (config.repeats * self.logarithm).max(1) {
-                    return Err(format!("{node} says {times} times that {member} is {status:?}"));
+                    return Err(format!(
+                        "{node} reported {times} times that {member} is {status:?}"
+                    ));
                 }
             }
         }
@@ -272,7 +283,7 @@ impl Beliefs {
     }
 }
 
-/// `completeness`: all members that are up believe all that are down to be dead.
+/// `completeness`: every member that is up believes that every member that is down is dead.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Completeness {
     beliefs: Beliefs,
@@ -398,7 +409,10 @@ mod tests {
         assert_eq!(check.observe(&step(0, &node, &says(0, Health::Dead))), Ok(()));
         let later = says(1, Health::Alive);
         let error = check.clone().observe(&step(0, &node, &later)).expect_err("not begun");
-        assert!(error.ends_with("n2 is Alive 1, and its latest incarnation is 0"), "{error}");
+        assert!(
+            error.ends_with("n2 as Alive 1, but that member's latest incarnation is 0"),
+            "{error}"
+        );
         let mut third = Swim::new(NodeId(2), &cluster());
         let suspected = Status { incarnation: 0, health: Health::Suspect };
         third.learn(&mut Context::bare(NodeId(2), 3), NodeId(2), suspected);
@@ -411,7 +425,7 @@ mod tests {
         let (mut check, node) = (ViewsNeverRegress::default(), Swim::new(NodeId(0), &cluster()));
         assert_eq!(check.observe(&step(0, &node, &says(0, Health::Dead))), Ok(()));
         let error = check.clone().observe(&step(0, &node, &says(0, Health::Suspect)));
-        assert_eq!(error, Err("n0 said that n2 is Dead 0, and says Suspect 0".into()));
+        assert_eq!(error, Err("n0 reported n2 as Dead 0, but now reports Suspect 0".into()));
         assert_eq!(check.observe(&step(0, &node, &says(1, Health::Alive))), Ok(()));
     }
 
@@ -424,7 +438,7 @@ mod tests {
         assert_eq!(check.observe(&step(0, &node, &suspects)), Ok(()));
         let buries = says(0, Health::Dead);
         let error = check.observe(&step(0, &node, &buries)).expect_err("at once");
-        assert_eq!(error, "n0 says that n2 is Dead 0, and it had 0s to refute that");
+        assert_eq!(error, "n0 reports n2 as Dead 0, but that member had only 0s to refute it");
         let later = Step { time: Time::from_nanos(1) + suspicion, ..step(0, &node, &buries) };
         assert_eq!(check.observe(&later), Ok(()));
     }
@@ -437,7 +451,7 @@ mod tests {
         let dead = told(0, Status { incarnation: 0, health: Health::Dead });
         let alive = Swim::new(NodeId(0), &cluster());
         assert_eq!(HelpersAreAlive.observe(&step(0, &alive, &asks)), Ok(()));
-        let error = "n0 asks n2 to ping n1, and believes that n2 is dead";
+        let error = "n0 asked n2 to ping n1, although it believes that n2 is dead";
         assert_eq!(HelpersAreAlive.observe(&step(0, &dead, &asks)), Err(error.into()));
     }
 
@@ -476,11 +490,11 @@ mod tests {
             assert_eq!(check.observe(&step(0, &node, &buries)), Ok(()));
         }
         let error = check.observe(&step(0, &node, &buries));
-        assert_eq!(error, Err("n0 says 7 times that n2 is Dead 0".into()));
+        assert_eq!(error, Err("n0 reported 7 times that n2 is Dead 0".into()));
         let later = says(1, Health::Alive);
         assert_eq!(check.observe(&step(0, &node, &later)), Ok(()));
         node.config.news = 0;
         let error = check.observe(&step(0, &node, &later));
-        assert_eq!(error, Err("n0 sends n1 more than 0 items".into()));
+        assert_eq!(error, Err("n0 sent n1 more than 0 updates in one message".into()));
     }
 }

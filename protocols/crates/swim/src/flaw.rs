@@ -8,21 +8,24 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "swim/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A member that does not answer once is declared dead, and has no time to refute that.
+    /// A member that misses a single probe is declared dead, with no time to refute it.
     #[breaks(time_to_refute)]
     #[flaw(trigger = "PingReq", scenario = "swim/lossy")]
     NoSuspicion,
-    /// A member that hears that it is suspected says nothing, and stays dead for others.
+    /// A member that learns it is suspected does not refute it, so the others keep treating it as
+    /// dead.
     ///
     /// A member does not answer to suspicions of itself.
     #[breaks(accuracy)]
     #[flaw(trigger = "refuted", scenario = "swim/paused")]
     NeverRefutes,
-    /// A member that was answered begins a new incarnation for the other, as if it were that one.
+    /// A member that gets a reply increments the other member's incarnation, which only that member
+    /// may do.
     #[breaks(own_incarnation)]
     #[flaw(trigger = "refuted", scenario = "swim/lossy")]
     RefutesForOthers,
-    /// The last message to arrive is taken for the newest, and old news overrides a refutation.
+    /// The last message to arrive is treated as the newest, so a stale update overrides a
+    /// refutation.
     #[breaks(views_never_regress, accuracy, completeness, time_to_refute)]
     #[flaw(trigger = "outdated", scenario = "swim/lossy")]
     TakesTheLatest,
@@ -34,11 +37,11 @@ pub enum Flaw {
     #[breaks(accuracy)]
     #[flaw(trigger = "declared_dead", scenario = "swim/partition")]
     ForsakesTheDead,
-    /// The last member of the list is never pinged, and its crash not noticed.
+    /// The last member in the list is never pinged, so its crash goes unnoticed.
     #[breaks(completeness)]
     #[flaw(trigger = "Ping", scenario = "swim/crashes")]
     SkipsTheLast,
-    /// Dead members are asked to ping another one, and without help it is declared dead too.
+    /// Dead members are asked to send indirect pings, so the target is wrongly declared dead too.
     #[breaks(helpers_are_alive, accuracy)]
     #[flaw(trigger = "PingReq", scenario = "swim/three_left")]
     AsksTheDead,

@@ -8,17 +8,17 @@ use super::Membership;
 pub(super) const QUANTITIES: &[Quantity<Membership>] = &[
     Quantity {
         name: "detection_time",
-        about: "from a planned crash until another member suspects it, in whole periods",
+        about: "the time from a scheduled crash until another member suspects it, in whole periods",
         gauge: Gauge::Lengths(detection_times),
     },
     Quantity {
         name: "spreading_time",
-        about: "from then until all members that are up have heard of it",
+        about: "the time from the first suspicion until all members that are up have heard of it",
         gauge: Gauge::Lengths(spreading_times),
     },
     Quantity {
         name: "load",
-        about: "messages that a member sends in a period: 200% are two",
+        about: "the messages that a member sends per period (200% means two)",
         gauge: Gauge::Share(load),
     },
 ];

@@ -21,8 +21,8 @@ impl Subject for Membership {
     type Client = NoClient;
 
     const NAME: &'static str = "swim";
-    const PROMISE: &'static str =
-        "a member that crashes is declared dead by all others, and one that is up refutes that";
+    const PROMISE: &'static str = "a member that crashes is declared dead by all others, and a member that is up \
+         refutes any such claim";
     const MESSAGES: &'static [&'static str] = What::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const POINTS: &'static [Point] = POINTS;
@@ -33,11 +33,11 @@ impl Subject for Membership {
 }
 
 const POINTS: &[Point] = &[
-    point("helped", "a member answered a helper, and not the one that asks"),
-    point("late_ack", "an acknowledgement came when its probe was over"),
-    point("declared_dead", "a suspected member did not refute that in time"),
+    point("helped", "a member answered an indirect ping after the direct ping had failed"),
+    point("late_ack", "an acknowledgement arrived after its probe had ended"),
+    point("declared_dead", "a suspected member did not refute the suspicion in time"),
     point("refuted", "a member that was suspected or declared dead turned out to be alive"),
-    point("outdated", "a member was told what it knew to be outdated"),
+    point("outdated", "a member received an update that it knew to be outdated"),
 ];
 
 const PROPERTIES: &[Property<Membership>] = &[

@@ -22,13 +22,14 @@ impl Invariant<Node> for LinearHistory {
         lost.map_or(Ok(()), |Snapshot { number, parent, .. }| {
             let (node, before) = (step.node, number - 1);
             Err(format!(
-                "{node} replaces snapshot {before} by {number}, whose writer had read {parent}"
+                "{node} replaced snapshot {before} with {number}, whose writer had read \
+                 {parent}"
             ))
         })
     }
 }
 
-/// `files_exist`: the store has each file of the current snapshot.
+/// `files_exist`: every file in the current snapshot exists in the store.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FilesExist {
     current: Rc<Files>,
@@ -52,13 +53,14 @@ impl Invariant<Node> for FilesExist {
         let missing = self.current.iter().find(|(_, file)| self.removed.contains(file));
         missing.map_or(Ok(()), |(key, file)| {
             Err(format!(
-                "the current snapshot has the file {file:?} for {key:?}, which was removed"
+                "the current snapshot refers to file {file:?} for {key:?}, which was removed"
             ))
         })
     }
 }
 
-/// `names_are_new`: an engine gives no number to attempts or files of two requests, not even after a restart.
+/// `names_are_new`: an engine never uses the same attempt or file number for two requests, even
+/// after a restart.
 ///
 /// A delayed reply would count for the wrong attempt, and a file would be overwritten.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -77,7 +79,7 @@ impl Invariant<Node> for NamesAreNew {
                 let first = *self.0.entry((node, number)).or_insert(id);
                 if first != id {
                     return Err(format!(
-                        "{node} uses the number {number} for {first} and for {id}"
+                        "{node} used the number {number} for both {first} and {id}"
                     ));
                 }
             }
@@ -111,7 +113,7 @@ mod tests {
         let mut check = LinearHistory;
         assert_eq!(check.observe(&step(0, &catalogue, &commits(3, 2))), Ok(()));
         let error = check.observe(&step(0, &catalogue, &commits(3, 1))).expect_err("a lost update");
-        assert_eq!(error, "n0 replaces snapshot 2 by 3, whose writer had read 1");
+        assert_eq!(error, "n0 replaced snapshot 2 with 3, whose writer had read 1");
     }
 
     #[test]
@@ -122,7 +124,7 @@ mod tests {
         assert_eq!(check.clone().observe(&step(1, &store, &removes)), Ok(()));
         assert_eq!(check.observe(&step(0, &catalogue, &commits(1, 0))), Ok(()));
         let error = check.observe(&step(1, &store, &removes)).expect_err("it is needed");
-        assert_eq!(error, "the current snapshot has the file n2.5 for x, which was removed");
+        assert_eq!(error, "the current snapshot refers to file n2.5 for x, which was removed");
     }
 
     #[test]
@@ -136,7 +138,7 @@ mod tests {
         assert_eq!(sends(Message::Load(attempt(1))), Ok(()));
         assert_eq!(sends(writes(attempt(1))), Ok(()));
         assert_eq!(sends(Message::Load(next(6))), Ok(()));
-        let error = |number| Err(format!("n2 uses the number {number} for c1#1 and for c1#2"));
+        let error = |number| Err(format!("n2 used the number {number} for both c1#1 and c1#2"));
         assert_eq!(sends(Message::Load(next(1))), error(1));
         assert_eq!(sends(writes(next(6))), error(5));
     }

@@ -19,8 +19,8 @@ impl Subject for TableCommits {
     type Client = OneReply<Node>;
 
     const NAME: &'static str = "table_commits";
-    const PROMISE: &'static str =
-        "serializable transactions on a table of files, by compare-and-swap of its snapshot";
+    const PROMISE: &'static str = "serializable transactions on a table of files, using compare-and-swap on its \
+         current snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["catalogue", "store", "engine"];
@@ -32,7 +32,7 @@ impl Subject for TableCommits {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = &[Quantity {
         name: "files",
-        about: "how many files the store has at the end",
+        about: "the number of files in the store at the end of the run",
         gauge: Gauge::Lengths(|run| match run.process(Seat(STORE.0)) {
             Some(Node::Store(store)) => vec![Duration::from_secs(store.files.len() as u64)],
             _ => Vec::new(),
@@ -45,9 +45,9 @@ impl Subject for TableCommits {
 
 const POINTS: &[Point] = &[
     point("conflict", "the snapshot that a commit was to replace was no longer the current one"),
-    point("already_committed", "an engine learned that a request had been committed before"),
+    point("already_committed", "an engine learned that a request had already been committed"),
     point("orphan_removed", "the store removed a file that no snapshot needed"),
-    point("snapshot_expired", "a reader found a file removed, and began anew"),
+    point("snapshot_expired", "a reader found that a file had been removed, and started again"),
 ];
 
 const PROPERTIES: &[Property<TableCommits>] = &[
@@ -56,7 +56,7 @@ const PROPERTIES: &[Property<TableCommits>] = &[
     Property::invariant::<NamesAreNew>(),
     Property::of_the_history(
         "serializable",
-        "transactions take effect one after another, each between its request and its answer",
+        "transactions appear to run one at a time, each between its request and its reply",
         || consistent(Level::Serializable, Keeps::Time),
     ),
 ];

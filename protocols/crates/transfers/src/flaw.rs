@@ -8,7 +8,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "transfers/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A transfer checks the balance before it has the lock, so that two spend the same money.
+    /// A transfer checks the balance before it holds the lock, so two transfers spend the same
+    /// money.
     #[breaks(never_overdrawn, strictly_serializable)]
     #[flaw(trigger = "insufficient", scenario = "transfers/contended")]
     ComparesBeforeLocking,
@@ -20,7 +21,7 @@ pub enum Flaw {
     #[breaks(strictly_serializable)]
     #[flaw(trigger = "transferred", scenario = "transfers/slow_outcome")]
     ReadsLockedAccounts,
-    /// A transfer whose outcome was lost is booked again on its second account.
+    /// A transfer whose outcome message was lost is applied to its second account again.
     #[breaks(settled, strictly_serializable, never_overdrawn)]
     #[flaw(trigger = "asked_again", scenario = "transfers/lossy")]
     DecidesAgain,

@@ -17,8 +17,8 @@ impl Subject for Transfers {
     type Client = OneReply<Bank>;
 
     const NAME: &'static str = "transfers";
-    const PROMISE: &'static str =
-        "money moves between regions: both accounts change or neither, and none is overdrawn";
+    const PROMISE: &'static str = "transfers between regions are atomic: both accounts change or neither does, and \
+         no account is overdrawn";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["follower", "leader"];
@@ -55,7 +55,7 @@ fn draw(operation: usize, scope: Scope, _: RequestId, draw: &mut Draw) -> Reques
 fn parse(text: &str) -> Result<Request, String> {
     match *text.split_whitespace().collect::<Vec<_>>() {
         ["transfer", amount, "from", from, "to", to] => {
-            let wrong = |_| format!("`{amount}` is no amount: write a whole number");
+            let wrong = |_| format!("`{amount}` is not an amount: write a whole number");
             let amount = amount.parse().map_err(wrong)?;
             Ok(Request::Transfer { from: parse_key(from)?, to: parse_key(to)?, amount })
         }
@@ -79,19 +79,26 @@ fn parse_told(text: &str) -> Result<Reply, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("transferred", "a client was told that its money has moved"),
-    point("insufficient", "a transfer was refused, because the payer had less than the amount"),
-    point("asked_again", "a shard was asked for an outcome that it had decided"),
-    point("locks_taken_over", "a new leader found a transaction that was prepared before"),
-    point("leader_elected", "a replica of a shard received the votes of a majority"),
+    point("transferred", "a client was told that its transfer had succeeded"),
+    point("insufficient", "a transfer was refused because the payer had insufficient funds"),
+    point("asked_again", "a shard was asked for an outcome that it had already decided"),
+    point(
+        "locks_taken_over",
+        "a new leader found a transaction that was prepared under an earlier leader",
+    ),
+    point("leader_elected", "a replica of a shard received votes from a majority"),
 ];
 
 const PROPERTIES: &[Property<Transfers>] = &[
     Property::invariant::<NeverOverdrawn>(),
-    Property::always::<ReplyFits<Request>>("reply_fits", "each reply is the committed outcome"),
+    Property::always::<ReplyFits<Request>>(
+        "reply_fits",
+        "each reply matches the committed outcome",
+    ),
     Property::of_the_history(
         "strictly_serializable",
-        "each transaction takes effect at one instant between its request and its reply",
+        "each transaction appears to take effect at a single instant between its request \
+         and its reply",
         || kv::linearizable::<Accounts>(),
     ),
     Property::goal::<Settled>(),

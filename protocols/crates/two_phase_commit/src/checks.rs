@@ -36,7 +36,7 @@ impl Invariant<TwoPhaseCommit> for Atomic {
         for (id, outcome) in settled(step) {
             let (first, other) = *self.first.entry(id).or_insert((step.node, outcome));
             if other != outcome {
-                return Err(format!("{first} {other} {id}, and {} {outcome} it", step.node));
+                return Err(format!("{first} {other} {id}, but {} {outcome} it", step.node));
             }
         }
         Ok(())
@@ -61,7 +61,7 @@ impl Invariant<TwoPhaseCommit> for Unanimous {
             let agreed = self.agreed.get(id);
             let lacks = |node: &NodeId| !agreed.is_some_and(|agreed| agreed.contains(*node));
             if let Some(node) = participants.iter().find(lacks) {
-                return Err(format!("{id} is committed, and {node} has not agreed to it"));
+                return Err(format!("{id} was committed, but {node} did not vote yes"));
             }
         }
         Ok(())
@@ -85,7 +85,9 @@ impl Invariant<TwoPhaseCommit> for NoLoneDecision {
         for (id, outcome) in settled(step) {
             let node = step.node;
             if self.agreed.remove(&(node, id)) && !self.said.contains(&(id, outcome)) {
-                return Err(format!("{node} had agreed to {id}, and {outcome} it by itself"));
+                return Err(format!(
+                    "{node} voted yes on {id}, and then {outcome} it without the coordinator"
+                ));
             }
         }
         self.agreed.extend(agreed(step).map(|id| (step.node, id)));
@@ -93,7 +95,7 @@ impl Invariant<TwoPhaseCommit> for NoLoneDecision {
     }
 }
 
-/// `votes_last`: a participant that has voted yes still knows the transaction after a crash.
+/// `votes_last`: a participant that has voted yes still remembers the transaction after a crash.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VotesLast {
     /// For each node its last seen incarnation, and the transactions that it voted yes for and has
@@ -109,10 +111,7 @@ impl Invariant<TwoPhaseCommit> for VotesLast {
         {
             *life = step.incarnation;
             if let Some(id) = bound.iter().find(|id| !participant.knows(**id)) {
-                return Err(format!(
-                    "{} agreed to {id} before it crashed, and forgot it",
-                    step.node
-                ));
+                return Err(format!("{} voted yes on {id}, but forgot it in a crash", step.node));
             }
         }
         bound.extend(agreed(step));
@@ -123,7 +122,7 @@ impl Invariant<TwoPhaseCommit> for VotesLast {
     }
 }
 
-/// `true_answers`: the reply to a client is the outcome at the participants.
+/// `true_answers`: the reply to a client matches the outcome at the participants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TrueAnswers {
     told: BTreeMap<RequestId, Outcome>,
@@ -139,14 +138,16 @@ impl Invariant<TwoPhaseCommit> for TrueAnswers {
             if let (Some(told), Some(became)) = (self.told.get(&id), self.became.get(&id))
                 && told != became
             {
-                return Err(format!("the client of {id} was told {told}, and it was {became}"));
+                return Err(format!(
+                    "{id} returned {told} to its client, but was actually {became}"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `resolved`: at some moment no participant that is up is in doubt.
+/// `resolved`: at some point, no participant that is up is in doubt about an outcome.
 ///
 /// A blocked participant is in doubt at every moment.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -218,7 +219,7 @@ mod tests {
             "a crash undid that"
         );
         let error = check.observe(&step(2, &other, &aborts)).expect_err("another");
-        assert_eq!(error, "n1 committed c1#1, and n2 aborted it");
+        assert_eq!(error, "n1 committed c1#1, but n2 aborted it");
     }
 
     #[test]
@@ -230,7 +231,7 @@ mod tests {
         let mut check = Unanimous::default();
         assert_eq!(check.observe(&step(1, &participant, &[says(YES)])), Ok(()));
         let error = check.observe(&step(0, &coordinator, &commits)).expect_err("n2 has not");
-        assert_eq!(error, "c1#1 is committed, and n2 has not agreed to it");
+        assert_eq!(error, "c1#1 was committed, but n2 did not vote yes");
         assert_eq!(check.observe(&step(2, &participant, &[says(YES)])), Ok(()));
         assert_eq!(check.observe(&step(0, &coordinator, &commits)), Ok(()));
     }
@@ -259,7 +260,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &participant, &[says(YES)])), Ok(()));
         let after = Step { incarnation: 1, ..step(1, &participant, &[]) };
         let error = check.observe(&after).expect_err("it knows nothing");
-        assert_eq!(error, "n1 agreed to c1#1 before it crashed, and forgot it");
+        assert_eq!(error, "n1 voted yes on c1#1, but forgot it in a crash");
     }
 
     #[test]
@@ -270,7 +271,7 @@ mod tests {
         assert_eq!(check.observe(&step(0, &coordinator, &answer)), Ok(()));
         let commits = [write(settled(Outcome::Committed))];
         let error = check.observe(&step(1, &participant, &commits)).expect_err("a wrong reply");
-        assert_eq!(error, "the client of c1#1 was told aborted, and it was committed");
+        assert_eq!(error, "c1#1 returned aborted to its client, but was actually committed");
     }
 
     #[test]

@@ -7,13 +7,13 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "two_phase_commit/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A participant that voted yes aborts when it has heard nothing for a while.
+    /// A participant that voted yes aborts on its own after a timeout.
     ///
     /// A participant that is in doubt for too long aborts.
     #[breaks(no_lone_decision)]
     #[flaw(trigger = "blocked_in_doubt", scenario = "two_phase_commit/coordinator_away")]
     AbortsWhenBlocked,
-    /// A participant that voted yes commits when it has heard nothing for a while.
+    /// A participant that voted yes commits on its own after a timeout.
     ///
     /// A participant that is in doubt for too long commits.
     #[breaks(no_lone_decision)]
@@ -23,7 +23,8 @@ pub enum Flaw {
     #[breaks(atomic, true_answers)]
     #[flaw(trigger = "abort_presumed", scenario = "two_phase_commit/hunted")]
     DecisionNotDurable,
-    /// The coordinator logs no aborts, so a retried request can start an aborted transaction again.
+    /// The coordinator does not log aborts, so a retried request can restart an aborted
+    /// transaction.
     ///
     /// The coordinator logs commits, but not aborts.
     #[breaks(true_answers, atomic)]
@@ -41,7 +42,7 @@ pub enum Flaw {
     #[breaks(atomic, true_answers)]
     #[flaw(trigger = "blocked_in_doubt", scenario = "two_phase_commit/lossy")]
     ForgetsUnacknowledged,
-    /// A participant forgets finished transactions, and takes a delayed Prepare for a new one.
+    /// A participant forgets finished transactions, and treats a delayed Prepare as a new one.
     #[breaks(atomic, true_answers)]
     #[flaw(trigger = "asked_again", scenario = "two_phase_commit/lossy")]
     ForgetsWhatItDid,

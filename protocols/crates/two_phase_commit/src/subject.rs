@@ -50,7 +50,9 @@ const OPERATIONS: OperationsOf<AtomicCommit> = Operations {
     parse: |text, node| {
         let names = text.strip_prefix("transaction ").ok_or("write `transaction B,C`")?;
         let participant = |name: &str| match node(name.trim()) {
-            Some(COORDINATOR) => Err(format!("`{name}` coordinates, and does not take part")),
+            Some(COORDINATOR) => {
+                Err(format!("`{name}` is the coordinator, so it cannot be a participant"))
+            }
             Some(node) => Ok(node),
             None => Err(format!("there is no node `{name}`")),
         };
@@ -61,12 +63,12 @@ const OPERATIONS: OperationsOf<AtomicCommit> = Operations {
 };
 
 const POINTS: &[Point] = &[
-    point(
-        "blocked_in_doubt",
-        "a participant voted yes, got no decision in time, and could only ask again",
-    ),
+    point("blocked_in_doubt", "a participant voted yes, got no decision in time, and was blocked"),
     point("still_in_doubt", "a participant restarted while it was in doubt"),
-    point("asked_again", "a participant was asked to vote on a transaction that it had finished"),
+    point(
+        "asked_again",
+        "a participant was asked to vote on a transaction that it had already finished",
+    ),
     point("vote_missing", "the coordinator did not receive all votes in time"),
     point("abort_presumed", "the coordinator was asked about a transaction that it did not know"),
     point("commit_resumed", "the coordinator restarted, and resumed a commit"),
@@ -94,7 +96,10 @@ mod tests {
         };
         let parsed = |text| (OPERATIONS.parse)(text, &node).map(|task| format!("{task:?}"));
         assert_eq!(parsed("transaction B,C"), Ok("transaction n1,n2".into()));
-        assert_eq!(parsed("transaction A"), Err("`A` coordinates, and does not take part".into()));
+        assert_eq!(
+            parsed("transaction A"),
+            Err("`A` is the coordinator, so it cannot be a participant".into())
+        );
         assert_eq!(parsed("transaction D"), Err("there is no node `D`".into()));
         assert!(parsed("put x 1").is_err());
     }

@@ -30,7 +30,8 @@ impl Incarnation {
     }
 }
 
-/// `answered_is_kept`: after a crash the store has each change that was confirmed to a client.
+/// `answered_is_kept`: after a crash, the store still has every change that was confirmed to a
+/// client.
 ///
 /// That holds even if the disk reported errors.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -57,7 +58,10 @@ impl Answered {
             let mut ids = answered.map(|(client, number)| RequestId { client, number });
             let is_lost = |id: &RequestId| id.number > 0 && !state.state().sessions().is_past(*id);
             if let Some(id) = ids.find(is_lost) {
-                return Err(format!("{} came back without {id}, which was answered", step.node));
+                return Err(format!(
+                    "{} restarted without {id}, which had been acknowledged",
+                    step.node
+                ));
             }
         }
         for effect in step.effects {
@@ -76,7 +80,8 @@ impl Answered {
     }
 }
 
-/// `recovers_the_past`: after a crash the store has the changes of a prefix of the log, in order, and no others.
+/// `recovers_the_past`: after a crash, the store's state is exactly the result of applying a prefix
+/// of the log in order.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RecoversThePast(BTreeMap<NodeId, Past>);
 
@@ -122,7 +127,7 @@ impl Past {
     }
 }
 
-/// `log_stays_short`: checkpoints are made in time, and remove the log segments that they cover.
+/// `log_stays_short`: checkpoints are taken on time, and remove the log segments that they cover.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogStaysShort;
 
@@ -132,7 +137,8 @@ impl Invariant<WriteAheadLog> for LogStaysShort {
         let (node, since) = (step.node, state.since_snapshot());
         if since >= u64::from(state.config.checkpoint_every.get()) {
             return Err(format!(
-                "{node} applied {since} entries since its last snapshot, and made no new one"
+                "{node} has applied {since} entries since its last snapshot without \
+                 taking a new one"
             ));
         }
         match state.covered(state.snapshot) {
@@ -142,7 +148,7 @@ impl Invariant<WriteAheadLog> for LogStaysShort {
     }
 }
 
-/// `covered_files_go`: no log segment that the snapshot covers stays on the disk.
+/// `covered_files_go`: no log segment that the snapshot covers stays on disk.
 ///
 /// The check judges the segments that the running process has written.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "write_ahead_log/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Clients get replies while the entry is only in the cache.
+    /// The store replies to clients while the entry is still only in the page cache.
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "entry_replayed", scenario = "write_ahead_log/power_cuts")]
     AnswersBeforeSync,
@@ -19,13 +19,13 @@ pub enum Flaw {
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "segment_begun", scenario = "write_ahead_log/power_cuts")]
     NoDirectorySync,
-    /// Recovery reads a torn entry as another one.
+    /// Recovery does not verify checksums, so it misreads a torn entry.
     ///
     /// Recovery does not compare checksums.
     #[breaks(recovers_the_past)]
     #[flaw(trigger = "entry_torn", scenario = "write_ahead_log/power_cuts")]
     NoChecksum,
-    /// Recovery skips a missing entry, and applies those behind it.
+    /// Recovery skips a missing entry, and applies the ones after it.
     #[breaks(recovers_the_past)]
     #[flaw(trigger = "entry_behind_a_gap", scenario = "write_ahead_log/power_cuts")]
     GoesOnAfterGap,
@@ -39,11 +39,11 @@ pub enum Flaw {
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "checkpoint_amid_changes", scenario = "write_ahead_log/power_cuts")]
     CoversWaiting,
-    /// A snapshot replaces the last one before it is synced.
+    /// A snapshot replaces the previous one before it is synced.
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "checkpoint", scenario = "write_ahead_log/power_cuts")]
     MarkerBeforeSnapshot,
-    /// The log is cut off while a crash can still bring back the old snapshot.
+    /// The log is truncated while a crash can still bring back the old snapshot.
     ///
     /// The log is cut off before the new snapshot's name is synced.
     #[breaks(answered_is_kept)]

@@ -32,15 +32,18 @@ impl Subject for LoggedKv {
 }
 
 const POINTS: &[Point] = &[
-    point("segment_begun", "entries go into a new log segment"),
-    point("checkpoint", "a snapshot replaced the last one"),
-    point("checkpoint_amid_changes", "a checkpoint was made while entries waited to be durable"),
+    point("segment_begun", "a new log segment was started"),
+    point("checkpoint", "a snapshot replaced the previous one"),
+    point(
+        "checkpoint_amid_changes",
+        "a checkpoint was taken while entries were waiting to be synced",
+    ),
     point("sync_failed", "a sync failed, and the entries were written again"),
-    point("entry_replayed", "recovery applied an entry of the log"),
-    point("entry_torn", "recovery found part of an entry"),
-    point("entry_behind_a_gap", "recovery found an entry behind a missing one"),
-    point("tail_found", "recovery found data behind the last whole entry"),
-    point("answered_again", "a client retried a request that was already done"),
+    point("entry_replayed", "recovery replayed a log entry"),
+    point("entry_torn", "recovery found a partially written entry"),
+    point("entry_behind_a_gap", "recovery found an entry after a missing one"),
+    point("tail_found", "recovery found data after the last complete entry"),
+    point("answered_again", "a client retried a request that had already completed"),
 ];
 
 const PROPERTIES: &[Property<LoggedKv>] = &[

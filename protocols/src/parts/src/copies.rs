@@ -14,7 +14,7 @@ pub trait HasCopy: Protocol {
     fn copy(&self) -> Self::Copy;
 }
 
-/// `same_copies`: all nodes that are up have equal replicas.
+/// `same_copies`: all nodes that are up hold identical replicas.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct SameCopies<C> {
     nodes: BTreeMap<NodeId, C>,

@@ -91,7 +91,8 @@ pub const OPERATIONS: Operations<Command, Command, Output> = Operations {
 /// The property `linearizable`, by a judge such as [`Kv::linearizable`].
 #[must_use]
 pub const fn linearizability<S: Subject>(judge: fn() -> subject::JudgeOf<S>) -> Property<S> {
-    let about = "every operation takes effect at one instant between its request and its answer";
+    let about = "every operation appears to take effect at a single instant between its request and \
+     its reply";
     Property::of_the_history("linearizable", about, judge)
 }
 

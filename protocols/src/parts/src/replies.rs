@@ -48,7 +48,7 @@ impl<P: Accountable> Invariant<P> for ReplyFits<P::Request> {
             let asked = self.asked.get(&id.client).filter(|(number, _)| *number == id.number);
             let Some((_, request)) = asked else { continue };
             state.account(id, request, reply).map_err(|state| {
-                format!("{} replies {reply:?} to {id} {request:?}, and {state}", step.node)
+                format!("{} replied {reply:?} to {id} {request:?}, but {state}", step.node)
             })?;
         }
         Ok(())
@@ -80,7 +80,7 @@ mod tests {
         for number in [2, 1] {
             Invariant::<Highest>::requested(&mut check, Time::ZERO, NodeId(0), request(number), &7);
         }
-        let wrong = "n0 replies 7 to c1#2 7, and it has seen 0";
+        let wrong = "n0 replied 7 to c1#2 7, but it has seen 0";
         assert_eq!(check.observe(&step(0, &node, &tells(2))), Err(wrong.into()));
         assert_eq!(check.observe(&step(0, &node, &tells(1))), Ok(()), "its client has gone on");
     }

@@ -99,7 +99,9 @@ fn parse(text: &str) -> Result<Transaction, String> {
     };
     let all: BTreeSet<&Key> = appends.iter().chain(&reads).collect();
     if all.len() < appends.len() + reads.len() {
-        return Err("a key is named twice: a transaction reads the keys that it appends to".into());
+        return Err(
+            "a key is listed twice: a transaction already reads the keys that it appends to".into(),
+        );
     }
     Ok(Transaction { appends, reads, locks })
 }

@@ -48,7 +48,7 @@ impl Committed {
     }
 }
 
-/// `state_machine_safety`: no two nodes commit different entries at one position.
+/// `state_machine_safety`: no two nodes commit different entries at the same index.
 ///
 /// See Raft §5.4.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -145,7 +145,7 @@ impl LeaderCompleteness {
     }
 }
 
-/// `commit_monotone`: commit indexes and terms never go back.
+/// `commit_monotone`: commit indexes and terms never decrease.
 ///
 /// The commit index of a process stays within its log and never decreases, and the term of a node never decreases, even
 /// after a crash.
@@ -358,8 +358,7 @@ mod tests {
             "the third entry was not committed"
         );
         let error = see(&mut check, 2, 0, &leader(3, &[1]), &[]).expect_err("too short");
-        let expected = "n2 leads term 3 with a log that ends with 1/1 and lacks entries that n0 \
-                        committed in term 1, up to entry 2";
+        let expected = "n2 leads term 3 with a log that ends with 1/1 and lacks entries that n0 committed in term 1, up to entry 2";
         assert_eq!(error, expected);
         assert!(see(&mut check, 0, 1, &leader(4, &[1, 2, 2]), &[]).is_err(), "another second one");
     }

@@ -7,7 +7,7 @@ use crate::Raft;
 use crate::log::Term;
 use crate::wire::Message;
 
-/// `lease_is_exclusive`: while a leader reads by its lease, there is no leader of a later term.
+/// `lease_is_exclusive`: while a leader serves reads under its lease, no later term has a leader.
 ///
 /// See dissertation §6.4.1. It is judged by true time, not by the clocks of nodes. A leader that tells another node to
 /// stand for election has no lease any more.
@@ -21,14 +21,17 @@ impl<M: Machine> Invariant<Raft<M>> for LeaseIsExclusive {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return Ok(()) };
         if state.reads.has_lease() && step.messages().any(is_call) {
             let node = step.node;
-            return Err(format!("{node} has a lease, and tells another node to take over"));
+            return Err(format!(
+                "{node} told another node to take over while it still held a lease"
+            ));
         }
         match self.latest {
             Some((term, leader)) if term > state.term => {
                 if step.effects.iter().any(is_read) {
                     let (node, own) = (step.node, state.term);
                     return Err(format!(
-                        "{node} reads by the lease of term {own}, but {leader} leads term {term}"
+                        "{node} serves reads under its lease from term {own}, but \
+                         {leader} is leader of term {term}"
                     ));
                 }
             }
@@ -65,7 +68,10 @@ mod tests {
             "a deposed leader that does not know it yet"
         );
         let error = see(&mut check, 0, 0, &leader(1, &[1]), read).expect_err("an old lease");
-        assert_eq!(error, "n0 reads by the lease of term 1, but n1 leads term 2");
+        assert_eq!(
+            error,
+            "n0 serves reads under its lease from term 1, but n1 is leader of term 2"
+        );
         assert_eq!(see(&mut check, 1, 0, &leader(2, &[1]), read), Ok(()));
     }
 }

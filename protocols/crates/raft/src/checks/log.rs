@@ -58,7 +58,7 @@ impl LeaderAppendOnly {
     }
 }
 
-/// `log_matching`: logs that share an entry share all before it.
+/// `log_matching`: if two logs share an entry, they also share all earlier entries.
 ///
 /// If two logs have an entry with the same index and term, they are identical up to it (Raft §5.3).
 ///
@@ -93,7 +93,9 @@ impl LogMatching {
         if self.recorded(last, digest) == digest {
             Ok(())
         } else {
-            Err(format!("{node}'s log ends with {last} like another log, but differs from it"))
+            Err(format!(
+                "{node}'s log ends with {last}, as another log does, but the two logs differ"
+            ))
         }
     }
 
@@ -138,7 +140,7 @@ mod tests {
         assert_eq!(see(&mut check, 1, 0, &node(&[1, 1, 2]), &[]), Ok(()), "not yet truncated");
         assert_eq!(see(&mut check, 1, 0, &node(&[1, 1, 3]), &[]), Ok(()));
         let error = see(&mut check, 2, 0, &node(&[1, 2, 3]), &[]).expect_err("different before");
-        assert_eq!(error, "n2's log ends with 3/3 like another log, but differs from it");
+        assert_eq!(error, "n2's log ends with 3/3, as another log does, but the two logs differ");
         assert!(see(&mut check, 2, 0, &node(&[2, 2, 2]), &[]).is_err(), "another 2/3");
     }
 

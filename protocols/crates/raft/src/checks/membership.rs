@@ -7,7 +7,8 @@ use super::Seen;
 use crate::Raft;
 use crate::log::{Index, Term};
 
-/// `one_change_at_a_time`: a leader changes the members only when the previous change is committed.
+/// `one_change_at_a_time`: a leader starts a membership change only after the previous one is
+/// committed.
 ///
 /// A leader appends a configuration to its log only when it knows the previous one to be committed (dissertation §4.1).
 /// After two changes at once, two majorities may be disjoint.
@@ -58,8 +59,8 @@ fn added<M: Machine>(node: NodeId, state: &Raft<M>, before: Index) -> Result<(),
     let (latest, _) = state.configurations.latest();
     if before > state.commit || state.configurations.after(state.commit) > 1 {
         return Err(format!(
-            "{node} changes the members in entry {latest}, but the change before it, in entry \
-             {before}, is not committed"
+            "{node} changed the membership in entry {latest}, but the previous change, in \
+             entry {before}, is not committed"
         ));
     }
     Ok(())
@@ -90,8 +91,7 @@ mod tests {
         assert_eq!(see(&mut check, 0, 0, &with(0, &[1, 2]), &[]), Ok(()), "found in its log");
         assert_eq!(see(&mut check, 0, 0, &with(2, &[1, 2, 3]), &[]), Ok(()));
         let error = see(&mut check, 0, 0, &with(2, &[1, 2, 3, 4]), &[]).expect_err("too soon");
-        let expected = "n0 changes the members in entry 4, but the change before it, in entry 3, \
-                        is not committed";
+        let expected = "n0 changed the membership in entry 4, but the previous change, in entry 3, is not committed";
         assert_eq!(error, expected);
     }
 

@@ -7,7 +7,8 @@ use crate::log::{Index, Term};
 use crate::wire::Message;
 use crate::{Raft, Role};
 
-/// `counts_its_own_term`: a leader counts a follower only for entries that the follower acknowledged in this term.
+/// `counts_its_own_term`: a leader counts a follower as having an entry only if the follower
+/// acknowledged it in the current term.
 ///
 /// The match index that a leader has for a follower is at most the highest that the follower has acknowledged in the
 /// leader's term (Raft, Figure 2).
@@ -35,8 +36,8 @@ impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
                 self.acknowledged.get(&(*term, follower)).copied().unwrap_or_default();
             if follower != leader && progress.matched > acknowledged {
                 return Err(format!(
-                    "{leader} counts {follower} for entry {}, but in term {term} {follower} has \
-                     acknowledged entries only up to {acknowledged}",
+                    "{leader} counts {follower} as having entry {}, but in term {term} \
+                     {follower} has acknowledged entries only up to {acknowledged}",
                     progress.matched
                 ));
             }

@@ -8,7 +8,8 @@ use super::Seen;
 use crate::log::{Action, Entry, Index, Log};
 use crate::{Raft, Snapshot};
 
-/// `snapshot_is_the_prefix`: a snapshot has the state that the committed entries up to it lead to.
+/// `snapshot_is_the_prefix`: a snapshot equals the result of applying the committed entries that it
+/// covers.
 ///
 /// A snapshot equals the result of applying the committed entries up to its last one: state machine, client sessions
 /// and members (Raft §7).
@@ -102,11 +103,11 @@ impl<M: Machine> Applied<M> {
             }
         }
         if *snapshot.machine() != self.machine {
-            Err("does not have the state that its entries lead to".into())
+            Err("does not match the state produced by its entries".into())
         } else if *snapshot.sessions() != self.sessions {
-            Err("does not have the client sessions that its entries lead to".into())
+            Err("does not match the client sessions produced by its entries".into())
         } else if snapshot.members().0 != self.members {
-            Err(format!("does not have the members that entry {} names", self.members))
+            Err(format!("does not match the membership set by entry {}", self.members))
         } else {
             Ok(())
         }
@@ -158,7 +159,7 @@ mod tests {
         let error = judged(Some(Flaw::SnapshotWithoutSessions)).expect_err("strangers");
         assert_eq!(
             error,
-            "n0's snapshot up to 1/2 does not have the client sessions that its entries lead to"
+            "n0's snapshot up to 1/2 does not match the client sessions produced by its entries"
         );
     }
 
@@ -180,7 +181,7 @@ mod tests {
         let error = see(&mut check, 2, 0, &other, &[]).expect_err("an empty machine");
         assert_eq!(
             error,
-            "n0's snapshot up to 1/2 does not have the state that its entries lead to"
+            "n0's snapshot up to 1/2 does not match the state produced by its entries"
                 .replace("n0", "n2")
         );
     }

@@ -51,8 +51,8 @@ impl<P: Replica> Goal<P> for StableLeader<P::Reign> {
                 let up = self.membership.of(&self.nodes).map(|(node, _)| node);
                 format!("there is no leader among {:?}", up.collect::<Vec<_>>())
             }
-            (None, [node]) => format!("{node} leads, but another node has heard of a later leader"),
-            (None, _) => format!("{leaders:?} all believe that they lead"),
+            (None, [node]) => format!("{node} is leader, but another node knows of a newer leader"),
+            (None, _) => format!("{leaders:?} all believe that they are the leader"),
         }
     }
 }
