@@ -1,6 +1,6 @@
 about: >
-  One load and one set of faults for several replicated stores: what each of them costs, and what its clients
-  notice.
+  Several replicated stores under the same load and the same faults. The results show what each one costs and what its
+  clients experience.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }
@@ -12,16 +12,16 @@ matrix:
     raft: {}
     multi_paxos: { protocol: multi_paxos }
     quorum_store: { protocol: quorum_store, config: {} }
-    # Two of them need a fourth node, which no fault touches: the view service V, and one replica more to
-    # tolerate a Byzantine one.
+    # Two of the protocols need a fourth node, which no fault touches: primary_backup needs the view service V, and
+    # PBFT needs one more replica to tolerate a Byzantine one.
     primary_backup:
       protocol: primary_backup
       nodes: [V, A, B, C]
       config: { ping: 50ms, patience: 200ms }
     pbft: { protocol: pbft, nodes: [A, B, C, D], config: {} }
-    # Membership is open. A reply waits for six blocks, and one is found every second on average, so the same
-    # load takes more clients. Six blocks take over 20 s in one of ten thousand cases, and over 35 s in one
-    # of three billion.
+    # Membership is open. A reply waits for six blocks, and one block is found per second on average, so the same load
+    # needs more clients. Six blocks take over 20 s in one case in ten thousand, and over 35 s in one case in three
+    # billion.
     proof_of_work:
       protocol: nakamoto
       config: { hash_power: 33%, interval: 1s, confirmations: 6 }

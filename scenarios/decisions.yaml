@@ -1,7 +1,8 @@
 about: >
-  Which protocol? Nineteen ways to keep data on several nodes, under one load. `none` is the cost of each. In `partition`
-  two nodes and four of the ten clients are cut off from all others. In `crashes` a node dies every two seconds, four in all:
-  a system that is available for 60 % of the time survives two of them.
+  Compares nineteen ways to keep data on several nodes under the same load, to help you choose a protocol. `none`
+  shows the cost of each without faults. In `partition`, two nodes and four of the ten clients are cut off from the
+  rest. In `crashes`, a node dies every two seconds, four in total, so a system that is available 60 % of the time
+  survives two crashes.
 protocol: raft
 nodes: 5
 network: { latency: 1ms..10ms }
@@ -12,18 +13,19 @@ matrix:
     raft: {}
     multi_paxos: { protocol: multi_paxos }
     primary_backup: { protocol: primary_backup }
-    # To tolerate two Byzantine nodes takes seven.
+    # Tolerating two Byzantine nodes takes seven nodes.
     pbft: { protocol: pbft, nodes: 7 }
     weak quorum_store: { protocol: quorum_store, config.level: weak, expect: { always: [answered_is_held] } }
     causal_memory: { protocol: causal_memory, expect: { always: all } }
     crdt: { protocol: crdt, clients.mix: { increment: 50%, count: 50% }, expect: { always: all } }
     gossip: { protocol: gossip, expect: { always: all } }
     raft with leases: { config: { reads: lease, clock_bound: 100ppm } }
-    # Disks that sync fifty times a second. Shards are independent, so one group of four has a quarter of the requests.
+    # These disks sync fifty times a second. Shards are independent, so one group out of four gets a quarter of the
+    # requests.
     raft with slow disks: { disk.fsync: 20ms }
     raft with slow disks and shards: { disk.fsync: 20ms, clients.rate: 25/s }
     raft with slow disks and batches: { disk.fsync: 20ms, config: { disk: parallel, pipeline: 1 } }
-    # The same disks and all the requests, in three groups of three nodes.
+    # The same disks with the full load, spread over three groups of three nodes.
     three shards with slow disks:
       protocol: regions
       nodes: 9
@@ -34,7 +36,7 @@ matrix:
       network.latency: 30ms..100ms
       config: { heartbeat: 200ms, election_timeout: 1s..2s }
       clients.rate: 10/s
-    # A block a second, where Bitcoin finds one in ten minutes.
+    # One block per second, whereas Bitcoin finds one every ten minutes.
     nakamoto on three continents:
       protocol: nakamoto
       network.latency: 30ms..100ms

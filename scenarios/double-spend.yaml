@@ -1,9 +1,9 @@
 about: >
-  A pool with 51 % of the hash power pays 1000 bitcoins to an exchange, and takes them back. After two blocks
-  the exchange credits them, and ten minutes later the dollars are withdrawn. Meanwhile the pool mines a
-  secret chain, on which it pays the coin to itself. Once that has more work than the public chain, the pool
-  publishes it, and the payment disappears. This may take an hour or days, and more confirmations only delay
-  it: the chain with the most work wins.
+  A pool with 51 % of the hash power pays 1000 bitcoins to an exchange and then reverses the payment. The exchange
+  credits the payment after two blocks, and the dollars are withdrawn ten minutes later. Meanwhile the pool mines a
+  secret chain on which it pays the coin to itself. Once that chain has more work than the public one, the pool
+  publishes it and the payment disappears. This may take an hour or several days. Waiting for more confirmations only
+  delays it, because the chain with the most work wins.
 protocol: nakamoto
 nodes:
   - { name: POOL, config: { hash_power: 51%, strategy: double_spend } }

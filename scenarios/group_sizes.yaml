@@ -1,6 +1,7 @@
 about: >
-  How many nodes are too many, if each of them has every key? Each request reaches all nodes, so its cost grows with their
-  number, and that of Byzantine agreement with the square. Among hundreds of nodes, Raft's elections end in split votes.
+  Shows how large a group can grow when every node stores every key. Each request reaches all nodes, so its cost grows
+  linearly with their number, or quadratically for Byzantine agreement. With hundreds of nodes, Raft's elections end
+  in split votes.
 protocol: raft
 nodes: 5
 network: { latency: 1ms..10ms }

@@ -1,17 +1,18 @@
 about: >
-  Five levels of agreement under one load, one network and one partition, which cuts off one node and a third of
-  the clients: the cost of each level, the age of its answers, and the share of requests that get one.
+  Compares five levels of agreement under the same load, network and partition. The partition cuts off one node and a
+  third of the clients. The results show the cost of each level, how stale its replies are, and the share of requests
+  that get a reply.
 protocol: raft
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
-# A client that gets no answer gives up before its next request is due.
+# A client that gets no reply gives up before its next request is due.
 clients: { count: 9, rate: 30/s, timeout: 250ms, retry: 100ms, mix: { put: 50%, get: 50% } }
 faults:
   - { partition: 'A,B,c1,c2,c4,c5,c7,c8 | C,c3,c6,c9', at: 5s, until: 10s }
 matrix:
   level:
-    # Each node has a store of its own, and asks no other.
+    # Each node has its own store and never contacts the others.
     local: { protocol: write_ahead_log, expect: { violated: [linearizable] } }
     eventual: { protocol: quorum_store, config.level: weak, expect: { violated: [linearizable] } }
     causal: { protocol: causal_store, expect: { always: all } }

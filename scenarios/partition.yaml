@@ -1,6 +1,6 @@
 about: >
-  The network splits A,B | C, then B crashes too, then all faults heal. The majority keeps answering, and the
-  minority must not.
+  A three-node Raft cluster is partitioned into A,B | C, then B crashes as well, and then all faults heal. The
+  majority keeps answering requests, and the minority must not.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }
@@ -8,12 +8,13 @@ network: { latency: 1ms..10ms, loss: 0% }
 disk: { fsync: 2ms }
 clients: { count: 3, rate: 50/s, timeout: 1s, mix: { put: 50%, get: 50% } }
 
-# Phase by phase. Each of these clients is beside its node, and is partitioned with it.
+# The script checks each phase in turn. Each of these clients is located with its node, and is partitioned along with
+# it.
 script:
   # 1. Everything works.
   - { at: 1000ms, through: A, do: put k11 1, expect: ok }
   - { at: 1500ms, through: C, do: get k11, expect: value 1 }
-  # 2. A,B | C: through A a write succeeds; through C none may be acknowledged.
+  # 2. A,B | C: a write through A succeeds, and no write through C may be acknowledged.
   - { at: 3500ms, through: A, do: put k13 3, expect: ok }
   - { at: 3500ms, through: C, do: put k14 4, expect: not_ok }
   # 3. B is down too: A is alone, and must not acknowledge a write.

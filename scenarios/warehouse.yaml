@@ -1,7 +1,7 @@
 about: >
-  A data warehouse in a partition: an object store (MinIO), a table format (Iceberg), a query engine (Trino) and a stream
-  (Kafka) get the same load, and one node and a third of the clients are cut off for a third of the time. All four stay
-  consistent, and none of them answers the clients that are cut off.
+  Four components of a data warehouse face the same load and the same partition. They are an object store (MinIO), a
+  table format (Iceberg), a query engine (Trino) and a stream (Kafka). One node and a third of the clients are cut off
+  for a third of the time. All four stay consistent, and none of them answers the clients that are cut off.
 protocol: erasure_code
 nodes: [A, B, C, D]
 config: { parity: 1 }
@@ -36,5 +36,5 @@ measure: [answered, latency]
 expect:
   always: all
   eventually: { reply: 3s }
-  # One that answered its clients on both sides would reach 99 %.
+  # A system that answered clients on both sides would reach 99 %.
   measured: { answered: 80%..96% }

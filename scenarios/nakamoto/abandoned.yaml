@@ -1,6 +1,6 @@
 about: >
-  A small miner is cut off, and puts a payment into a block that is abandoned when the partition heals. It mines the payment
-  again, although its client never retries.
+  A small miner is cut off and puts a payment into a block that is abandoned when the partition heals. It mines the
+  payment again, even though its client never retries.
 protocol: nakamoto
 nodes: [{ name: SMALL, config: { hash_power: 20% } }, { name: LARGE, config: { hash_power: 80% } }]
 config: { interval: 10min, confirmations: 30 }

@@ -1,6 +1,6 @@
 about: >
-  How often a payment is reversed, by the attacker's share of the hash power and by the number of
-  confirmations that the shop awaits (Nakamoto 2008, §11; Rosenfeld 2012). Each further block helps a lot
+  Measures how often a payment is reversed, depending on the attacker's share of the hash power and the number of
+  confirmations that the shop waits for (Nakamoto 2008, §11; Rosenfeld 2012). Each additional block helps a lot
   against a small attacker, and less against a larger one.
 protocol: nakamoto
 nodes:
@@ -11,7 +11,7 @@ config: { interval: 10min, confirmations: 1, gives_up: 30, withdrawal: 0ms }
 network: { latency: 1ms }
 clients: { count: 1, timeout: 10_000h, retry: 10_000h }
 script:
-  # The client asks the first node, which is the attacker.
+  # The client sends its request to the first node, which is the attacker.
   - { at: 0min, by: c1, do: pay SHOP with coin 1 }
 matrix:
   config.confirmations: [1, 2, 3, 4, 6, 8, 10]

@@ -1,6 +1,7 @@
 about: >
-  Blocks and payments are flooded: each node forwards them once, to all peers but the sender. So a payment reaches a miner
-  that is no peer of its node, without a retry. The reply for a coin with enough confirmations comes at once.
+  Measures the cost of flooding blocks and payments. Each node forwards them once, to all peers except the sender, so
+  a payment reaches a miner that is not a direct peer without a retry. A request for a coin that already has enough
+  confirmations is answered immediately.
 protocol: nakamoto
 nodes:
   - { name: SHOP, config: { hash_power: 0%, peers: [1] } }
@@ -14,9 +15,9 @@ script:
   - { at: 17999s, through: SHOP, do: pay MINER with coin 1, expect: value spent }
 matrix:
   confirmations:
-    # 30 blocks and a payment cross two links each, and the spent coin one: 63 messages for two requests.
+    # 30 blocks and a payment cross two links each, and the spent coin crosses one: 63 messages for two requests.
     two: { expect.measured: { messages_per_request: 27..36, refused: 0% } }
-    # The payee ships when it hears of the payment, although no block is found.
+    # The payee ships as soon as it learns of the payment, although no block is found.
     none:
       config: { interval: 100_000h, confirmations: 0 }
       script: [{ at: 1s, through: MINER, do: pay SHOP with coin 1, expect: value paid }]

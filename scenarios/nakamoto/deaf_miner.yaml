@@ -1,6 +1,6 @@
 about: >
-  C publishes its blocks, and receives none for six hours. It mines on its own chain, which the others know and leave
-  behind. When it hears of theirs, it changes to it, and its payments on the old one are made again.
+  Miner C publishes its blocks but receives none for six hours. It mines on its own chain, which the others know about
+  and outgrow. When it learns of their chain it switches to it, and the payments on its old chain are mined again.
 # Fails with --set config.flaw=never_asks.
 protocol: nakamoto
 nodes: [A, B, C, D]

@@ -1,6 +1,6 @@
 about: >
-  Five honest miners with a fifth of the hash power each. Messages take up to two seconds, and a block takes
-  ten minutes. Customers pay, some of them with the same coin, and each coin pays once.
+  Five honest miners each have a fifth of the hash power. Messages take up to two seconds, and a block takes ten
+  minutes. Customers make payments, some of them with the same coin, and each coin is spent only once.
 protocol: nakamoto
 nodes: [A, B, C, D, E]
 config: { hash_power: 20%, interval: 10min, confirmations: 6 }

@@ -1,9 +1,9 @@
 about: >
-  The fork of 11 March 2013 (BIP 50). Most miners run version 0.8, the others 0.7, which cannot process a
-  block with many payments. When such a block is found the chain forks, and each version extends a chain of
-  its own for two dozen blocks. A customer pays a merchant on one chain and himself on the other, and gets his
-  goods. Then two pools return to 0.7 to end the fork, its chain overtakes the other, and a payment with many
-  confirmations disappears, though there was no attack.
+  Reproduces the Bitcoin fork of 11 March 2013 (BIP 50). Most miners run version 0.8 and the rest run 0.7, which
+  cannot process a block with many payments. When such a block is found, the chain forks, and each version extends its
+  own chain for two dozen blocks. A customer pays a merchant on one chain and himself on the other, and receives the
+  goods. Then two pools downgrade to 0.7 to end the fork, that chain overtakes the other, and a payment with many
+  confirmations disappears, although there was no attack.
 protocol: nakamoto
 nodes:
   - { name: GUILD, config: { hash_power: 25% } }
@@ -16,7 +16,7 @@ config: { interval: 10min, confirmations: 6 }
 network: { latency: 100ms..2s }
 clients: { count: 8, timeout: 24h, retry: 24h }
 script:
-  # Too many payments for a block of version 0.7.
+  # Too many payments for a version 0.7 block.
   - { at: 60min, by: c1, do: pay OLD with coin 1 }
   - { at: 60min, by: c2, do: pay OLD with coin 2 }
   - { at: 60min, by: c3, do: pay OLD with coin 3 }
@@ -25,7 +25,7 @@ script:
   - { at: 60min, by: c6, do: pay OLD with coin 6 }
   - { at: 60min, by: c7, do: pay OLD with coin 7 }
   - { at: 60min, by: c8, do: pay OLD with coin 8 }
-  # The same coin, spent twice: the nodes of each side receive one of the payments first.
+  # The same coin is spent twice, and each side of the fork receives a different payment first.
   - { at: 3h, through: GUILD, do: pay MERCHANT with coin 211 }
   - { at: 3h, through: SLUSH, do: pay MERCHANT with coin 211 }
   - { at: 3h, through: EIGHT, do: pay MERCHANT with coin 211 }

@@ -1,8 +1,8 @@
 about: >
-  The network is partitioned for a day, with two thirds of the hash power on one side. On both sides the
-  difficulty falls and payments are confirmed, though the same coin may have been spent on the other side too.
-  After the partition the chain with the most work stays, whether it is longer or not, and the other one is
-  void with all its payments. No number of confirmations helps against that.
+  The network is partitioned for a day, with two thirds of the hash power on one side. On both sides the difficulty
+  falls and payments are confirmed, although the same coin may also have been spent on the other side. After the
+  partition, the chain with the most work wins, whether or not it is longer, and the other is discarded with all its
+  payments. No number of confirmations protects against this.
 protocol: nakamoto
 nodes:
   - A
@@ -20,6 +20,6 @@ faults:
 run: { for: 40h, seeds: 0..1_000 }
 expect:
   always: [most_work, first_seen_kept, spent_once, ships_when_confirmed]
-  # After six quick blocks the next take up to 40 min each.
+  # After six quick blocks, the following ones take up to 40 min each.
   eventually: { one_chain: 12h, reply: 6h }
   sometimes: [length_misleads, six_abandoned, payment_undone, payment_reversed]

@@ -1,6 +1,6 @@
 about: >
-  Miners crash right after they have stored a block, often during a fork, or before they have shipped for the payments that it
-  confirms. A restarted miner keeps the chain that it saw first, and ships for each payment once.
+  Miners crash right after storing a block, often during a fork or before shipping the goods for the payments that it
+  confirms. A restarted miner keeps the chain that it saw first, and ships once for each payment.
 protocol: nakamoto
 nodes: [A, B, C]
 config: { hash_power: 33%, interval: 10min, confirmations: 1 }

@@ -1,7 +1,7 @@
 about: >
-  A miner with 45 % of the hash power withholds its blocks, and publishes them when others have found one too
-  (Eyal and Sirer 2014). All miners lose work, the others more than it does: about two thirds of the chain are
-  its own.
+  A selfish miner with 45 % of the hash power withholds its blocks until another miner finds one too (Eyal and Sirer
+  2014). All miners waste work, but the honest ones waste more, so the selfish miner ends up with about two thirds of
+  the chain.
 protocol: nakamoto
 nodes:
   - { name: SELFISH, config: { hash_power: 45%, strategy: selfish } }

@@ -1,7 +1,7 @@
 about: >
-  The revenue of selfish mining, as a share of the chain, by the miner's share of the hash power and by how
-  many of the other miners receive its block first when it answers one of theirs (Eyal and Sirer 2014). It
-  pays where the revenue exceeds the share of the hash power.
+  Measures the revenue of selfish mining as a share of the chain (Eyal and Sirer 2014). It depends on the miner's
+  share of the hash power, and on how many other miners receive its block first when it races one of theirs. Selfish
+  mining pays off where the revenue exceeds the share of the hash power.
 protocol: nakamoto
 nodes:
   - { name: SELFISH, config: { hash_power: 40%, strategy: selfish } }

@@ -1,6 +1,6 @@
 about: >
-  Do six confirmations prevent a double spend? Nearly always against an attacker with a tenth of the hash power, and never
-  against one with more than half of it: such an attacker overtakes every public chain in the end.
+  Do six confirmations prevent a double spend? Nearly always against an attacker with a tenth of the hash power, but
+  never against one with more than half, who eventually overtakes any public chain.
 protocol: nakamoto
 nodes:
   - { name: THIEF, config: { hash_power: 10%, strategy: double_spend } }
@@ -10,7 +10,7 @@ config: { interval: 10min, confirmations: 6, gives_up: 30, withdrawal: 0ms }
 network: { latency: 1ms }
 clients: { count: 1, timeout: 10_000h, retry: 10_000h }
 script:
-  # The client asks the first node, which is the attacker.
+  # The client sends its request to the first node, which is the attacker.
   - { at: 0min, by: c1, do: pay SHOP with coin 1 }
 matrix:
   thief:

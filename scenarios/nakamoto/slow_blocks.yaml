@@ -1,7 +1,7 @@
 about: >
-  The longer blocks take to spread, the more of them are stale, because they extend a block that is no longer
-  the last one (Sompolinsky and Zohar 2015). Two large miners waste fewer than ten small ones, which depend
-  more on the blocks of others.
+  The longer blocks take to propagate, the more of them are stale, because they extend a block that is no longer the
+  latest (Sompolinsky and Zohar 2015). Two large miners waste fewer blocks than ten small ones, which depend more on
+  each other's blocks.
 protocol: nakamoto
 nodes: [A, B]
 config: { hash_power: 50%, interval: 10min }

@@ -1,6 +1,7 @@
 about: >
-  Blocks take minutes to spread, so two are often found at about the same time. Each miner extends the block
-  that it received first, until the next one decides. The payments of the other block are made again, once.
+  Blocks take minutes to propagate, so two are often found at about the same time. Each miner extends the block that
+  it received first, until the next block breaks the tie. The payments in the losing block are mined again, exactly
+  once.
 protocol: nakamoto
 nodes: [A, B, C, D, E]
 config: { hash_power: 20%, interval: 10min, confirmations: 2 }

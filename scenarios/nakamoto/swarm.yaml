@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of miners, the latency of the network, lost, duplicated and
-  reordered messages, crashes and partitions. Once the faults end all miners extend one chain, on which each
-  coin is spent once.
+  Swarm testing: each seed picks the number of miners, the network latency, the rates of lost, duplicated and
+  reordered messages, and crashes and partitions. Once the faults end, all miners extend one chain, on which no coin
+  is spent twice.
 protocol: nakamoto
 nodes: [A, B, C, D, E]
 config: { hash_power: 20%, interval: 10min, confirmations: 3 }

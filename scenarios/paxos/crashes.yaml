@@ -1,6 +1,6 @@
 about: >
-  Nodes crash and restart within milliseconds, some in the middle of a step. They recover their promises,
-  their acceptances and the ballots that they used from disk, but have to learn again which value was chosen.
+  Nodes crash and restart within milliseconds, some in the middle of a step. They recover their promises, accepted
+  values and used ballots from disk, but have to learn again which value was chosen.
 protocol: paxos
 nodes:
   - { name: A, config: { roles: [acceptor] } }

@@ -1,6 +1,6 @@
 about: >
-  A stays able to send, and receives nothing. It hears of no promise and begins one ballot after the other, each above
-  its last one, and the other proposers have their value chosen all the same.
+  Proposer A can send but not receive. It never sees a promise, so it keeps starting higher ballots. The other
+  proposers still get their value chosen.
 # Fails with --set config.flaw=waits_for_all.
 protocol: paxos
 nodes: [A, B, C, D, E]

@@ -1,5 +1,5 @@
 about: >
-  Four nodes start partitioned in halves, A,B | C,D. Neither half is a majority: no client may be told that a
+  Four nodes start out partitioned into halves, A,B | C,D. Neither half is a majority, so no client may be told that a
   value is chosen until the network heals.
 protocol: paxos
 nodes: [A, B, C, D]

@@ -1,7 +1,7 @@
 about: >
-  Two proposers and three acceptors, in every order in which messages can arrive, or never. A complete search
-  shows that no run chooses two values. With `--set config.last_round=2 --set explore.timers.Retry=1` there is
-  a third ballot, which some flaws need.
+  Explores two proposers and three acceptors, with every possible message order and message loss. The exhaustive
+  search shows that no run chooses two values. `--set config.last_round=2 --set explore.timers.Retry=1` allows a third
+  ballot, which some flaws need.
 protocol: paxos
 nodes:
   - { name: A, config: { roles: [acceptor] } }

@@ -1,7 +1,7 @@
 about: >
-  Three acceptors, three proposers and a learner, on a network that loses, duplicates and delays messages, so
-  that a promise may arrive long after its ballot, and the next ballot may overtake an acceptance. Proposers
-  are told of their own ballots only, so each continues until one of its own succeeds.
+  Three acceptors, three proposers and a learner run on a network that loses, duplicates and delays messages. A
+  promise may arrive long after its ballot, and the next ballot may overtake an acceptance. Proposers learn only about
+  their own ballots, so each continues until one of its own succeeds.
 protocol: paxos
 nodes:
   - { name: A, config: { roles: [acceptor] } }

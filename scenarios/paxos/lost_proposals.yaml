@@ -1,7 +1,7 @@
 about: >
-  Most `Accept` messages are lost, so that few nodes accept one value, and others accept another in a later
-  ballot. The next proposer learns of both, and must adopt the later one, which may have been chosen. It takes
-  three ballots to get that wrong, and chance alone rarely leads there.
+  Most `Accept` messages are lost, so a few nodes accept one value and others accept a different one in a later
+  ballot. The next proposer learns of both and must adopt the later one, which may have been chosen. Getting this
+  wrong takes three ballots, so random faults alone rarely expose it.
 protocol: paxos
 nodes: [A, B, C]
 config: { roles: [proposer, acceptor], patience: 50ms..100ms, back_off: 10ms..50ms }

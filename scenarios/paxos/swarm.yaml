@@ -1,6 +1,6 @@
 about: >
-  Swarm testing from the first message on: each seed draws the size of the cluster, the kinds of faults and
-  their rates. At most one value is ever chosen. Once the faults end one is, and all nodes learn it.
+  Swarm testing, with faults from the first message on: each seed picks the cluster size, the kinds of faults and
+  their rates. At most one value is ever chosen. Once the faults end, a value is chosen and all nodes learn it.
 protocol: paxos
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

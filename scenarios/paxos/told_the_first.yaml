@@ -1,6 +1,6 @@
 about: >
-  node1 proposes a value, and all acceptors accept it. A second later node2 proposes another, and is told the first: once
-  a value is chosen, no proposal changes it.
+  Once a value is chosen, no later proposal changes it. Here node1 proposes a value, and all acceptors accept it. A
+  second later, node2 proposes a different value and gets the first one back.
 protocol: paxos
 nodes: [node0, node1, node2, node3, node4]
 config: { roles: [proposer, acceptor] }

@@ -1,6 +1,6 @@
 about: >
-  Three of five acceptors are down. The other two promise, which is no majority, so no value is chosen. When a third
-  one is back, the next proposal succeeds, and two acceptors are still down.
+  Three of five acceptors are down, so no value can be chosen. The other two promise, but they are not a majority.
+  When a third acceptor comes back, the next proposal succeeds, although two are still down.
 protocol: paxos
 nodes: [node0, node1, node2, node3, node4]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  The primary crashes, and the next one a little later. The backups time out, and the new view proposes again
-  what the old one had prepared. Both nodes restart and catch up.
+  The primary crashes, and its successor crashes a little later. The backups time out, and the new view re-proposes
+  what was prepared in the old one. Both nodes restart and catch up.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,5 @@
 about: >
-  The primary crashes for ever. The backups that have heard of a request lose their patience, and the next node takes
-  over.
+  The primary crashes permanently. The backups that have seen a request time out, and the next node takes over.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  The primary stays able to send, and receives nothing more. The backups go by the requests that it leaves unserved,
-  not by its messages, and move on to a view with another primary.
+  The primary can still send but no longer receives anything. The backups notice that requests go unserved, even
+  though its messages still arrive, and move to a view with a different primary.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  A is the primary, and gives the same number to a batch of client requests and to a null request. At most one
-  of the two gets a quorum, and a node that received the other one is shown what the others have committed.
+  The primary, A, equivocates: it gives the same sequence number to a batch of client requests and to a null request.
+  At most one of the two gets a quorum, and a node that received the other is sent proof of what was committed.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

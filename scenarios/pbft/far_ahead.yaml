@@ -1,7 +1,6 @@
 about: >
-  A is the primary, and gives batches numbers that are far in the future. The backups reject them, because
-  they would have to fill and remember all numbers before them. The next primary continues from the present
-  number.
+  The primary, A, assigns sequence numbers far in the future. The backups reject them, because they would otherwise
+  have to fill in and remember all earlier numbers. The next primary continues from the current number.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

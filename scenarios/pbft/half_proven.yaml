@@ -1,8 +1,8 @@
 about: >
-  A weakness of authenticators (Castro and Liskov 1999, §5.2): D's messages have valid ones for A and C, but
-  not for B. Its votes are in the certificates that A and C keep. B rejects these, and A and C reject B's
-  view, so hardly any new view begins after the primary is partitioned for a second. No wrong request is
-  executed (half_proven_is_safe). With `auth: signed` D can do no harm.
+  Shows a weakness of authenticators (Castro and Liskov 1999, §5.2). D's messages carry valid authenticators for A and
+  C, but not for B, and its votes end up in the certificates that A and C keep. B rejects those certificates, and A
+  and C reject B's view, so after the primary is partitioned for a second, a new view rarely starts. No incorrect
+  request is executed (see half_proven_is_safe). With `auth: signed`, D can do no harm.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { auth: hmac }

@@ -1,6 +1,6 @@
 about: >
-  The attack of half_proven, without the goal that ends its runs early: the view changes fail, and no wrong request is
-  executed.
+  Repeats the attack from half_proven without the liveness property that ends those runs early. The view changes fail,
+  but no incorrect request is executed.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { auth: hmac }

@@ -1,7 +1,6 @@
 about: >
-  Each new primary is partitioned with one other replica, again and again, and commits are lost, so that a
-  batch may be executed at a single replica when the view changes. The next primary finds it among the
-  prepared ones.
+  Each new primary is repeatedly partitioned with one other replica, and commits are lost, so a batch may have been
+  executed on only one replica when the view changes. The next primary finds it among the prepared batches.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { patience: 200ms }

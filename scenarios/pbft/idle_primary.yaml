@@ -1,6 +1,6 @@
 about: >
-  A is the primary, and gives one number after another to null requests, which all replicas execute. That is
-  no progress for waiting clients, so A is soon replaced.
+  The primary, A, assigns one sequence number after another to null requests, which all replicas execute. Waiting
+  clients make no progress, so A is soon replaced.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

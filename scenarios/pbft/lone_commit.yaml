@@ -1,7 +1,7 @@
 about: >
-  One vote less than a quorum is not enough. A has prepared a request, and D, which is Byzantine, commits with
-  it. Then A is partitioned, B and C have not prepared the request, and D conceals that it has: the next
-  primary cannot know of it. If A had executed the request, it would be the only one.
+  Shows why one vote fewer than a quorum is not enough to commit. A has prepared a request, and D, which is Byzantine,
+  sends a commit for it too. Then A is partitioned. B and C have not prepared the request, and D conceals that it has,
+  so the next primary cannot know about it. If A had executed the request, it would be the only replica to do so.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { patience: 100ms }

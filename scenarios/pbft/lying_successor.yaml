@@ -1,6 +1,6 @@
 about: >
-  The primary is partitioned, and the next one, B, conceals the requests that were prepared before. The other
-  replicas can prove them: they reject B's view, and the primary after B proposes all of them again.
+  The primary is partitioned, and its successor, B, conceals the requests that were already prepared. The other
+  replicas have proof of them, so they reject B's view, and the primary after B re-proposes them all.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,7 +1,7 @@
 about: >
-  No node is Byzantine, and the network is only slow: each request gets a number, and is prepared, committed
-  and executed at all four replicas. From time to time a checkpoint becomes stable, and the log up to it is
-  discarded.
+  PBFT runs normally, with no Byzantine nodes and a network that is merely slow. Each request gets a sequence number
+  and is prepared, committed and executed on all four replicas. From time to time a checkpoint becomes stable, and the
+  log up to it is discarded.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

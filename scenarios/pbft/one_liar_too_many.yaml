@@ -1,7 +1,7 @@
 about: >
-  Why n > 3f is needed: two of four replicas are Byzantine, and tell C the same. C gets a quorum for the null
-  request at some number, and B gets one for a client's request. Both follow the protocol, and execute
-  different requests.
+  Shows why PBFT needs n > 3f: two of four replicas are Byzantine and collude to mislead C. At the same sequence
+  number, C gets a quorum for the null request and B gets one for a client's request. Both follow the protocol, yet
+  they execute different requests.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  The primary crashes as soon as it has given a number to a batch, and restarts before any backup times out.
-  It finds the used numbers on its disk, and gives none of them twice.
+  The primary crashes right after assigning a sequence number to a batch, and restarts before any backup times out. It
+  reads the used numbers from its disk, and never assigns one twice.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,7 +1,7 @@
 about: >
-  D presents messages that others signed as if they were about the next number. A signature covers the whole
-  message, so these are rejected: the commits that D shows to replicas that missed them, and its proof of what
-  is prepared.
+  D replays messages signed by other replicas as if they were for the next sequence number. A signature covers the
+  whole message, so the others reject both the commits that D shows to replicas that missed them and its proof of what
+  was prepared.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms, loss: 5% }

@@ -1,6 +1,6 @@
 about: >
-  Replies are lost, so clients send requests again that were executed already. Each request is executed once, so no retry of
-  a write undoes a later one.
+  Replies are lost, so clients retry requests that have already been executed. Each request is executed only once, so
+  a retried write never overwrites a later one.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms, loss: 20% }

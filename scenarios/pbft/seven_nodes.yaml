@@ -1,6 +1,6 @@
 about: >
-  Of seven nodes two may be Byzantine. One is mute, and the other tells some nodes that each proposal is the
-  null request, while the network loses and duplicates messages.
+  Seven nodes tolerate two Byzantine ones. One of the two is silent, and the other tells some nodes that every
+  proposal is the null request. Meanwhile, the network loses and duplicates messages.
 protocol: pbft
 nodes: [A, B, C, D, E, F, G]
 network: { latency: 1ms..20ms, loss: 2%, duplicate: 2%, reorder: 5% }

@@ -1,6 +1,6 @@
 about: >
-  Six replicas are one Byzantine node too few for two: f is still 1, and a quorum has four of them, not three. So
-  neither half goes on alone while the network is split, though both have clients.
+  Six replicas still tolerate only one Byzantine node, and their quorum is four, not three. So neither half makes
+  progress while the network is split, although both have clients.
 # Fails with --set config.flaw=quorum_2f_plus_1.
 protocol: pbft
 nodes: [A, B, C, D, E, F]

@@ -1,7 +1,6 @@
 about: >
-  A, the primary, is as slow as the timeout allows: its messages are delayed by 350 ms, and a backup waits for
-  400 ms. So it is not replaced, and each reply takes ten times as long as it could (Clement et al., NSDI
-  2009).
+  The primary, A, is as slow as it can be without being replaced. Its messages are delayed by 350 ms, and a backup
+  waits for 400 ms. Each reply therefore takes ten times as long as necessary (Clement et al., NSDI 2009).
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

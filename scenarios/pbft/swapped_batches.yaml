@@ -1,6 +1,7 @@
 about: >
-  A vote names its batch by the digest alone. A Byzantine node sends genuine votes with another batch: in its proposals, in
-  certificates, in its view change and in its new view. The others compare the digests, and refuse these.
+  A Byzantine node attaches the wrong batch to genuine votes, which identify their batch only by its digest. It does
+  so in its proposals, certificates, view changes and new views. The others compare the digests and reject these
+  messages.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { patience: 200ms }

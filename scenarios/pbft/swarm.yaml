@@ -1,7 +1,7 @@
 about: >
-  Each seed draws how many nodes are Byzantine, fewer than a third, and how they behave, while others crash,
-  pause and are partitioned. No wrong request is executed and no forged message accepted. Once the faults end
-  all requests are answered.
+  Swarm testing: each seed picks how many nodes are Byzantine (fewer than a third) and how they behave, while other
+  nodes crash, pause and are partitioned. No incorrect request is executed, and no forged message is accepted. Once
+  the faults end, all requests are answered.
 protocol: pbft
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }
@@ -10,7 +10,7 @@ clients:
   count: 3
   think: 100ms
   timeout: 2s
-  until: 33s            # so that the logs can become equal
+  until: 33s            # so that the logs can converge
   mix: { put: 40%, get: 40%, cas: 10%, delete: 10% }
 swarm:
   keep_each: 50%
@@ -50,9 +50,9 @@ swarm:
         - far_ahead
         - relabels
       late: 10ms..1s
-# The timeout for a view change doubles while nothing is executed. After 5 s of faults it is 3.2 s at most.
-# Two primaries may be Byzantine, and one view may begin before all replicas have joined it: 3.2 s, 6.4 s and
-# 12.8 s until all requests are answered.
+# The view-change timeout doubles while nothing is executed. After 5 s of faults it is at most 3.2 s. Two primaries
+# may be Byzantine, and one view may start before all replicas have joined it, so it can take 3.2 s + 6.4 s + 12.8 s
+# until all requests are answered.
 run: { chaos: 5s, calm: 30s, seeds: 0..1_000 }
 expect:
   always: all

@@ -1,6 +1,6 @@
 about: >
-  Of ten nodes three may be Byzantine. A, the primary, sends nothing to three of the others, all messages of B
-  are delayed, and C repeats the messages of others as its own. The nodes that A leaves out are shown what the
+  Ten nodes tolerate three Byzantine ones. A, the primary, sends nothing to three of the others, all of B's messages
+  are delayed, and C replays other nodes' messages as its own. The nodes that A leaves out are sent proof of what the
   others have committed.
 protocol: pbft
 nodes: [A, B, C, D, E, F, G, H, I, J]

@@ -1,6 +1,7 @@
 about: >
-  Four replicas, and node3 is Byzantine: first it is silent, then it sends different messages to different nodes, and then
-  it presents messages that others have signed as votes for something else. Each time the transfer is executed.
+  Four replicas execute transfers while node3 is Byzantine. First it is silent, then it sends different messages to
+  different nodes, and finally it passes off messages signed by others as votes for something else. The transfer is
+  executed every time.
 protocol: pbft
 nodes: [node0, node1, node2, node3]
 network: { latency: 1ms..10ms }

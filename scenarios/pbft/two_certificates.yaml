@@ -1,7 +1,7 @@
 about: >
-  D alone prepares a batch in the first view and is cut off. The others replace that batch in the next view and execute
-  the new one. When D returns, its old certificate meets their newer one in a further view change, and the newer one
-  must win.
+  When two certificates for the same sequence number meet in a view change, the newer one must win. Only D prepares a
+  batch in the first view, and it is then cut off. The others replace that batch in the next view and execute the new
+  one. When D returns, its old certificate meets their newer one in another view change.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { patience: 200ms, status: 1s }

@@ -1,7 +1,7 @@
 about: >
-  Nothing fails, and many clients use the same few keys at once. Each transaction reads from one snapshot, and
-  of two that write a key at the same time one has to start again. Write skew is permitted: two transactions
-  may each write what the other one only reads.
+  Many clients use the same few keys at once, with no faults. Each transaction reads from one snapshot, and when two
+  write the same key concurrently, one has to restart. Write skew is allowed: two transactions may each write what the
+  other only reads.
 protocol: percolator
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  A transaction that writes takes five round trips, and no message between nodes. A read that meets its lock gets its reply
-  when the lock is released, without a retry.
+  A transaction that writes takes five round trips and no messages between nodes. A read that runs into its lock is
+  answered when the lock is released, without a retry.
 protocol: percolator
 nodes: [A, B, C]
 network: { latency: 10ms }
@@ -13,7 +13,8 @@ script:
 run: { for: 2s, seeds: 0..10 }
 expect:
   always: all
-  # Start, read, prewrite, end and commit take 100 ms, and lock and outcome a sync each. The oracle has reserved its timestamps.
+  # Start, read, prewrite, end and commit take 100 ms, and the lock and the outcome take one sync each. The oracle has
+  # already reserved its timestamps.
   answered_within: 114ms
   measured: { messages_per_request: 0 }
   sometimes: [read_waited]

@@ -1,6 +1,7 @@
 about: >
-  Nodes crash, some in the middle of a step, and restart with their disks. These have each lock that a client
-  was told of, the outcome of each transaction, and a bound on the timestamps that the oracle has used.
+  Nodes crash, some in the middle of a step, and restart from their disks. The disks hold every lock that was
+  confirmed to a client, the outcome of every transaction, and an upper bound on the timestamps that the oracle has
+  issued.
 protocol: percolator
 nodes: [A, B, C]
 config: { patience: 100ms }

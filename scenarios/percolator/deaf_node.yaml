@@ -1,6 +1,6 @@
 about: >
-  B stays able to send, and receives nothing for two seconds. Transactions that need it wait, and leave locks on the
-  other nodes. These are resolved, and everything is answered soon after the cut.
+  B can send but not receive for two seconds. Transactions that need it wait, and leave locks on the other nodes. The
+  locks are resolved, and every request is answered soon after the fault ends.
 # Fails with --set config.flaw=undoes_when_in_doubt.
 protocol: percolator
 nodes: [A, B, C]

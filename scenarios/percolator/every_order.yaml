@@ -1,6 +1,6 @@
 about: >
-  Two conflicting transactions, in every order in which requests and answers can arrive, while a node may
-  crash at any step, and may time out a client. No node commits a transaction that another one rolls back.
+  Explores two conflicting transactions with every possible order of requests and replies. A node may crash at any
+  step, or time out a client. No node commits a transaction that another rolls back.
 protocol: percolator
 nodes: [A, B]
 network: { latency: 1ms..100ms }

@@ -1,7 +1,7 @@
 about: >
-  Some messages are delayed beyond all timeouts. Clients try to lock, to commit and to read after others have
-  resolved their transactions: a transaction that was rolled back stays so, and one whose snapshot is older
-  than all kept versions starts again.
+  Some messages are delayed beyond all timeouts. Clients try to lock, commit and read after others have already
+  resolved their transactions. A transaction that was rolled back stays rolled back, and one whose snapshot is older
+  than all retained versions restarts.
 protocol: percolator
 nodes: [A, B, C]
 config: { patience: 40ms, versions: 2 }

@@ -1,6 +1,6 @@
 about: >
-  Writers lock the keys that they read as well. This prevents write skew and makes transactions serializable,
-  at the price of more of them that have to start again.
+  Writers also lock the keys that they read. This prevents write skew and makes transactions serializable, but more of
+  them have to restart.
 protocol: percolator
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

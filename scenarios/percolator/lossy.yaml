@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated and delayed, and clients leave locks behind. A node with such a lock asks the
-  node at which the transaction was decided, so that all nodes resolve it alike.
+  Messages are lost, duplicated and delayed, and clients leave locks behind. A node with such a lock asks the node
+  where the transaction was decided, so all nodes resolve it the same way.
 protocol: percolator
 nodes: [A, B, C]
 config: { patience: 100ms }

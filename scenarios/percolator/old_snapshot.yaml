@@ -1,6 +1,6 @@
 about: >
-  The read of c1 is a second on its way, and c2 writes the key twice meanwhile. With three versions of each key the read finds
-  its snapshot. With two the snapshot is gone, and the transaction begins again.
+  A read by c1 is delayed for a second, while c2 writes the key twice. If three versions of each key are retained, the
+  read finds its snapshot. With two, the snapshot is gone and the transaction restarts.
 protocol: percolator
 nodes: [A, B]
 config: { versions: 3 }

@@ -1,8 +1,8 @@
 about: >
-  Write skew: two doctors are on duty, and at the same time each checks that the other one is, and leaves.
-  Both read from a snapshot in which neither has left. They write different keys, so there is no conflict, and
-  no doctor is on duty. Snapshot isolation permits that (Fekete et al. 2005, "Making Snapshot Isolation
-  Serializable"); in a serial order one of them would have stayed.
+  Write skew: two doctors are on duty, and each checks at the same time that the other is there and then leaves. Both
+  read from a snapshot in which neither has left. They write different keys, so there is no conflict, and no doctor
+  remains on duty. Snapshot isolation allows this (Fekete et al. 2005, "Making Snapshot Isolation Serializable"). In
+  any serial order, one of them would have stayed.
 protocol: percolator
 nodes: [A, B]
 network: { latency: 5ms }

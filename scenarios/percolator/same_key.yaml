@@ -1,6 +1,6 @@
 about: >
-  Two clients read the same list at the same time, and each appends to it without knowing of the other. The
-  first to commit succeeds. The other one has to start again, and reads what the first one wrote.
+  Two clients read the same list at the same time, and each appends to it without knowing about the other. The first
+  to commit succeeds. The other has to restart, and then reads what the first one wrote.
 protocol: percolator
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

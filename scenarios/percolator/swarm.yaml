@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, the load, the kinds of faults and their rates. Each
-  transaction is atomic and reads from one snapshot, and once the faults end no key stays locked.
+  Swarm testing: each seed picks the number of nodes, the load, the kinds of faults and their rates. Each transaction
+  is atomic and reads from one snapshot, and no key stays locked once the faults end.
 protocol: percolator
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,7 +1,7 @@
 about: >
-  The scenario `believes_itself` without the flaw. A was deposed and does not know it, but it answers only
-  what its backup has confirmed. Its backup was B, which is the primary now and refuses. So A learns that it
-  was deposed before it can return a stale value, and its client gets the value of x from B.
+  A deposed primary cannot return stale values, because it replies only with what its backup has confirmed. A does not
+  know that it was deposed, but its backup, B, is now the primary and refuses. So A finds out in time, and its client
+  gets the value of x from B. This is the scenario `believes_itself` without the flaw.
 protocol: primary_backup
 nodes: [V, A, B, C]
 config: { ping: 50ms, patience: 200ms }

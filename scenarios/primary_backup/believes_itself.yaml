@@ -1,9 +1,8 @@
 about: >
-  A deposed primary that trusts itself returns stale reads. A is the primary until its link to the view
-  service is cut, and B is made primary in its place. A cannot be told, and asks no other node, so both answer
-  clients. One client writes x through B, and another one then reads the old value through A. Every message
-  was true, and no longer timeout would help. The correct version is `asks_its_backup`, with the same faults
-  and the same three requests.
+  A deposed primary that does not consult its backup returns stale reads. A is the primary until its link to the view
+  service is cut, and B is promoted in its place. A cannot be notified and asks no other node, so both answer clients.
+  One client writes x through B, and another then reads the old value through A. No message was wrong, and a longer
+  timeout would not help. `asks_its_backup` is the correct version, with the same faults and the same three requests.
 protocol: primary_backup
 nodes: [V, A, B, C]
 config: { ping: 50ms, patience: 200ms, flaw: answers_alone }

@@ -1,6 +1,7 @@
 about: >
-  The cost of a request and of a change of view. A message takes 10 ms and a sync 1 ms, and pings are rare, so each figure
-  follows from the algorithm, and a step that waits for a ping shows. A request takes a round trip and two syncs, 22 ms.
+  Measures the cost of a request and of a view change. A message takes 10 ms, a sync takes 1 ms, and pings are rare,
+  so every figure can be derived from the algorithm, and any step that waits for a ping stands out. A request takes
+  one round trip and two syncs (22 ms).
 protocol: primary_backup
 nodes: [V, A, B]
 config: { ping: 1s, patience: 2500ms, retry: 300ms }
@@ -12,22 +13,22 @@ matrix:
   case:
     # The first view costs 11 messages: four announcements, five pings, the state and its acknowledgement.
     write: { expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 13 } }
-    # The backup names the primary: one more round trip.
+    # The backup redirects the client to the primary, which costs one more round trip.
     through the backup: { script: [{ at: 500ms, through: B, do: put x 1 }], expect.measured: { latency: 41.5ms..42.5ms } }
-    # The backup has acknowledged the state at 33 ms, and then gets the request that waited for it: 13 + 21.
+    # The backup acknowledges the state at 33 ms, and then gets the request that was waiting for it: 13 + 21.
     during the transfer of the state:
       script: [{ at: 20ms, through: A, do: put x 1 }]
       expect.measured: { latency: 33.5ms..34.5ms }
-    # The primary repeats it after 300 ms.
+    # The primary resends it after 300 ms.
     request to the backup lost:
       faults: [{ cut: A -> B, at: 490ms, until: 505ms }]
       expect.measured: { latency: 321.5ms..322.5ms }
-    # B's last ping arrived at 22 ms. 2,500 ms later the next view leaves, and A replies when it has synced that.
+    # B's last ping arrived at 22 ms. The next view is announced 2,500 ms later, and A replies once it has synced it.
     backup dies:
       faults: [{ crash: B, at: 400ms }]
       run.for: 4s
       expect.measured: { latency: 2033.5ms..2034.5ms }
-    # A reports at once that its backup has the state, so B may take over although A never pings again.
+    # A reports immediately that its backup has the state, so B can take over even though A never pings again.
     primary dies:
       script: [{ at: 2600ms, through: B, do: put x 1, expect: ok }]
       faults: [{ crash: A, at: 100ms }]
@@ -41,16 +42,16 @@ matrix:
     backup restarts:
       faults: [{ crash: B, at: 100ms, until: 200ms }]
       expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 14 }
-    # A server that dies while the view service is down is replaced when the patience after the restart is over.
+    # A server that dies while the view service is down is replaced one `patience` timeout after the restart.
     view service restarts:
       faults: [{ crash: V, at: 100ms, until: 200ms }, { crash: B, at: 150ms }]
       run.for: 4s
       expect.measured: { latency: 2211.5ms..2212.5ms }
-    # Each server pings nine more times, and asks for an answer with each third ping: 13 + 2 * (9 + 3 * 2).
+    # Each server pings nine more times, and asks for a reply with every third ping: 13 + 2 * (9 + 3 * 2).
     idle:
       run.for: 10s
       expect.measured: { messages_per_request: 43, hears_no_one: 0% }
-    # V has replaced A, and cannot tell it. B does, when A forwards a request.
+    # V has replaced A but cannot notify it. B does so when A forwards a request.
     deposed by its backup:
       script: [{ at: 3s, through: A, do: put x 1 }, { at: 3100ms, through: B, do: put x 2 }]
       faults: [{ partition: V | A, at: 100ms }]

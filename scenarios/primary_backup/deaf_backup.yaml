@@ -1,6 +1,6 @@
 about: >
-  The backup stays able to send, and receives nothing more. The primary replies to no one without it. It stops its
-  pings when no one answers it, and the view service appoints the idle server in its place.
+  The backup can still send but no longer receives anything. The primary cannot reply to any client without it. The
+  backup stops pinging when it gets no replies, and the view service replaces it with the idle server.
 # Fails with --set config.flaw=deaf_server_stays.
 protocol: primary_backup
 nodes: [V, A, B, C]

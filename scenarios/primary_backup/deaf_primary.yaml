@@ -1,6 +1,6 @@
 about: >
-  The primary stays able to send, and receives nothing more. Its pings alone would keep it in its place for ever. It
-  stops them when no one answers it, and the view service makes the backup the primary.
+  The primary can still send but no longer receives anything. Its pings alone would keep it in office forever. It
+  stops pinging when it gets no replies, and the view service promotes the backup.
 # Fails with --set config.flaw=deaf_server_stays.
 protocol: primary_backup
 nodes: [V, A, B, C]

@@ -1,7 +1,7 @@
 about: >
-  The link between A, the primary, and the view service is cut. B takes A's place, while A believes that it is
-  still the primary and gets requests from clients. But A may answer only what its backup has confirmed. That
-  was B, which refuses, and so A learns that it was deposed.
+  The link between the primary, A, and the view service is cut. B takes over, while A still believes that it is the
+  primary and keeps receiving requests. But A may reply only with what its backup has confirmed. That backup was B,
+  which now refuses, and so A learns that it was deposed.
 protocol: primary_backup
 nodes: [V, A, B, C]
 config: { ping: 50ms, patience: 200ms }

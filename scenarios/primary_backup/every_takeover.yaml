@@ -1,7 +1,6 @@
 about: >
-  One write, while the view service wrongly takes a server for dead, in every order in which messages can
-  arrive. A complete search shows that no view has two primaries, and that each new primary has the answered
-  write.
+  Explores one write with every possible message order, while the view service wrongly believes a server to be dead.
+  The exhaustive search shows that no view has two primaries, and that every new primary has the acknowledged write.
 protocol: primary_backup
 nodes: [V, A, B]
 network: { latency: 1ms..100ms }

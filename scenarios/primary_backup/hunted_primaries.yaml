@@ -1,6 +1,6 @@
 about: >
-  Each new primary crashes a moment later, often before its backup has the state. Then no server may take its
-  place, and all wait until it restarts.
+  Each new primary crashes a moment after it is promoted, often before its backup has the state. In that case no
+  server may replace it, and all wait until it restarts.
 protocol: primary_backup
 nodes: [V, A, B, C]
 config: { ping: 20ms, patience: 250ms, retry: 30ms }

@@ -1,7 +1,7 @@
 about: >
-  The load and the faults of Raft's partition.yaml: the network splits A,B | C, then B crashes too, then all
-  faults heal. The view service V is on the side of A and B, and lets A go on alone, which no majority of
-  three could. C cannot reach V, and answers no client.
+  The network is partitioned into A,B | C, then B crashes as well, and then all faults heal. The load and faults are
+  those of Raft's partition.yaml. The view service V is on the side of A and B and lets A continue alone, which a
+  majority vote among three could not allow. C cannot reach V, and answers no clients.
 protocol: primary_backup
 nodes: [V, A, B, C]
 config: { ping: 50ms, patience: 200ms }
@@ -13,7 +13,7 @@ script:
   - { at: 1500ms, through: C, do: get k11, expect: value 1 }
   - { at: 3500ms, through: A, do: put k13 3, expect: ok }
   - { at: 3500ms, through: C, do: put k14 4, expect: not_ok }
-  # With Raft no node may acknowledge this.
+  # With Raft, no node could acknowledge this.
   - { at: 6000ms, through: A, do: put k15 5, expect: ok }
   - { at: 10s, through: A, do: put k16 6, expect: ok }
   - { at: 12s, through: C, do: get k13, expect: value 3 }

@@ -1,6 +1,6 @@
 about: >
-  The backup crashes just after it has acknowledged an operation, is back before anyone misses it, and soon takes over
-  from a primary that dies. It still has what it acknowledged, for the clients were told.
+  The backup crashes just after acknowledging an operation, restarts before anyone notices, and soon takes over when
+  the primary dies. It must still have what it acknowledged, because clients have already received replies.
 # Fails with --set config.flaw=acknowledges_before_sync.
 protocol: primary_backup
 nodes: [V, A, B, C]

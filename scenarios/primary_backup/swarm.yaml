@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of servers, the load, the kinds of faults and their rates, and the
-  view service is not spared. Answered writes are kept, and once the faults end and all nodes are up, all
-  requests are answered.
+  Swarm testing: each seed picks the number of servers, the load, the kinds of faults and their rates. The view
+  service fails too. Acknowledged writes survive, and once the faults end and all nodes are up, every request is
+  answered.
 protocol: primary_backup
 nodes: [V, A, B, C]
 config: { ping: 50ms, patience: 200ms }

@@ -1,6 +1,6 @@
 about: >
-  The coordinator crashes and forgets its queries. It executes them again under new names, because the exchange still has
-  the outputs of the old ones, which may be of other queries.
+  The coordinator crashes and forgets its queries. It executes them again under new IDs, because the exchange still
+  holds outputs under the old IDs, and those may belong to other queries.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,7 @@
 about: >
-  A query costs four messages for each task, and three to collect the sum and delete the outputs. A lost message costs one
-  patience. An exchange that restarts after the query has no outputs left, if its deletion was on disk.
+  A query costs four messages per task, plus three to collect the sum and delete the outputs. A lost message costs one
+  `patience` timeout. An exchange that restarts after the query has no outputs left, provided that the deletion
+  reached its disk.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]
 config: { tasks: 2, work: 100ms, patience: 300ms }
@@ -16,11 +17,11 @@ matrix:
     the sum is lost:
       faults: [{ drop: true, when: { message: Collected, times: 1 } }]
       expect.measured: { latency: 460ms..469ms, messages_per_request: 13 }
-    # The deletion waits for no sync, so it survives half of the crashes.
+    # The deletion is not synced, so it survives half of the crashes.
     a restart:
       faults: [{ crash: exchange, at: 500ms, until: 600ms }]
       expect.measured: { exchange_back: 20%..80% }
-    # The retry after 300 ms gets the sum that the coordinator has kept, and nothing is executed again.
+    # The retry after 300 ms gets the sum that the coordinator has cached, and nothing is executed again.
     the reply is lost:
       clients: { count: 1, timeout: 1s, retry: 300ms }
       script: [{ at: 100ms, by: c1, do: sum 100 }]

@@ -1,5 +1,5 @@
 about: >
-  A worker dies in the middle of a query. Other workers execute its tasks, and the answer is right.
+  A worker dies in the middle of a query. Other workers execute its tasks, and the result is correct.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,6 @@
 about: >
-  The exchange crashes in the middle of queries. It has each output on its disk before the worker hears of it, so no task
-  is executed again for that.
+  The exchange crashes while queries are running. It writes each output to disk before confirming it to the worker, so
+  the crash causes no task to be executed again.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
 network: { latency: 1ms..5ms }

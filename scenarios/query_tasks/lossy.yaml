@@ -1,5 +1,5 @@
 about: >
-  Outputs get lost on their way to the exchange. A worker has finished a task only when its output is stored.
+  Outputs are lost on their way to the exchange. A task counts as finished only once its output is stored.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
 network: { latency: 1ms..5ms, loss: 2% }

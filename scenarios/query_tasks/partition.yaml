@@ -1,6 +1,7 @@
 about: >
-  Is a query engine like Trino available in a partition? It needs its coordinator and one worker. While C is cut off from
-  them, its tasks are executed by other workers, and each query is answered. A client that reaches C alone is not.
+  Is a query engine like Trino available during a partition? It needs its coordinator and one worker. While C is cut
+  off from them, other workers execute its tasks, and every query is answered. A client that can reach only C gets no
+  reply.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,6 @@
 about: >
-  Workers pause in the middle of a task. The coordinator gives the task to another worker, and the first one finishes it
-  too. A task that was executed twice counts once.
+  Workers pause in the middle of a task. The coordinator gives the task to another worker, but the first one finishes
+  it too. A task that was executed twice is counted once.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
 network: { latency: 1ms..5ms }

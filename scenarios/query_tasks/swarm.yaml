@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of workers, the load, the kinds of faults and their rates. Each answer has
-  each row once.
+  Swarm testing: each seed picks the number of workers, the load, the kinds of faults and their rates. Every result
+  counts each row exactly once.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
 network: { latency: 1ms..10ms }

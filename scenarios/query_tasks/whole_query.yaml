@@ -1,6 +1,7 @@
 about: >
-  Three of ten workers crash, one after the other. If the lost tasks are executed again, a query takes a little longer.
-  If the whole query is, the outputs of all other workers are lost too, and it costs twice as many messages.
+  Three of ten workers crash, one after another. If only the lost tasks are executed again, a query takes a little
+  longer. If the whole query is restarted, the outputs of all other workers are discarded too, and it costs twice as
+  many messages.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C, D, E, F, G, H, I, J]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,7 @@
 about: >
-  The cost of a request, without a fault and with one. A message takes 10 ms and a sync 1 ms, so each figure follows from the
-  algorithm: a phase takes a round trip and four messages, and a write has two phases and two syncs.
+  Measures the cost of a request, with and without faults. A message takes 10 ms and a sync takes 1 ms, so every
+  figure can be derived from the algorithm. A phase takes one round trip and four messages, and a write takes two
+  phases and two syncs.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { anti_entropy: 1min }
@@ -15,12 +16,12 @@ matrix:
     read:
       script: [{ at: 100ms, through: A, do: get x }]
       expect.measured: { latency: 19.5ms..20.5ms, messages_per_request: 4 }
-    # C missed the write. With its own copy of the newest version a quorum has that: (42 + 21) / 2, and (7 + 4) / 2.
+    # C missed the write. Once it stores the newest version itself, a quorum has it: (42 + 21) / 2, and (7 + 4) / 2.
     read through a stale node:
       script: [{ at: 100ms, through: A, do: put x 1 }, { at: 300ms, through: C, do: get x, expect: value 1 }]
       faults: [{ cut: A -> C, at: 115ms, until: 200ms }]
       expect.measured: { latency: 31.25ms..31.75ms, messages_per_request: 5.5 }
-    # The retry after 200 ms repeats the phase that was lost, and no other.
+    # The retry after 200 ms repeats only the phase that was lost.
     first phase lost:
       faults: [{ cut: "A -> B,C", at: 0s, until: 200ms }]
       expect.measured: { latency: 241.5ms..242.5ms, messages_per_request: 10 }
@@ -39,7 +40,7 @@ matrix:
       expect.measured: { latency: 219.5ms..220.5ms, messages_per_request: 8 }
     # One sync, and the others get the write afterwards.
     weak: { config.level: weak, expect.measured: { latency: 0.75ms..1.25ms, messages_per_request: 4 } }
-    # A read quorum of one makes the write wait for all three, the slowest too.
+    # A read quorum of one makes the write wait for all three nodes, including the slowest.
     read one, write all:
       config.read: 1
       network.links: { A -> C: { latency: 50ms } }

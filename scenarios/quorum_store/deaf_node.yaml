@@ -1,6 +1,6 @@
 about: >
-  A stays able to send, and receives nothing more. It goes on accepting requests, and can serve none of them. The
-  clients turn to the other two, which are a quorum, and everything is answered.
+  A can still send but no longer receives anything from other nodes. It keeps accepting requests but cannot serve any.
+  The clients turn to the other two nodes, which form a quorum, and every request is answered.
 # Fails with --set config.flaw=waits_for_all.
 protocol: quorum_store
 nodes: [A, B, C]

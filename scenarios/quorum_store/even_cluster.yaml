@@ -1,5 +1,5 @@
 about: >
-  Four nodes start partitioned in halves, A,B | C,D. Two of four are no quorum: no request may be answered
+  Four nodes start out partitioned into halves, A,B | C,D. Two of four are not a quorum, so no request may be answered
   until the network heals.
 protocol: quorum_store
 nodes: [A, B, C, D]

@@ -1,6 +1,6 @@
 about: >
-  One write and two reads of a key, each through another node, in every order in which messages can arrive,
-  while a node may crash at any step.
+  Explores one write and two reads of a key, each through a different node, with every possible message order and a
+  crash at any step.
 protocol: quorum_store
 nodes: [A, B, C]
 network: { latency: 1ms..100ms }

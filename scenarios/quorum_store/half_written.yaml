@@ -1,7 +1,7 @@
 about: >
-  Half of all writes are delayed, and some answers arrive after their request is over. For a while one node
-  has the new value and two have the old one, so some reads see it and others do not. Once a client has read
-  the new value, every later read returns it.
+  Half of all writes are delayed, and some replies arrive after their request has finished. For a while, one node has
+  the new value and two have the old one, so some reads see it and others do not. Once a client has read the new
+  value, every later read returns it.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { anti_entropy: 1s }

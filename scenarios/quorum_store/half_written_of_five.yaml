@@ -1,6 +1,7 @@
 about: >
-  The same with five nodes. A read meets the new value after two nodes have reported the old one. Only the nodes that
-  have the new one count as its holders, and the read brings it to a quorum before it returns.
+  Five nodes serve reads while a write has reached only some of them, as in `half_written`. A read finds the new value
+  after two nodes have reported the old one. Only the nodes with the new value count as having it, and the read writes
+  it back to a quorum before returning.
 protocol: quorum_store
 nodes: [A, B, C, D, E]
 config: { anti_entropy: 1s }

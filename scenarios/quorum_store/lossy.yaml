@@ -1,7 +1,6 @@
 about: >
-  Five nodes on a network that loses, duplicates, delays and reorders messages, and clients that retry soon. A
-  write may reach only some nodes. The first read that finds it writes it back, so that the next read returns
-  it too.
+  Five nodes run on a network that loses, duplicates, delays and reorders messages, with clients that retry quickly. A
+  write may reach only some nodes. The first read that finds it writes it back, so the next read returns it too.
 protocol: quorum_store
 nodes: [A, B, C, D, E]
 config: { anti_entropy: 1s }

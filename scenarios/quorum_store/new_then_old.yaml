@@ -1,8 +1,7 @@
 about: >
-  Why reads must write back. A logs that x is 2, and crashes before it has told another node. A client reads x
-  through A and gets 2, the newest value. Then A is partitioned, and a client that reads x through B gets 1.
-  Each read asked a majority. The correct version is written_back.yaml, with the same faults and the same
-  requests.
+  Shows why reads must write back. A logs that x is 2, and crashes before telling any other node. A client reads x
+  through A and gets 2, the newest value. Then A is partitioned, and a client that reads x through B gets 1, although
+  each read asked a majority. written_back.yaml is the correct version, with the same faults and the same requests.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { anti_entropy: 1min, flaw: no_write_back }

@@ -1,7 +1,7 @@
 about: >
-  The load and the faults of Raft's partition.yaml: the network splits A,B | C, then B crashes too, then all
-  faults heal. The majority answers at once, because there is no leader to elect. The minority must not
-  answer.
+  The network is partitioned into A,B | C, then B crashes as well, and then all faults heal. The load and faults are
+  those of Raft's partition.yaml. The majority answers immediately, because there is no leader to elect. The minority
+  must not answer.
 protocol: quorum_store
 nodes: [A, B, C]
 network: { latency: 1ms..10ms, loss: 0% }
@@ -10,7 +10,7 @@ clients: { count: 3, rate: 50/s, timeout: 1s, mix: { put: 50%, get: 50% } }
 script:
   - { at: 1000ms, through: A, do: put k11 1, expect: ok }
   - { at: 1500ms, through: C, do: get k11, expect: value 1 }
-  # A,B | C: two of three are a quorum. One node is none, not even for reads.
+  # A,B | C: two of three are a quorum. One node is not, even for reads.
   - { at: 3500ms, through: A, do: put k13 3, expect: ok }
   - { at: 3500ms, through: C, do: put k14 4, expect: not_ok }
   - { at: 3500ms, through: C, do: get k11, expect: not_ok }

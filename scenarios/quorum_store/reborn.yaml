@@ -1,7 +1,7 @@
 about: >
-  Disks are slow, and the coordinator of a write often crashes while it logs the new version. A version that
-  it has not sent to another node may be lost. One that it has sent must be on its disk after the restart, or
-  it gives the same version to another value.
+  Disks are slow, and the coordinator of a write often crashes while logging the new version. A version that it has
+  not sent to any other node may be lost. One that it has sent must be on its disk after the restart, or it would
+  reuse that version for a different value.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { anti_entropy: 1s }

@@ -1,7 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, the load, the kinds of faults and their rates. The store
-  is linearizable, and once the faults end a majority answers, though the other nodes may stay broken for
-  ever.
+  Swarm testing: each seed picks the number of nodes, the load, the kinds of faults and their rates. The store is
+  linearizable, and once the faults end a majority answers requests, although the other nodes may never recover.
 protocol: quorum_store
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,7 +1,8 @@
 about: >
-  The opposite of partition.yaml: at the weak level one node is enough. All requests are answered while the
-  network is split A,B | C, but C returns stale values. Of two writes on both sides only the higher version
-  stays, and a confirmed write is lost. In the end all replicas are equal.
+  At the weak level, one node is enough to answer a request, so the store stays available in a partition but is not
+  consistent. All requests are answered while the network is split into A,B | C, but C returns stale values. When both
+  sides write a key, only the higher version survives, and an acknowledged write is lost. All replicas eventually
+  converge. Compare partition.yaml.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { level: weak }

@@ -1,6 +1,7 @@
 about: >
-  The scenario `new_then_old` without the flaw. Only A knows that x is 2. A read through A returns that only
-  after a majority has it too, so a read through B returns the same when A is partitioned.
+  A read writes its value back to a majority before returning it, so later reads cannot return an older one. Only A
+  knows that x is 2. A read through A returns 2 only after a majority has it, so a read through B also returns 2 when
+  A is partitioned. This is the scenario `new_then_old` without the flaw.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { anti_entropy: 1min }

@@ -1,7 +1,7 @@
 about: >
-  Clocks are wrong by up to half a second, without effect: a new version exceeds those that a quorum has, and
-  does not depend on a clock. If the latest timestamp won, a write through a node whose clock is behind would
-  be confirmed, and never be read.
+  Clocks are wrong by up to half a second, which has no effect. A new version is higher than any that a quorum has,
+  and does not depend on a clock. If the latest timestamp won instead, a write through a node whose clock is behind
+  would be acknowledged but never read.
 protocol: quorum_store
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

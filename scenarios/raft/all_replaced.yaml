@@ -1,6 +1,6 @@
 about: >
-  All three members are replaced by three others in one change, and then the old and the new members are
-  partitioned. Until a majority of both has agreed to the change, neither side decides alone.
+  All three members are replaced by three new ones in a single change, and then the old members are partitioned from
+  the new. Neither side can decide alone until a majority of both has agreed to the change.
 protocol: raft
 nodes:
   - A

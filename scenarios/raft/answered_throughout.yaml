@@ -1,6 +1,6 @@
 about: >
-  The leader receives nothing for three seconds, though it can still send. The others elect a successor, so every
-  request is answered within two seconds while that lasts, and not only afterwards.
+  The leader can send but not receive for three seconds. The others elect a successor, so every request is answered
+  within two seconds even while the fault lasts.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, pre_vote: true }

@@ -1,7 +1,7 @@
 about: >
-  A and B reach D and E through C only. Nodes without a leader ask the others before they start an election
-  (pre-vote), and C has a leader. Otherwise the two sides would depose each other's leaders as long as the
-  partition lasts. Clients are answered all the time.
+  A and B can reach D and E only through C. With pre-vote, nodes without a leader ask the others before starting an
+  election, and C refuses because it has a leader. Without it, the two sides would keep deposing each other's leaders
+  for as long as the partition lasts. Clients get replies throughout.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, pre_vote: true }

@@ -1,7 +1,7 @@
 about: >
-  More requests than round trips: several messages are in flight to each follower at once, and requests that
-  arrive meanwhile are sent together. After lost or reordered messages the leader has to find the end of a
-  follower's log again.
+  Requests arrive faster than one per round trip, so the leader pipelines and batches its messages. Several messages
+  are in flight to each follower at once, and requests that arrive in the meantime are sent together. After messages
+  are lost or reordered, the leader has to find the end of a follower's log again.
 protocol: raft
 nodes: [A, B, C]
 config:
@@ -18,10 +18,10 @@ clients:
   rate: 400/s
   timeout: 1s
   keys: 30
-  until: 4500ms         # so that the logs can become equal
+  until: 4500ms         # so that the logs can converge
   mix: { put: 50%, get: 50% }
 faults:
-  # Not for ever: three lost heartbeats in a row depose any leader.
+  # The fault must end, because three lost heartbeats in a row depose any leader.
   - { link: all, loss: 1%, duplicate: 1%, reorder: 1%, at: 0s, until: 4s }
   - partition: A | B,C
     at: 1s

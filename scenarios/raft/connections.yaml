@@ -1,6 +1,7 @@
 about: >
-  Links and nodes have limits. Each link carries 1 Mbit/s and keeps the order of its messages; it loses everything for
-  a tenth of a second, and every two seconds the connection is reset. A node takes 200 us for each message.
+  Raft runs over links and nodes with limited capacity. Each link carries 1 Mbit/s and delivers messages in order. It
+  drops everything for a tenth of a second, and the connection is reset every two seconds. A node takes 200 us to
+  handle each message.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,6 +1,6 @@
 about: >
-  The network duplicates half of all messages, and delays or loses some of them, so that several candidates
-  run in one term. A duplicated vote counts once.
+  The network duplicates half of all messages and delays or loses some, so several candidates run in the same term. A
+  duplicated vote counts only once.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,6 +1,6 @@
 about: >
-  The cost of a reply if every node has every key: the messages of Raft grow with the number of nodes, and those of PBFT with
-  its square. The latency stays about the same.
+  Measures the cost of a request as the cluster grows, when every node stores every key. The number of messages grows
+  linearly with the number of nodes for Raft, and quadratically for PBFT. The latency stays about the same.
 protocol: raft
 nodes: 5
 network: { latency: 1ms..10ms }

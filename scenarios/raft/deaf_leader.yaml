@@ -1,7 +1,7 @@
 about: >
-  The leader stays able to send, and receives nothing more. Its heartbeats alone would keep the others from electing
-  a successor for ever. It steps down, because no majority replies within an election timeout, and with `pre_vote` its
-  attempts to return disturb no one.
+  The leader can still send but no longer receives anything. Its heartbeats alone would keep the others from ever
+  electing a successor. It steps down because no majority replies within an election timeout, and with `pre_vote` its
+  attempts to be re-elected disturb no one.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, pre_vote: true }

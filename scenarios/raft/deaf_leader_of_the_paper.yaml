@@ -1,6 +1,7 @@
 about: >
-  The same cut with the Raft of the paper, whose leader never steps down by itself: its heartbeats still arrive, no
-  follower stands for election, and no request is answered again.
+  In Raft as the paper describes it, a leader that can send but not receive blocks the cluster. It never steps down by
+  itself, and its heartbeats still arrive, so no follower starts an election and no further request is answered. The
+  fault is the same as in `deaf_leader`.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

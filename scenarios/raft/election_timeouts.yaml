@@ -1,7 +1,7 @@
 about: >
-  How long five servers take to elect a leader, by the spread of their election timeouts (Ongaro and
-  Ousterhout 2014, figure 16). With almost no spread all run at once, and none wins. A few milliseconds are
-  enough to make that rare.
+  Measures how long five servers take to elect a leader, depending on the spread of their election timeouts (Ongaro
+  and Ousterhout 2014, figure 16). With almost no spread, they all become candidates at once and none wins. A few
+  milliseconds of spread are enough to make that rare.
 protocol: raft
 nodes: 5
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,6 +1,6 @@
 about: >
-  Faults that last until another entry ends them: a crashed node is restarted, a paused one is resumed, and a
-  partitioned network is healed at once. Until then the cluster has no majority, and acknowledges nothing.
+  Each fault lasts until another entry in the schedule ends it: a crashed node is restarted, a paused node is resumed,
+  and a partition is healed. Until then the cluster has no majority and acknowledges nothing.
 protocol: raft
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
@@ -8,7 +8,7 @@ disk: { fsync: 2ms }
 clients: { count: 2, rate: 20/s, timeout: 1s }
 script:
   - { at: 3500ms, through: A, do: put k8 1, expect: not_ok }      # B is down, C is paused
-  - { at: 9500ms, through: A, do: put k9 1, expect: not_ok }      # no node reaches another
+  - { at: 9500ms, through: A, do: put k9 1, expect: not_ok }      # no node can reach any other
 faults:
   - { crash: B, at: 2s }
   - { pause: C, at: 3s }

@@ -1,5 +1,5 @@
 about: >
-  Four nodes start partitioned in halves, A,B | C,D. Neither half is a majority: no leader may be elected and
+  Four nodes start out partitioned into halves, A,B | C,D. Neither half is a majority, so no leader may be elected and
   no write acknowledged until the network heals.
 protocol: raft
 nodes: [A, B, C, D]

@@ -1,6 +1,6 @@
 about: >
-  Two elections among three nodes, in every order in which messages can arrive, with a crash at any step. A
-  complete search shows that no term has two leaders.
+  Explores two elections among three nodes, with every possible message order and a crash at any step. The exhaustive
+  search shows that no term has two leaders.
 protocol: raft
 nodes: [A, B, C]
 config: { noop: false }

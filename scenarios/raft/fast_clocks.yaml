@@ -1,7 +1,7 @@
 about: >
-  Leaders read by lease, and A's clock is slow while those of B and C are fast, as far as the bound allows.
-  From time to time A's messages reach no other node, and the others elect a new leader while A still relies
-  on its lease. Without a margin for clock drift the lease lasts too long by A's clock.
+  Leaders serve reads under a lease while A's clock runs slow and those of B and C run fast, by as much as the bound
+  allows. From time to time A's messages are lost, and the others elect a new leader while A still relies on its
+  lease. Without a margin for clock drift, the lease would last too long on A's clock.
 protocol: raft
 nodes:
   - { name: A, clock: { drift: -150_000ppm } }

@@ -1,8 +1,8 @@
 about: >
-  Figure 8 of the Raft paper, with three nodes. A is partitioned with an entry that no other node has. C is
-  elected, appends an entry of its own, and is partitioned as well. A is elected again and replicates its old
-  entry to a majority, but may not commit it by counting replicas: C, whose last entry has a later term, is
-  elected once more.
+  Reproduces Figure 8 of the Raft paper with three nodes. A is partitioned with an entry that no other node has. C is
+  elected, appends an entry of its own, and is partitioned as well. A is elected again and replicates its old entry to
+  a majority, but must not commit it by counting replicas, because C, whose last entry has a later term, is then
+  elected again.
 protocol: raft
 nodes:
   - { name: A, config: { election_timeout: 100ms } }

@@ -1,6 +1,6 @@
 about: >
-  An operator restarts all five nodes one after another. If the next one is the leader, it transfers the
-  leadership first. All requests are answered throughout.
+  An operator restarts all five nodes, one after another. If the next node is the leader, it transfers leadership
+  first. Every request is answered throughout.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, pre_vote: true, reads: read_index }

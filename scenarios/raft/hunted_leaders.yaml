@@ -1,8 +1,8 @@
 about: >
-  Each new leader is soon partitioned, with one follower at most, and crashes a moment later. Then it restarts
-  with entries that few nodes have. So an entry can reach a majority in a later term and still be replaced, as
-  in Figure 8 of the paper: it may be committed only together with one of that term. To get there, leaders
-  begin without an entry of their own, messages carry one entry, and requests are few.
+  Each new leader is soon partitioned with at most one follower, and crashes a moment later. It then restarts with
+  entries that few nodes have. An entry can therefore reach a majority in a later term and still be replaced, as in
+  Figure 8 of the paper, so it may be committed only together with an entry from that term. To make this likely,
+  leaders start without a no-op, each message carries one entry, and requests are rare.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, noop: false, max_batch: 1 }

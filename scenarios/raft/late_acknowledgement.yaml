@@ -1,6 +1,6 @@
 about: >
-  C acknowledges entries that it is about to lose, and A hears of it once more two elections later, when it leads again
-  with a shorter log. It must not count C for its new entries.
+  C acknowledges entries that it is about to lose, and a copy of the acknowledgement reaches A two elections later. By
+  then A is leader again, with a shorter log. It must not count C as having its new entries.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { election_timeout: 150ms..300ms, pre_vote: true }

@@ -1,6 +1,7 @@
 about: >
-  A node takes 200 us for each message, and the leader handles five for each request: the request, and two rounds of
-  replies from two followers. So at most 1,000 requests a second are answered, and near that rate they wait.
+  The leader limits throughput, because it handles five messages per request and each takes 200 us. They are the
+  request and two rounds of replies from two followers. At most 1,000 requests a second can be answered, and requests
+  queue up near that rate.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

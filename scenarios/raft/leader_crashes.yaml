@@ -1,6 +1,6 @@
 about: >
-  Every node crashes and restarts in turn, and so does each leader. Acknowledged writes are kept, and the
-  cluster answers again.
+  Every node crashes and restarts in turn, and so does each leader. Acknowledged writes survive, and the cluster
+  resumes answering requests.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

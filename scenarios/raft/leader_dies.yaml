@@ -1,6 +1,6 @@
 about: >
-  Leader election with randomised timeouts: five nodes elect a leader. It crashes for good, and so does the next one. The
-  other three are a majority: they elect a third leader, which has every acknowledged write.
+  Five nodes elect a leader using randomised timeouts, and then two leaders in a row crash permanently. The remaining
+  three nodes are a majority, so they elect a third leader, which has every acknowledged write.
 protocol: raft
 nodes: [node1, node2, node3, node4, node5]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,7 +1,7 @@
 about: >
-  A leader logs its own removal, and crashes before the entry reaches the other member. That one needs its
-  vote to be elected, and does not get it, because its log is shorter. So the removed leader has to win one
-  more election (dissertation §4.2.2).
+  A leader logs its own removal and crashes before the entry reaches the only other member. That member needs the old
+  leader's vote to be elected, but does not get it because its log is shorter. The removed leader therefore has to win
+  one more election (dissertation §4.2.2).
 protocol: raft
 nodes: [A, { name: B, config: { standing: outsider } }]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

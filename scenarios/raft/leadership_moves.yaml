@@ -1,7 +1,7 @@
 about: >
-  The leader is told to transfer its leadership: to one node after another, and to one that has crashed. A
-  transfer leaves the cluster without a leader for no longer than an election takes, and a leader whose
-  successor does not take over stays leader. Until the end of its term it no longer reads by a lease.
+  The leader is asked to transfer leadership to one node after another, including one that has crashed. A transfer
+  leaves the cluster without a leader for no longer than an election takes. A leader whose successor does not take
+  over remains leader, but stops serving reads under its lease for the rest of its term.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, pre_vote: true, reads: lease }

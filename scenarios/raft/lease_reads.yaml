@@ -1,8 +1,8 @@
 about: >
-  Leaders read by lease. From time to time A's messages reach no other node, while the answers to its earlier
-  ones are still in flight, which takes longer than any other message here: when they confirm A as leader, the
-  others may be about to elect a new one. No clock drifts by more than the bound that leases rely on, and no
-  node that restarts forgets that it may have granted one.
+  Leaders serve reads under a lease, and from time to time A's outgoing messages are lost. The replies to its earlier
+  messages are still in flight, and are slower than any other message here, so by the time they confirm A as leader,
+  the others may be about to elect a new one. No clock drifts by more than the bound that leases rely on, and a node
+  that restarts remembers that it may have granted a lease.
 protocol: raft
 nodes: [A, B, C]
 config:
@@ -33,7 +33,7 @@ faults:
   - { crash: C, at: 12s, until: 12020ms }
 run: { for: 16s, seeds: 0..1_000 }
 expect:
-  # It breaks before a client reads a stale value.
+  # The excluded invariant would be violated before a client reads a stale value.
   always: [all, not lease_is_exclusive]
   eventually: { reply: 2s, stable_leader: 2s, same_log: 3s }
   sometimes: [read_by_lease, read_confirmed, leader_deposed, candidate_disregarded]

@@ -1,8 +1,8 @@
 about: >
-  New leaders send again all entries that they do not know to be committed, one per message. The old leader
-  was partitioned with entries that no other node has. After the partition the first messages that it receives
-  are about entries that it has, with a commit index beyond them. The entries behind those in its log are its
-  own, and are not committed.
+  A deposed leader rejoins with uncommitted entries that no other node has. New leaders resend all entries that they
+  do not know to be committed, one per message. So the first messages that the old leader receives after the partition
+  contain entries that it already has, with a commit index beyond them. The entries that follow in its log are its
+  own, and it must not commit them.
 protocol: raft
 nodes: [A, B, C]
 config:

@@ -1,5 +1,5 @@
 about: >
-  Five nodes on a network that loses, duplicates, delays and reorders messages. No invariant breaks, and no
+  Five nodes run on a network that loses, duplicates, delays and reorders messages. No invariant is violated, and no
   acknowledged write is lost.
 protocol: raft
 nodes: [A, B, C, D, E]

@@ -1,6 +1,6 @@
 about: >
-  Raft does not tolerate a lost disk. B's disk is replaced by an empty one while B is down, and B restarts
-  under its old name. It has forgotten its vote, and entries that are committed only because it had them.
+  Raft does not tolerate a lost disk. B's disk is replaced with an empty one while B is down, and B restarts under its
+  old name. It has forgotten its vote, as well as entries that were committed only because it had them.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

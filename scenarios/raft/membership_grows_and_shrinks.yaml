@@ -1,8 +1,8 @@
 about: >
-  Three nodes become five, of which some start only now and have to catch up. Then the first two are removed,
-  whether one of them leads or not, and then three others take over in one change. Meanwhile nodes crash and
-  are partitioned. Removed nodes keep running: no leader contacts them, and they must not disturb the one that
-  the others have.
+  The cluster grows from three nodes to five, shrinks again, and is then replaced entirely. Some of the new nodes
+  start late and have to catch up. The first two nodes are removed, whether or not one of them is leader, and then
+  three others take over in a single change. Meanwhile, nodes crash and are partitioned. Removed nodes keep running:
+  no leader contacts them, and they must not disturb the current leader.
 protocol: raft
 nodes:
   - A

@@ -1,6 +1,7 @@
 about: >
-  Monitoring: each fault has a signature of its own. Slow disks raise the latency and lose no request. Clients that are cut off
-  lose requests, at the usual latency. A follower that is down hardly shows in either, and needs a gauge of its own.
+  Shows how different faults look in monitoring. Slow disks raise the latency but lose no requests. Clients that are
+  cut off lose requests while the latency stays normal. A follower that is down barely shows in either metric, and
+  needs a gauge of its own.
 protocol: raft
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  Links that work in one direction only. First A receives messages and its own are lost, so if it leads, it is
-  deposed. Then B's messages arrive and it receives none. Then C receives none from A.
+  Some links work in one direction only. First, A receives messages but its own are lost, so it is deposed if it is
+  leader. Then B can send but not receive. Finally, C receives nothing from A.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }
@@ -8,7 +8,7 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
 clients: { count: 3, rate: 50/s, timeout: 1s, mix: { put: 50%, get: 50% } }
 script:
-  # A's messages reach no node: it may accept requests, but must not acknowledge them.
+  # A's messages reach no other node, so it may accept requests but must not acknowledge them.
   - { at: 3s, through: A, do: put k11 1, expect: not_ok }
   - { at: 13s, through: C, do: put k12 2, expect: ok }
   - { at: 14s, through: A, do: get k12, expect: value 2 }

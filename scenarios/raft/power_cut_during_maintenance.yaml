@@ -1,6 +1,6 @@
 about: >
-  B is down for maintenance when the power of its rack fails. Two faults keep it down, so it restarts when the
-  second one ends, and not with C.
+  B is down for maintenance when its rack loses power. Two faults now keep it down, so it restarts when the second one
+  ends, not together with C.
 protocol: raft
 nodes: [A, B, C, D, E]
 groups: { rack: [B, C] }

@@ -1,7 +1,7 @@
 about: >
-  No node fails and no message is lost. Each seed draws priorities, which say whose messages arrive first and
-  whose last, and three times a node or a link falls behind all others. Its messages arrive so late that they
-  belong to an earlier term.
+  Messages arrive in unusual orders, although no node fails and no message is lost. Each seed picks priorities that
+  decide whose messages arrive first and whose last. Three times, a node or a link falls behind all the others, and
+  its messages arrive so late that they belong to an earlier term.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,11 +1,11 @@
 about: >
-  Paths of Raft that chance seldom takes, each acted out once. A message takes 10 ms, and A is elected at 2 s. If B hears
-  nothing more of A, it stands at 5 s.
+  Exercises code paths in Raft that random faults rarely reach, with one script for each. A message takes 10 ms, and A
+  is elected at 2 s. If B hears nothing more from A, it starts an election at 5 s.
 protocol: raft
 nodes:
   - { name: A, config: { election_timeout: 2s } }
   - { name: B, config: { election_timeout: 3s } }
-  - { name: C, config: { election_timeout: 2s..100h } }     # ignores candidates for 2 s, and does not stand
+  - { name: C, config: { election_timeout: 2s..100h } }     # ignores candidates for 2 s, and never becomes one
   - { name: D, config: { election_timeout: 100h, standing: outsider } }
 config: { heartbeat: 1s }
 network: { latency: 10ms }
@@ -14,7 +14,7 @@ clients: { timeout: 200ms }
 script: [{ at: 2500ms, through: A, do: put x 1, expect: ok }]
 matrix:
   case:
-    # The removal of C is never committed, so C counts again when A next leads.
+    # The removal of C is never committed, so C counts again the next time A is leader.
     change undone:
       script: &undone
         - { at: 2500ms, through: A, do: put x 1 }
@@ -45,7 +45,7 @@ matrix:
       faults: [{ crash: "B,C", at: 2530ms }]
       expect.measured: { joint_entered: 100%, joint_left: 0% }
     joint reaches the old voters: { script: [{ at: 2500ms, through: A, do: members D, expect: ok }] }
-    # The second order is refused until the first one is done.
+    # The second membership change is refused until the first one is complete.
     two orders:
       script: [{ at: 2500ms, through: A, do: add D, expect: ok }, { at: 2500ms, through: B, do: remove C, expect: ok }]
     # The leader is the only voter, and commits by itself.
@@ -64,11 +64,11 @@ matrix:
       script: [{ at: 2500ms, through: A, do: add D }]
       run.for: 30s
       expect.measured: { catch_up_abandoned: 100%, learner_caught_up: 0% }
-    # B's timeout would be over between its vote and the first heartbeat.
+    # B's timeout would otherwise expire between its vote and the first heartbeat.
     vote renews the timeout:
       nodes: [{ name: A, config: { election_timeout: 2s } }, { name: B, config: { election_timeout: 2020ms } }]
       expect.measured: { leader_deposed: 0% }
-    # C hears the leader, and so ignores B. With C the leader has a majority, and stays.
+    # C still hears from the leader, so it ignores B. With C, the leader has a majority and stays leader.
     follower sticks to its leader:
       config.pre_vote: true
       faults: [{ partition: A | B, at: 2400ms }]
@@ -79,7 +79,7 @@ matrix:
       faults: [{ partition: A | B, at: 2400ms }, { crash: C, at: 5036ms, until: 5040ms }]
       expect.measured: { candidate_disregarded: 100%, leader_deposed: 0% }
     successor is not ignored: { config.pre_vote: true, script: [{ at: 2500ms, through: A, do: transfer B, expect: ok }] }
-    # The order to B is lost, and might still arrive.
+    # The TimeoutNow message to B is lost, but for all A knows it could still arrive.
     no lease after a transfer:
       config.reads: lease
       script: [{ at: 2500ms, through: A, do: transfer B }, { at: 5500ms, through: A, do: get x, expect: ok }]
@@ -100,7 +100,7 @@ matrix:
         - { at: 5s, through: A, do: get x, expect: value 1 }
       faults: [{ disk_fails: A, at: 2495ms, until: 2512ms }, { crash: A, at: 2600ms, until: 2700ms }]
       expect.measured: { disk_lost_entries: 100% }
-    # The window is full of a lost message, and the next heartbeat opens it.
+    # A lost message fills the window, and the next heartbeat reopens it.
     pipeline runs dry:
       config.pipeline: 1
       clients: { timeout: 700ms, retry: 700ms }

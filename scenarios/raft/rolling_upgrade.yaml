@@ -1,7 +1,7 @@
 about: >
-  Three nodes are upgraded one after another, while clients send requests: for six seconds two versions of the
-  protocol have to work together. The new one sends entries in small batches and heartbeats twice as often,
-  and has longer election timeouts.
+  Three nodes are upgraded one after another while clients send requests, so two versions of the protocol have to work
+  together for six seconds. The new version sends entries in small batches, sends heartbeats twice as often, and has
+  longer election timeouts.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

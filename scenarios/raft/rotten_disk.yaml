@@ -1,6 +1,6 @@
 about: >
-  B's disk rots while C is partitioned, and B restarts. It cannot know its vote any more, nor which entries
-  are committed only because it had them, so it does not start again. A and C go on.
+  B's disk is corrupted while C is partitioned, and B restarts. It no longer knows its vote, or which entries were
+  committed only because it had them, so it refuses to start. A and C carry on.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

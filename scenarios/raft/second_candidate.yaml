@@ -1,6 +1,7 @@
 about: >
-  E refuses its vote to B, whose log is too short, and so enters B's term without a vote. Then it votes for C in that term,
-  and crashes. The vote is on its disk although the term was there before: after the restart it refuses D.
+  A vote must be written to disk even if the term is already there. E refuses to vote for B, whose log is too short,
+  and so enters B's term without having voted. It then votes for C in that term, and crashes. After the restart it
+  remembers the vote and refuses D.
 protocol: raft
 nodes:
   - { name: A, config: { election_timeout: 100ms } }

@@ -1,7 +1,7 @@
 about: >
-  Seven nodes on a network that loses one message in seven, and duplicates, delays and reorders others, while
-  three of them crash, then three others, and then three are partitioned. Four are always connected, and every
-  answered request has been on the disks of four.
+  Seven nodes run on a network that loses one message in seven, and duplicates, delays and reorders others. Three
+  nodes crash, then three others, and then three are partitioned. Four are always connected, and every answered
+  request has reached the disks of four nodes.
 protocol: raft
 nodes: [A, B, C, D, E, F, G]
 config: { heartbeat: 50ms, election_timeout: 200ms..400ms }

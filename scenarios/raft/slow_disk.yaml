@@ -1,12 +1,12 @@
 about: >
-  Disks are slower than the network, so a leader sends entries while it syncs them, and counts itself once its
-  disk has them. Nodes crash with unsynced entries, and disks fail.
+  Disks are slower than the network, so a leader sends entries while it is still syncing them, and counts itself only
+  once they are on its disk. Nodes crash with unsynced entries, and disks fail.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, disk: parallel, pipeline: 2 }
 network: { latency: 1ms..5ms }
 disk: { fsync: 5ms..60ms }
-# Requests without an answer are retried after the faults, and then the logs become equal.
+# Unanswered requests are retried after the faults end, and then the logs converge.
 clients: { count: 5, rate: 25/s, timeout: 1s, until: 15500ms, mix: { put: 50%, get: 50% } }
 swarm:
   keep_each: 100%
@@ -19,7 +19,7 @@ faults:
   - { disk_fails: C, at: 9s, until: 9010ms }
 run: { chaos: 15s, calm: 5s, seeds: 0..1_000 }
 expect:
-  # With `unsynced_tail`, the invariant that is left out would end each run before an entry is lost.
+  # With `unsynced_tail`, the excluded invariant would end each run before an entry is lost.
   always: [all, not counts_its_own_term]
   eventually: { reply: 3s, stable_leader: 3s, same_log: 4s }
   sometimes: [entries_synced_together, disk_lost_entries, log_truncated, old_term_entry_committed]

@@ -1,6 +1,6 @@
 about: >
-  Messages take as long as elections, so that votes arrive after their election is over. A vote counts only in
-  the term in which it was granted.
+  Messages take as long as elections do, so votes arrive after their election is over. A vote counts only in the term
+  in which it was granted.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,6 +1,6 @@
 about: >
-  C is disconnected for so long that the others have discarded the entries that it lacks, and it is sent a
-  snapshot. Later all nodes restart from snapshots, and duplicated or delayed messages undo nothing.
+  C is disconnected for so long that the others discard the entries it is missing, so it is sent a snapshot. Later,
+  all nodes restart from snapshots. Duplicated or delayed messages must not undo anything.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, snapshot_after: 25 }

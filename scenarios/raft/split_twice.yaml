@@ -1,7 +1,7 @@
 about: >
-  The network is partitioned, and before the new leader has replicated much it is partitioned in another way.
-  The old leader, with a long log that no other node has, meets nodes that followed the new one. The later
-  term of the last entry counts, not the longer log.
+  The network is partitioned, and then partitioned differently before the new leader has replicated much. The old
+  leader, which has a long log that no other node has, meets nodes that followed the new one. The log whose last entry
+  has the later term wins, not the longer log.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

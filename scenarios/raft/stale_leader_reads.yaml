@@ -1,13 +1,13 @@
 about: >
-  Each node in turn is partitioned from the others while clients still reach it. A partitioned leader does not
-  know that another one was elected. Unless a majority confirms its leadership its state may be stale, and it
-  must not answer reads.
+  Each node in turn is partitioned from the others while clients can still reach it. A partitioned leader does not
+  know that a successor has been elected. Its state may be stale, so it must not answer reads unless a majority
+  confirms its leadership.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, reads: read_index }
 network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
-# A client waits for its reply, so few requests are open at once, and a history can be judged.
+# Each client waits for its reply, so few requests overlap and the history can be checked.
 clients: { count: 5, rate: 100/s, queue: true, timeout: 1s, keys: 2, mix: { put: 50%, get: 50% } }
 faults:
   - { partition: "A | B,C", at: 1s, until: 2s }

@@ -1,6 +1,7 @@
 about: >
-  A lease relies on the clock that measures it. The leader's clock stops while the leader is partitioned. By
-  that clock its lease never expires, so it goes on reading its own state, while others lead and write.
+  A lease is only as reliable as the clock that measures it. The leader's clock stops while the leader is partitioned.
+  By that clock its lease never expires, so it keeps serving reads from its own state while a new leader accepts
+  writes.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, reads: lease, clock_bound: 200ppm }

@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the size of the cluster, the load, the kinds of faults and their rates.
-  Safety holds always, and progress once the faults end. In some runs only a majority makes progress, because
-  the other nodes stay broken for ever.
+  Swarm testing: each seed picks the cluster size, the load, the kinds of faults and their rates. Safety must always
+  hold, and the cluster must make progress once the faults end. In some runs only a majority makes progress, because
+  the other nodes never recover.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,8 +1,8 @@
 about: >
-  The swarm with every part of Raft at work: pre-vote, reads by lease, leadership transfers, and
-  administrators who add and remove nodes at random, with overlapping changes. Safety holds always, and
-  progress once the faults end. Disks do not rot here, because one of two remaining members would not start
-  again, and clocks do not stop, because leaders hold leases.
+  Swarm testing with every feature of Raft enabled. This includes pre-vote, lease reads, leadership transfers, and
+  administrators who add and remove nodes at random, with overlapping changes. Safety must always hold, and the
+  cluster must make progress once the faults end. Disks are not corrupted here, because one of two remaining members
+  would refuse to restart, and clocks do not stop, because leaders hold leases.
 protocol: raft
 nodes: [A, B, C]
 config:
@@ -17,7 +17,7 @@ clients:
   count: 4
   think: 40ms..120ms
   timeout: 1s
-  until: 17s            # no transfers and removals after the faults
+  until: 17s            # no transfers or removals after the faults end
   mix: { put: 38%, get: 38%, cas: 10%, delete: 5%, transfer: 3%, add: 3%, remove: 3% }
 swarm:
   keep_each: 50%

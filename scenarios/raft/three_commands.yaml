@@ -1,6 +1,6 @@
 about: >
-  Three nodes elect a leader. Two seconds later a client sets two keys and deletes the first of them, and in the end all
-  three logs are equal.
+  Three nodes elect a leader and replicate three commands. Two seconds into the run, a client sets two keys and
+  deletes the first of them. At the end, all three logs are identical.
 protocol: raft
 nodes: [node1, node2, node3]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,6 +1,6 @@
 about: >
-  Five nodes on three continents, and one continent is partitioned. The others have a majority and go on. Each
-  write takes a round trip to the nearest majority.
+  Five nodes are spread over three continents, and one continent is partitioned. The others have a majority and carry
+  on. Each write takes one round trip to the nearest majority.
 protocol: raft
 nodes:
   - { name: Iowa, region: america }
@@ -11,7 +11,7 @@ nodes:
 groups: { west: [Iowa, Oregon], east: [Dublin, Paris, Tokyo] }
 config: { heartbeat: 200ms, election_timeout: 1s..2s }
 network:
-  regions:                        # each latency counts both ways
+  regions:                        # each latency applies in both directions
     america -> america: 10ms..15ms
     europe -> europe: 5ms..10ms
     america -> europe: 40ms..50ms

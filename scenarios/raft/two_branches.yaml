@@ -1,6 +1,6 @@
 about: >
-  Two branches of a bank know that an account has a balance of 100, and each wants to pay out 80 while they are cut off from
-  each other. One of them has a majority and pays. The other gets no answer, and later learns that the money is gone.
+  Two branches of a bank each try to pay out 80 from an account that holds 100, while they are cut off from each
+  other. One branch reaches a majority and pays. The other gets no reply, and later learns that the money is gone.
 protocol: raft
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,9 +1,9 @@
 about: >
-  Two leaders change the members, and neither knows of the other's change. A, partitioned with E, adds E: a
-  majority is then three of five. B, elected by B, C and D, is partitioned from D before it has committed an
-  entry, and is told to remove A: a majority would then be two of three. Then A and E reach D, which knows of
-  no change, and are three of five. So a leader starts no change before it has committed an entry of its own
-  term (Ongaro's correction of 2015).
+  Two leaders change the membership, and neither knows about the other's change. A, partitioned with E, adds E, so
+  that a majority is three of five. B is elected by B, C and D, is partitioned from D before it has committed an
+  entry, and is asked to remove A, after which a majority would be two of three. Then A and E reach D, which knows of
+  neither change, and together they are three of five. This is why a leader must not start a change before committing
+  an entry in its own term (Ongaro's 2015 correction).
 protocol: raft
 nodes:
   - { name: A, config: { election_timeout: 150ms..170ms } }

@@ -1,6 +1,6 @@
 about: >
-  Leaders begin without a no-op, so that their first heartbeats are empty, and requests are few. A follower
-  that has kept entries of a deposed leader acknowledges only those that it was asked about.
+  Leaders start without a no-op entry and requests are rare, so their first heartbeats are empty. A follower that
+  still has entries from a deposed leader must acknowledge only those that the new leader asked about.
 protocol: raft
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms, noop: false }

@@ -1,6 +1,7 @@
 about: >
-  A busy node gives a shard away if another node then has less than it had, and else divides one in the middle of its load.
-  Rows stay on their nodes if the load is even, or if all requests are for one row.
+  An overloaded node hands a shard to another node, or splits one. It hands the shard over if the receiver would then
+  have less load than it had itself, and otherwise splits a shard at the midpoint of its load. Rows stay where they
+  are if the load is even, or if all requests are for one row.
 protocol: regions
 nodes: [A, B, C]
 config: { regions: 1, hot: 60%, heartbeat: 300ms }
@@ -12,8 +13,8 @@ matrix:
     one shard: { expect.measured: { busiest_node: 65%..76%, divided: 100%, handed_over: 100% } }
     three shards: { config.regions: 3, expect.measured: { busiest_node: 33%..40%, handed_over: 0% } }
     one row: { clients.keys: 1, expect.measured: { divided: 0%, handed_over: 0% } }
-    # A has two shards with two requests each, B has two requests, and C none. C would then have less than the four of A,
-    # and B would not.
+    # A has two shards with two requests each, B has two requests, and C has none. After taking a shard, C would have
+    # fewer than A's four, but B would not.
     one idle node:
       config.regions: 2
       clients: { timeout: 1s }

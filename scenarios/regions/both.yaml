@@ -1,6 +1,6 @@
 about: >
-  A transaction writes two rows, one at home in Europe and one in America, while Europe is lost. Both rows are
-  written, or neither.
+  A transaction writes two rows, one leased to Europe and one to America, while Europe is lost. Either both rows are
+  written or neither is.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

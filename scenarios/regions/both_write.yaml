@@ -1,6 +1,6 @@
 about: >
-  Europe is cut off and goes on writing, without waiting for the others; they write the same row under a new home. Then
-  that home is lost. All regions agree in the end on the writes of the new home.
+  Europe is cut off and keeps accepting asynchronous writes, while the other regions write the same row under a new
+  leaseholder. Then that leaseholder is lost. All regions eventually agree on the new leaseholder's writes.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  Each region is cut off in turn, and its clients go on reading there. The rows get a new home, and no client reads a
-  value from before the last write.
+  Each region is cut off in turn, and its clients keep reading there. Its rows get a new leaseholder, and no client
+  reads a value from before the last write.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

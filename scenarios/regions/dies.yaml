@@ -1,7 +1,7 @@
 about: >
-  Asia is lost and never comes back. The other regions answer all requests, also for the rows that were at home there.
-  Rows of Europe are pinned, and need no other region. A client that moves a row to Asia gets no answer, and the row
-  stays.
+  Asia is lost and never comes back. The other regions answer all requests, including those for rows that were leased
+  to Asia. Europe's rows are pinned, and need no other region. A client that moves a row to Asia gets no reply, and
+  the row stays where it is.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

@@ -1,5 +1,6 @@
 about: >
-  Many messages arrive twice or late, and clients write two rows at once. Each transaction is executed once.
+  Many messages arrive twice or late, while clients write two rows at a time. Each transaction is executed exactly
+  once.
 protocol: regions
 nodes: [eu, us, asia]
 network: { latency: 1ms..60ms, duplicate: 30%, reorder: 20% }

@@ -1,6 +1,6 @@
 about: >
-  A table begins as one shard, and one of three nodes serves all requests. With `hot: 40%` a node that serves more than
-  40 % of them divides its shards and gives them to the others.
+  A table starts as a single shard, so one of three nodes serves all requests. With `hot: 40%`, a node that serves
+  more than 40 % of the requests splits its shards and hands them to the other nodes.
 protocol: regions
 nodes: [A, B, C]
 config: { regions: 1 }

@@ -1,6 +1,7 @@
 about: >
-  The latency of each kind of request from clients in Europe, America and Asia. A nearby copy answers at once, and
-  the home after a round trip; an acknowledged write waits for a second region, and an asynchronous one does not.
+  Measures the latency of each kind of request from clients in Europe, America and Asia. A nearby replica answers
+  immediately, and the leaseholder answers after a round trip. A normal write waits for a second region, and an
+  asynchronous one does not.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  A write is acknowledged by its home region alone, which is lost before the others have it. The write is lost too.
-  One that waited for a second region is kept.
+  An asynchronous write is acknowledged by one region, which is lost before the others have the write. The write is
+  lost with it. A write that waited for a second region survives.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  The users of x move from Europe to Asia, and its home follows them. Then Europe is cut off: it cannot write x, and
-  Asia goes on.
+  The users of x move from Europe to Asia, and its lease follows them. Then Europe is cut off: it cannot write x,
+  while Asia carries on.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  Read replicas with bounded staleness: Asia is cut off, and x changes. Asia still reads the old value where the client
-  accepts one that is five seconds old, and refuses where it must not be older than one second.
+  Read replicas with bounded staleness: Asia is cut off, and x changes. Asia still returns the old value to a client
+  that accepts five seconds of staleness, and refuses a client that accepts only one second.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  A client writes without waiting for other regions, and reads at once, at the home and nearby. It reads its own
-  write each time.
+  A client writes without waiting for other regions, and immediately reads from the leaseholder and from a nearby
+  replica. It sees its own write every time.
 protocol: regions
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  Rows of Europe may not leave it. They are on three nodes there, and survive the loss of one; other regions reach
-  them over the network, but store nothing, and cannot become their home.
+  Europe's rows are pinned and must not leave it. They are stored on three nodes there, and survive the loss of one.
+  Other regions access them over the network, but never store them or become their leaseholder.
 protocol: regions
 nodes:
   - { name: paris, region: eu }

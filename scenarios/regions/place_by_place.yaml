@@ -1,6 +1,7 @@
 about: >
-  Two nodes are in Europe, and one is in America. The rows of Europe stay there, and both nodes have them. For all others
-  these two are a majority, but one region: a write is acknowledged when America has it too.
+  Regions differ in size: two nodes are in Europe and one is in America. Europe's rows stay there, on both nodes. For
+  all other rows, these two nodes are a majority but only one region, so a write is acknowledged only when America has
+  it too.
 protocol: regions
 nodes:
   - { name: paris, region: eu }

@@ -1,13 +1,13 @@
 about: >
-  A region of a geo-distributed database is lost and comes back. No acknowledged write is lost with it: the rows at home
-  there get a new home, and the returned region catches up.
+  One region of a geo-distributed database is lost and later comes back. No acknowledged write is lost: the rows
+  leased to that region get a new leaseholder, and the region catches up when it returns.
 protocol: regions
 nodes:
   - { name: eu, region: eu }
   - { name: us, region: us }
   - { name: asia, region: asia }
 network:
-  latency: 1ms                    # from a client to the node of its region
+  latency: 1ms                    # from a client to the node in its region
   regions: { eu -> us: 40ms..50ms, us -> asia: 50ms..60ms, eu -> asia: 100ms..120ms }
 disk: { fsync: 1ms }
 clients: { count: 3, think: 100ms, timeout: 3s, retry: 1s, mix: { put: 50%, get: 50% }, until: 16s }

@@ -1,7 +1,7 @@
 about: >
-  Regional consensus in a geo-distributed database: the three replicas of a row that is pinned to Europe are there. It is
-  written in 12 ms, even while Europe is cut off from all other regions, and these cannot write it meanwhile. With
-  `--set config.pinned=0` a replica is in each region: a write takes 92 ms, and fails during the partition.
+  Regional consensus in a geo-distributed database: all three replicas of a row pinned to Europe are in Europe. A
+  write takes 12 ms, even while Europe is cut off from the other regions, which cannot write the row during that time.
+  With `--set config.pinned=0` each region has one replica, so a write takes 92 ms and fails during the partition.
 protocol: regions
 nodes:
   - { name: eu1, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  Sharded consensus for high throughput: with disks that sync fifty times a second, one group of three nodes stores 46
-  writes a second, and three groups, each with a shard of the keys, 141.
+  Sharding raises the throughput of consensus. With disks that sync fifty times a second, one group of three nodes
+  stores 46 writes a second, while three groups, each with one shard of the keys, store 141.
 protocol: regions
 nodes: 9
 config: { pinned: 3, regions: 3 }

@@ -1,6 +1,6 @@
 about: >
-  Shards are divided, and busy nodes give them away, while clients write rows and pairs of rows and many messages are
-  lost. No write is lost or executed twice, and each transaction writes both of its rows.
+  Shards are split and handed over by overloaded nodes, while clients write single rows and pairs of rows and many
+  messages are lost. No write is lost or executed twice, and every transaction writes both of its rows.
 protocol: regions
 nodes: [eu, us, asia]
 config: { hot: 40% }

@@ -1,6 +1,6 @@
 about: >
-  A transaction has locked a row in America, and the row leaves its shard before the outcome is known. The new shard has
-  the lock too, so both rows of the transaction are written.
+  A transaction has locked a row in America, and the row is split off into a new shard before the outcome is known.
+  The new shard inherits the lock, so both rows of the transaction are written.
 protocol: regions
 nodes:
   - { name: eu, region: eu }
@@ -12,7 +12,7 @@ disk: { fsync: 1ms }
 script:
   - { at: 1000ms, through: eu, do: 'put x,k7 1', expect: ok }
   - { at: 1100ms, through: us, do: split k4, expect: ok }
-  - { at: 3s, through: asia, do: get k7, expect: ok }    # 1, or `linearizable` is broken
+  - { at: 3s, through: asia, do: get k7, expect: ok }    # 1, or `linearizable` is violated
   - { at: 3s, through: asia, do: get x, expect: value 1 }
 run: { for: 4s, seeds: 0..1_000 }
 expect:

@@ -1,6 +1,6 @@
 about: >
-  The reply to a write is lost, and its client asks again when the row is in another shard and has a later value. The new
-  shard knows that the write was executed, and the later value stays.
+  The reply to a write is lost, and the client retries after the row has moved to another shard and been overwritten.
+  The new shard knows that the write was already executed, so the later value stays.
 protocol: regions
 nodes: [eu, us, asia]
 network: { latency: 10ms }

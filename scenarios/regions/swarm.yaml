@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of nodes and of pinned regions, the load, the kinds of faults and their
-  rates. Shards are divided when a node is busy, or when a client says so. No acknowledged write is lost, and once the
-  faults end all replicas are equal.
+  Swarm testing: each seed picks the number of nodes and of pinned regions, the load, the kinds of faults and their
+  rates. Shards are split when a node is overloaded or a client requests it. No acknowledged write is lost, and all
+  replicas converge once the faults end.
 protocol: regions
 nodes: [eu, us, asia]
 network: { latency: 1ms..10ms }

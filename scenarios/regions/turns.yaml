@@ -1,6 +1,6 @@
 about: >
-  The nodes claim a lost shard in turn, a third of a lease apart, so one claim is enough. A replica that restarts or is cut off
-  does not disturb a home.
+  Nodes take turns to claim a shard whose leaseholder is lost, a third of a lease apart, so one claim is enough. A
+  replica that restarts or is cut off does not disturb a working leaseholder.
 protocol: regions
 nodes: [A, B, C]
 config: { regions: 1, heartbeat: 100ms, lease: 900ms }
@@ -11,7 +11,8 @@ script:
   - { at: 1050ms, through: B, do: put x 1, expect: ok }
 matrix:
   fault:
-    # The write waits for the end of the lease and the next heartbeat timer. The messages are heartbeats, its entry, and one claim.
+    # The write waits for the lease to expire and for the next heartbeat timer. The messages are heartbeats, its
+    # entry, and one claim.
     the home crashes:
       faults: [{ crash: A, at: 1050ms }]
       expect.measured: { latency: 900ms..1200ms, messages_per_request: 130..138 }
@@ -21,7 +22,7 @@ matrix:
     a replica restarts:
       faults: [{ crash: C, at: 1s, until: 1050ms }]
       expect.measured: { latency: 40ms..45ms, moved: 0% }
-    # B claims the shard in vain: C respects the lease of A, after a restart too, when it knows of no home.
+    # B's claim fails, because C respects A's lease, even after a restart, when it knows of no leaseholder.
     a replica is cut off:
       script:
         - { at: 1970ms, through: C, do: get x within 1ms, expect: refused }
@@ -31,8 +32,9 @@ matrix:
         - { crash: C, at: 1950ms, until: 1960ms }
         - { cut: A -> C, at: 1950ms, until: 2600ms }
       expect.measured: { moved: 0% }
-    # C is down, so the first turn is that of A: a lease and a third after it gave the shard up, at 2250 ms. It claims at its next
-    # heartbeat timer, 1250 ms after the request. The retry 50 ms later moves the shard in about 60 ms.
+    # C is down, so A has the first turn, at 2250 ms, which is a lease and a third after it gave up the shard. It
+    # claims the shard at its next heartbeat timer, 1250 ms after the request. The retry 50 ms later moves the shard
+    # in about 60 ms.
     a hand-over is lost:
       script: [{ at: 1050ms, through: A, do: move x B, expect: ok }]
       faults:

@@ -1,5 +1,6 @@
 about: >
-  The reply to a watch is lost. Its retry gets the list at once, although the registry has counted the client as told.
+  The reply to a watch is lost. The retry gets the list immediately, although the registry has already marked the
+  client as notified.
 protocol: registry
 nodes: [Registry, A, B]
 config: { lease: 600ms }
@@ -14,6 +15,6 @@ faults:
 run: { for: 3s, seeds: 0..10 }
 expect:
   always: all
-  # The cut ends 500 ms after the watch, and two retries later the client is back at the registry.
+  # The link is restored 500 ms after the watch, and two retries later the client reaches the registry again.
   answered_within: 1s
   sometimes: [told_of_a_change]

@@ -1,6 +1,6 @@
 about: >
-  The registry crashes and restarts, while clients watch and services come and go. It has each change on its disk that a client
-  was told of, and begins all leases anew, because it does not know when it last heard the services.
+  The registry crashes and restarts while clients watch and services come and go. Every change that it reported to a
+  client is on its disk. It restarts all leases, because it does not know when it last heard from each service.
 protocol: registry
 nodes: [Registry, A, B, C]
 config: { lease: 300ms }

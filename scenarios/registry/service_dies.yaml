@@ -1,6 +1,6 @@
 about: >
-  Service discovery as in etcd and Consul: three services register with a lease, and a client watches the list of them. B dies
-  and renews its lease no more. The client is told within a second that y is gone, and later that it is back.
+  Service discovery as in etcd and Consul: three services register with a lease, and a client watches the list. B dies
+  and stops renewing its lease. The client is notified within a second that y is gone, and later that it is back.
 protocol: registry
 nodes: [Registry, A, B, C]
 config: { lease: 1s }
@@ -11,7 +11,7 @@ script:
   - { at: 1s, through: A, do: list, expect: "value x,y,z" }
   - { at: 1500ms, through: A, do: watch, expect: "value x,z" }
   - { at: 5s, through: A, do: watch, expect: "value x,y,z" }
-  # The change came before the request, and is told at once.
+  # The change happened before the request, so it is reported immediately.
   - { at: 5s, through: C, do: list, expect: "value x,z" }
   - { at: 8s, through: C, do: watch, expect: "value x,y,z" }
 faults:

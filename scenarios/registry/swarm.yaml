@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of services, the length of the leases, the kinds of faults and their rates. No client
-  is told of a dead service, and once the faults end the list names all that are up.
+  Swarm testing: each seed picks the number of services, the lease length, the kinds of faults and their rates. No
+  reply lists a dead service, and once the faults end the list contains every service that is up.
 protocol: registry
 nodes: [Registry, A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,8 +1,8 @@
 about: >
-  Asynchronous replication with failover, the default of Redis and Postgres: with `acks: leader` a producer is
-  answered before any follower has its record. A leader that crashes loses the latest records. One that is cut off
-  from the other nodes, and not from its clients, loses all that it acknowledges until it learns of its successor.
-  With `acks: all` nothing is lost, and each producer waits for the followers.
+  Measures what asynchronous replication, the default in Redis and Postgres, loses in a failover. With `acks: leader`,
+  a producer gets its reply before any follower has the record. A leader that crashes loses the latest records. A
+  leader that is cut off from the other nodes but not from its clients loses everything that it acknowledges until it
+  learns of its successor. With `acks: all` nothing is lost, but each producer waits for the followers.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

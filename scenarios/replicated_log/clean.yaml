@@ -1,6 +1,7 @@
 about: >
-  The scenario `unclean` with the default. Only A has the second record. While it is down no other replica may lead,
-  and no request is answered. Nothing is lost.
+  With the default of clean leader election, the partition waits for its last in-sync replica and loses nothing. Only
+  A has the second record. While it is down, no other replica may become leader, and no request is answered. Compare
+  the scenario `unclean`.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

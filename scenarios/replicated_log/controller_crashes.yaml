@@ -1,6 +1,6 @@
 about: >
-  B has taken over from A when the controller crashes. After its restart the controller still knows that epoch 2 is
-  B's. When A is back and wants to lead again, it gets no epoch that another leader has.
+  The controller crashes after B has taken over from A. After restarting, it still knows that epoch 2 belongs to B.
+  When A comes back and wants to lead again, it is not given an epoch that another leader has had.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,7 @@
 about: >
-  The cost of a record and of a failover. A message takes 10 ms and a sync 1 ms, and timers are slow, so each figure follows
-  from the algorithm, and a step that waits for a timer shows. A record takes a round trip and two syncs, 22 ms.
+  Measures the cost of a record and of a failover. A message takes 10 ms, a sync takes 1 ms, and timers are slow, so
+  every figure can be derived from the algorithm, and any step that waits for a timer stands out. A record takes one
+  round trip and two syncs (22 ms).
 protocol: replicated_log
 nodes: [K, A, B, C]
 config: { heartbeat: 1s, session_timeout: 2500ms, fetch_wait: 700ms, replica_lag: 1600ms }
@@ -12,11 +13,11 @@ matrix:
   case:
     # Three heartbeats, six announcements and two fetches that wait; then the record and a fetch for each follower.
     record: { expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 15 } }
-    # The follower names the leader: one more round trip.
+    # The follower redirects the client to the leader, which costs one more round trip.
     through a follower: { script: [{ at: 500ms, through: B, do: produce 1 }], expect.measured: { latency: 41.5ms..42.5ms } }
     leader alone acknowledges: { config.acks: leader, expect.measured: { latency: 0.75ms..1.25ms } }
-    # Followers that have all records stay in sync. 15, and 30 heartbeats, and for each follower 13 times two fetches
-    # and an answer.
+    # Followers that have every record stay in sync. The messages are the 15 above, 30 heartbeats, and for each
+    # follower 13 rounds of two fetches and a response.
     idle: { run.for: 10s, expect.measured: { messages_per_request: 123, follower_left: 0% } }
     # The followers fetch again at 712 ms.
     record lost:
@@ -34,7 +35,7 @@ matrix:
       faults: [{ crash: C, at: 400ms }]
       run.for: 3s
       expect.measured: { latency: 2021.5ms..2022.5ms }
-    # B leads from 2,522 ms on.
+    # B is leader from 2,522 ms on.
     leader dies:
       script: [{ at: 2600ms, through: B, do: produce 1 }]
       faults: [{ crash: A, at: 400ms }]
@@ -42,14 +43,14 @@ matrix:
       expect.measured: { latency: 21.5ms..22.5ms }
     # The leader resigns with its first heartbeat, and is elected again.
     leader restarts: { faults: [{ crash: A, at: 100ms, until: 200ms }], expect.measured: { latency: 21.5ms..22.5ms } }
-    # A has a record that B lacks. It hears of B with its first heartbeat, removes the record, fetches and joins: four
-    # round trips.
+    # A has a record that B lacks. It learns of B through its first heartbeat, truncates the record, fetches and
+    # rejoins: four round trips.
     old leader returns:
       script: [{ at: 500ms, through: A, do: produce 1 }, { at: 2600ms, through: B, do: produce 2 }]
       faults: [{ cut: "A -> B,C", at: 490ms, until: 600ms }, { crash: A, at: 550ms, until: 3s }]
       run.for: 3100ms
       expect.measured: { truncated: 100%, follower_joined: 100% }
-    # The session of a broker begins with the controller, and its time to catch up with the leader.
+    # A broker's session starts when the controller does, and its time to catch up starts when the leader does.
     leader never heard:
       script: [{ at: 2600ms, through: B, do: produce 1, expect: ok }]
       faults: [{ cut: A -> K, at: 0s }]
@@ -58,8 +59,8 @@ matrix:
       faults: [{ partition: A | C, at: 0s }]
       run.for: 2s
       expect.measured: { latency: 1133.5ms..1134.5ms }
-    # The second record has synced the high watermark behind the first. Consumers see that much after a restart of the
-    # leader, and no more, while no follower fetches.
+    # The second record syncs the high watermark that covers the first. After the leader restarts, consumers see
+    # exactly that much until a follower fetches.
     high watermark after a restart:
       script:
         - { at: 100ms, through: A, do: produce 1 }

@@ -1,6 +1,7 @@
 about: >
-  A follower stays able to send, and receives nothing more. The controller hears its heartbeats, and the leader goes by
-  its fetches: it leaves the in-sync replicas, and records are committed without it.
+  A follower can still send but no longer receives anything. The controller still gets its heartbeats, but the leader
+  sees from its fetches that it is falling behind. It is removed from the in-sync replicas, and records are committed
+  without it.
 # Fails with --set config.flaw=waits_for_the_slow.
 protocol: replicated_log
 nodes: [K, A, B, C]

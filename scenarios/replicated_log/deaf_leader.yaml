@@ -1,6 +1,6 @@
 about: >
-  The leader stays able to send, and receives nothing more. The controller hears its heartbeats and keeps it, and no
-  request is answered again.
+  The leader can still send but no longer receives anything. The controller still gets its heartbeats and keeps it as
+  leader, so no further request is answered.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

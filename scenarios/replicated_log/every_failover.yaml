@@ -1,7 +1,7 @@
 about: >
-  One record, while a node crashes at any step and the controller may take a broker for dead, in every order in which
-  messages can arrive. A complete search shows that no epoch has two leaders, and that each later leader has the
-  acknowledged record.
+  Explores one record with every possible message order, while a node may crash at any step and the controller may
+  believe a broker to be dead. The exhaustive search shows that no epoch has two leaders, and that every later leader
+  has the acknowledged record.
 protocol: replicated_log
 nodes: [K, A, B]
 network: { latency: 1ms..100ms }

@@ -1,7 +1,8 @@
 about: >
-  Two failovers in quick succession (KIP-279). A and C have a second record when A crashes. B leads next, without it, and
-  appends one of its own at the same offset. B crashes before C knows of that, and C leads with A's record. When B
-  returns, its last record has an epoch that C never had. It must remove it, although C has as many records.
+  Two failovers happen in quick succession (KIP-279). A and C have a second record when A crashes. B becomes leader
+  without it, and appends its own record at the same offset. B crashes before C learns of this, and C becomes leader
+  with A's record. When B returns, its last record has an epoch that C never had. B must truncate it, even though C
+  has the same number of records.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,7 @@
 about: >
-  Each new leader crashes or is cut off a moment later, often before its followers have its records or know how
-  many are committed. The logs of the brokers differ at the end, and the next leader decides which records stay.
+  Each new leader crashes or is cut off a moment after its election, often before its followers have its records or
+  know how many are committed. The tails of the brokers' logs differ, and the next leader decides which records
+  survive.
 protocol: replicated_log
 nodes: [K, A, B, C]
 config: { heartbeat: 20ms, session_timeout: 150ms, fetch_wait: 50ms, replica_lag: 150ms }

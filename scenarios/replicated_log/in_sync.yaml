@@ -1,6 +1,6 @@
 about: >
-  Producers and consumers of one partition, without faults. K is the controller, and A leads. A producer is
-  answered when B and C have its record too. Consumers see it from then on.
+  Producers and consumers use one partition, with no faults. K is the controller, and A is the leader. A producer gets
+  its reply once B and C also have the record, and consumers see it from then on.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,7 @@
 about: >
-  The leader A is cut off with some of its clients. It has only itself to ask, and acknowledges nothing, since the
-  controller counts B as in sync and makes it the leader. When A is back it removes the record that only it has.
+  The leader, A, is cut off together with some of its clients. It cannot reach its followers, so it acknowledges
+  nothing, while the controller counts B as in sync and makes it leader. When A comes back, it truncates the record
+  that only it has.
 protocol: replicated_log
 nodes: [K, A, B]
 network: { latency: 5ms }

@@ -1,8 +1,8 @@
 about: >
-  A new leader does not know yet how many records are committed (KAFKA-7128). B receives nothing, and leaves the in-sync
-  replicas, so that A can commit a record without it. A crashes at once, and C leads, whose high watermark is still
-  behind the record. B has as many records as that shows, and yet it must not count as in sync: it would lead when C
-  crashes too.
+  A new leader does not yet know how many records are committed (KAFKA-7128). B receives nothing and leaves the
+  in-sync replicas, so A can commit a record without it. A crashes immediately, and C becomes leader with a high
+  watermark that does not cover the record yet. B has reached that high watermark, but must not count as in sync,
+  because it would become leader when C crashes too.
 protocol: replicated_log
 nodes: [K, A, B, C, D]
 network: { latency: 1ms..5ms }

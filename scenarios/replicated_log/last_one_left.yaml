@@ -1,6 +1,6 @@
 about: >
-  C misses a record, and A and B crash before it has left the in-sync replicas. So C may lead, and the record must not
-  have been acknowledged: two of three are not enough.
+  C misses a record, and A and B crash before C has left the in-sync replicas. C may therefore become leader, so the
+  record must not have been acknowledged: two of three replicas are not enough.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,6 @@
 about: >
   Every broker crashes and restarts in turn, and so does each leader. An in-sync replica takes over, and the old
-  leader removes the records that only it has.
+  leader truncates the records that only it has.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  A network that loses, duplicates, delays and reorders messages, and clients that retry soon. Each request
-  appends one record.
+  The network loses, duplicates, delays and reorders messages, and clients retry quickly. Each request appends exactly
+  one record.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network:

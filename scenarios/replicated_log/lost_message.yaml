@@ -1,6 +1,6 @@
 about: >
-  The lost message of KIP-101. A has committed the second record, and B has it, but does not know yet that it is
-  committed. B restarts, and A crashes. B must not remove the record, because it leads next.
+  Reproduces the lost message from KIP-101. A has committed the second record, and B has it but does not yet know that
+  it is committed. B restarts, and A crashes. B must not truncate the record, because it is the next leader.
 protocol: replicated_log
 nodes: [K, A, B]
 network: { latency: 1ms..5ms }

@@ -1,7 +1,7 @@
 about: >
-  The load and the faults of Raft's partition.yaml: the network splits A,B | C, then B crashes too, then all
-  faults heal. The controller K is on the side of A and B. C leaves the in-sync replicas, then B, and A goes on
-  alone, which no majority of three could.
+  The network is partitioned into A,B | C, then B crashes as well, and then all faults heal. The load and faults are
+  those of Raft's partition.yaml. The controller K is on the side of A and B. C leaves the in-sync replicas, then B
+  does, and A continues alone, which a majority vote among three could not allow.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms, loss: 0% }
@@ -12,7 +12,7 @@ script:
   - { at: 3500ms, through: A, do: produce 3, expect: ok }
   - { at: 3500ms, through: C, do: produce 4, expect: not_ok }
   - { at: 3500ms, through: C, do: consume, expect: not_ok }
-  # With Raft no node may acknowledge this.
+  # With Raft, no node could acknowledge this.
   - { at: 6000ms, through: A, do: produce 5, expect: ok }
   - { at: 10s, through: C, do: produce 6, expect: ok }
 faults:

@@ -1,6 +1,6 @@
 about: >
-  All brokers lose power at once, and with it all that is not on their disks. Any in-sync replica may lead after that,
-  so each must have synced the records that it acknowledged.
+  All brokers lose power at once, along with everything that is not on their disks. Any in-sync replica may become
+  leader afterwards, so each must have synced the records that it acknowledged.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,7 +1,6 @@
 about: >
-  For four seconds the disk of C takes up to a second for each sync. A producer waits for all in-sync replicas, so
-  C slows it down, until C has not caught up for 500 ms and leaves them. When its disk is fast again, C catches
-  up and joins.
+  For four seconds, each sync on C's disk takes up to a second. Producers wait for all in-sync replicas, so C slows
+  them down until it has lagged for 500 ms and is removed. When its disk is fast again, C catches up and rejoins.
 protocol: replicated_log
 nodes: [K, A, B, C]
 config: { session_timeout: 3s }         # C is slow, not down

@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of brokers, the load, the kinds of faults and their rates, and the
-  controller is not spared. Acknowledged records are kept, and once the faults end all replicas are in sync again.
+  Swarm testing: each seed picks the number of brokers, the load, the kinds of faults and their rates. The controller
+  fails too. Acknowledged records survive, and once the faults end all replicas are in sync again.
 protocol: replicated_log
 nodes: [K, A, B, C]
 network: { latency: 1ms..10ms }

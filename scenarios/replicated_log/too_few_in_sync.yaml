@@ -1,6 +1,6 @@
 about: >
-  The same with `min_insync_replicas: 2`. When A is alone it acknowledges nothing, because the record would be on
-  one disk. Consumers still read what is committed.
+  With `min_insync_replicas: 2`, a leader that is left alone acknowledges nothing, because the record would be on only
+  one disk. Consumers can still read what is committed.
 protocol: replicated_log
 nodes: [K, A, B, C]
 config: { min_insync_replicas: 2 }

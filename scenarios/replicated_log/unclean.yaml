@@ -1,7 +1,7 @@
 about: >
-  B and C are cut off and leave the in-sync replicas, and A goes on alone. Then A crashes. With `unclean_election` B
-  leads at once, without the record that A had acknowledged, and A removes it when it is back. By default all would
-  wait for A, as in `clean`.
+  An unclean leader election loses an acknowledged record. B and C are cut off and leave the in-sync replicas, and A
+  continues alone. Then A crashes. With `unclean_election`, B becomes leader immediately, without the record that A
+  acknowledged, and A truncates it when it comes back. By default, all would wait for A, as in `clean`.
 protocol: replicated_log
 nodes: [K, A, B, C]
 config: { unclean_election: true }

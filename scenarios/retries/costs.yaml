@@ -1,6 +1,7 @@
 about: >
-  A request that reaches the service is sent on to a caller, and the clients are dealt to the callers in turn: c4 goes to B,
-  and does not notice that A is down. That takes three round trips of 20 ms, and two messages between nodes.
+  Measures the cost of a request that is first sent to the service and then redirected to a caller. Clients are
+  assigned to callers round-robin, so c4 goes to B and does not notice that A is down. This takes three round trips of
+  20 ms, and two messages between nodes.
 protocol: retries
 nodes: [Service, A, B]
 network: { latency: 10ms }

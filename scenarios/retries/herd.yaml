@@ -1,7 +1,7 @@
 about: >
-  A thundering herd: a hundred calls fail at once, and the service is soon back. How many retries does it get in its busiest
-  tenth of a second? Without jitter all, and with a second of jitter a fifth of them. They still return within the same
-  second, unless the jitter is longer.
+  A thundering herd: a hundred calls fail at once, and the service soon recovers. How many retries does it receive in
+  its busiest 100 ms? All of them without jitter, and a fifth of them with one second of jitter. They still all arrive
+  within the same second, unless the jitter is longer.
 protocol: retries
 nodes: [Service, A, B, C]
 config: { attempts: 3, base: 1s }

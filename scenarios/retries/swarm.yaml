@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of callers, their attempts and pauses, the kinds of faults and their rates. No
-  caller calls again too soon or too often, and each request has a result.
+  Swarm testing: each seed picks the number of callers, their attempts and pauses, the kinds of faults and their
+  rates. No caller retries too soon or too often, and every request gets a result.
 protocol: retries
 nodes: [Service, A, B, C]
 config: { base: 100ms, jitter: 100ms, timeout: 100ms }

@@ -1,7 +1,7 @@
 about: >
-  Retries with exponential back-off and jitter. The service is down, and a caller makes three attempts: it pauses for one to two
-  seconds before the second and for two to three before the third, and then gives up. When the service is back, the first
-  attempt succeeds.
+  A caller retries a failed service with exponential back-off and jitter. It makes three attempts, pausing for one to
+  two seconds before the second and two to three seconds before the third, and then gives up. Once the service is
+  back, the first attempt succeeds.
 protocol: retries
 nodes: [Service, Caller]
 config: { attempts: 3, base: 1s, jitter: 1s }

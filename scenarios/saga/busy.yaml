@@ -1,6 +1,6 @@
 about: >
-  Nothing fails, but there are fewer seats than clients. The car is booked last and has the fewest seats. A
-  trip that gets none releases the room, and then the flight.
+  There are fewer seats than clients, and no faults. The car is booked last and has the fewest seats. A trip that gets
+  no car releases the room, and then the flight.
 protocol: saga
 nodes: [Agency, Flight, Hotel, { name: Car, config: { seats: 2 } }]
 network: { latency: 1ms..10ms }

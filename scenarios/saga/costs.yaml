@@ -1,6 +1,6 @@
 about: >
-  A trip takes a round trip and a sync for each step that is performed or undone. The coordinator needs a sync
-  for each of its records.
+  A trip takes one round trip and one sync for each step that is performed or compensated. The coordinator also needs
+  one sync for each of its log records.
 protocol: saga
 nodes: [Agency, Flight, Hotel, Car]
 config: { retry: 100ms, attempts: 3 }
@@ -13,7 +13,7 @@ matrix:
   trip:
     # Three steps.
     booked: { expect.measured: { latency: 60ms..69ms, messages_per_request: 6 } }
-    # Two steps, both undone. The car is never asked.
+    # Two steps, both compensated. The car service is never asked.
     sold out at the hotel:
       nodes: [Agency, Flight, { name: Hotel, config: { seats: 0 } }, Car]
       expect.measured: { latency: 80ms..89ms, messages_per_request: 8 }
@@ -21,11 +21,11 @@ matrix:
     given up at the hotel:
       faults: [{ cut: Hotel -> Agency, at: 0s, until: 400ms }]
       expect.measured: { latency: 360ms..369ms, messages_per_request: 12, gave_up: 100% }
-    # Each of two services misses two requests: attempts are counted for each service.
+    # Two services each miss two requests: attempts are counted per service.
     two slow services:
       faults: [{ cut: Agency -> Flight, at: 0s, until: 250ms }, { cut: Agency -> Hotel, at: 0s, until: 480ms }]
       expect.measured: { latency: 460ms..469ms, gave_up: 0% }
-    # A trip that has ended is not resumed, and takes seats of its own day only.
+    # A trip that has ended is not resumed, and takes seats only on its own day.
     a restart afterwards:
       config: { seats: 1 }
       script:

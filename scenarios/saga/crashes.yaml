@@ -1,6 +1,6 @@
 about: >
-  All nodes crash from time to time, messages are reordered, and clients time out soon. The agency has logged
-  which trips it had begun, and starts them again. The services have logged their steps.
+  All nodes crash from time to time, messages are reordered, and clients time out quickly. The agency, which
+  coordinates, has logged the trips that it started, and resumes them. The services have logged their steps.
 protocol: saga
 nodes: [Agency, Flight, Hotel, Car]
 config: { retry: 30ms, attempts: 2 }

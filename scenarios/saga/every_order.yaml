@@ -1,6 +1,6 @@
 about: >
-  Two clients want the last seats, in every order in which messages can arrive, while one node may crash at
-  any step, and the coordinator may give up a trip. Each trip is booked at all services or at none.
+  Explores two clients competing for the last seats, with every possible message order. One node may crash at any
+  step, and the coordinator may abandon a trip. Each trip is booked at all services or at none.
 protocol: saga
 nodes: [Agency, Flight, Hotel]
 config: { attempts: 1, seats: 1 }

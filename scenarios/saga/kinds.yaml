@@ -1,7 +1,7 @@
 about: >
-  Two kinds of sagas share their services. A sale reserves the goods, charges the payment and ships, and a subscription
-  charges first and reserves then. Shipping refuses: the sale is undone in the reverse of its own order, and the
-  subscription is booked.
+  Two kinds of saga share the same services. A sale reserves the goods, charges the payment and ships, while a
+  subscription charges first and then reserves. Shipping refuses, so the sale's steps are compensated in reverse
+  order, and the subscription is booked.
 protocol: saga
 nodes: [Orders, Inventory, Payment, { name: Shipping, config: { seats: 0 } }]
 network: { latency: 10ms }

@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated and delayed. A service that does not answer may have performed its step, or
-  may do so later. It is told to undo the step, and ignores a request that arrives afterwards.
+  Messages are lost, duplicated and delayed. A service that does not reply may have performed its step, or may still
+  do so. It is asked to compensate the step, and ignores the request if it arrives afterwards.
 protocol: saga
 nodes: [Agency, Flight, Hotel, Car]
 config: { retry: 100ms, attempts: 2 }

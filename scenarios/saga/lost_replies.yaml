@@ -1,7 +1,7 @@
 about: >
-  The replies to the clients beside Flight, Train and Car are lost, and their retries get the first outcome, after a restart of the
-  coordinator too. A request for an unknown kind begins no trip when the kind is defined later, and a repeated definition
-  does not replace a later one.
+  Replies to clients are lost, and their retries get the original outcome, even after the coordinator restarts. The
+  clients are located with Flight, Train and Car. A request for an unknown kind of saga does not start a trip when
+  that kind is defined later, and a retried definition does not replace a newer one.
 protocol: saga
 nodes: [Agency, Flight, Train, Hotel, { name: Car, config: { seats: 0 } }]
 network: { latency: 10ms }

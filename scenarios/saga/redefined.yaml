@@ -1,6 +1,6 @@
 about: >
-  Sagas are defined anew while some of their kind are under way, and the coordinator crashes. Each trip goes on with the
-  steps with which it began, and is undone at the services that it has visited.
+  Kinds of saga are redefined while some are in progress, and the coordinator crashes. Each trip continues with the
+  steps that it started with, and is compensated at the services that it has visited.
 protocol: saga
 nodes: [Agency, Flight, Hotel, Car]
 config: { seats: 2 }

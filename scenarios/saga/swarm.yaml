@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of services, the kinds of faults and their rates. Each trip is
-  booked at all services or at none, and once the faults end all trips finish.
+  Swarm testing: each seed picks the number of services, the kinds of faults and their rates. Each trip is booked at
+  all services or at none, and all trips finish once the faults end.
 protocol: saga
 nodes: [Agency, Flight, Hotel, Car]
 network: { latency: 1ms..10ms }

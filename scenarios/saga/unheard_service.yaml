@@ -1,7 +1,7 @@
 about: >
-  The hotel receives all requests, and its answers are lost for three seconds. It books rooms that the agency does not
-  know of. The agency gives up, goes on to have them undone, and each client hears of it as soon as the answers arrive
-  again.
+  The hotel receives all requests, but its replies are lost for three seconds, so it books rooms that the agency does
+  not know about. The agency gives up and keeps asking it to cancel them, and each client is informed as soon as the
+  replies get through again.
 # Fails with --set config.flaw=skips_who_is_silent.
 protocol: saga
 nodes: [Agency, Flight, Hotel, Car]

@@ -1,6 +1,6 @@
 about: >
-  Two users type a letter at the same place, and one of them types a third letter between the two. It stands
-  there on every node.
+  Two users type a letter at the same position, and one of them then types a third letter between the two. It appears
+  between them on every node.
 protocol: shared_text
 nodes: [A, B]
 network: { latency: 10ms..50ms }

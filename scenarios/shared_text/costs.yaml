@@ -1,6 +1,7 @@
 about: >
-  An edit is confirmed after one sync, and is at the other node one hop later. Nodes with the same edits exchange nothing but
-  a report in each interval. The last reply is lost in a crash, and the retry does not type its word again.
+  An edit is confirmed after one sync, and reaches the other node one hop later. Nodes that have the same edits
+  exchange only one report per interval. The last reply is lost in a crash, and the retry does not insert its word a
+  second time.
 protocol: shared_text
 nodes: [A, B]
 config: { anti_entropy: 200ms }

@@ -1,6 +1,6 @@
 about: >
-  C stays able to send, and receives nothing for two seconds. Its user types on, and the others see that. In the end C
-  has their edits too, and all copies are equal.
+  C can send but not receive for two seconds. Its user keeps typing, and the others see those edits. Eventually C
+  receives their edits too, and all copies converge.
 # Fails with --set config.flaw=tells_once.
 protocol: shared_text
 nodes: [A, B, C]

@@ -1,6 +1,6 @@
 about: >
-  Two users type at the same place, and one of them erases a letter, in every order in which messages can
-  arrive, while a node may crash at any step.
+  Explores two users typing at the same position and one of them erasing a letter, with every possible message order
+  and a crash at any step.
 protocol: shared_text
 nodes: [A, B]
 network: { latency: 1ms..100ms }

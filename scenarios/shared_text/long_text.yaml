@@ -1,6 +1,6 @@
 about: >
-  Six hundred letters fill three levels of the tree that orders them. Places are still counted right, and when all letters
-  are erased, both nodes drop every one of them.
+  Six hundred letters fill three levels of the tree that orders them. Positions are still computed correctly, and when
+  all the letters are erased, both nodes drop every tombstone.
 protocol: shared_text
 nodes: [A, B]
 config: { collect_tombstones: true, anti_entropy: 100ms }

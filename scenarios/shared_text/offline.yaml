@@ -1,6 +1,6 @@
 about: >
-  Three users edit a text on nodes that are partitioned and crash from time to time. They never wait, and once
-  the nodes are connected again they have the same text.
+  Three users edit a text on nodes that are partitioned and crash from time to time. The users never have to wait, and
+  once the nodes reconnect they have the same text.
 protocol: shared_text
 nodes: [A, B, C]
 network: { latency: 10ms..50ms }

@@ -1,6 +1,6 @@
 about: >
-  Nodes send their whole state at intervals and merge the states that they receive. So nothing has to arrive once
-  or in order: after partitions and crashes, with messages lost and duplicated, all have the same text.
+  Nodes periodically send their whole state and merge the states that they receive. Messages therefore need not arrive
+  in order or exactly once: after partitions, crashes, and lost and duplicated messages, all nodes have the same text.
 protocol: shared_text
 nodes: [A, B, C]
 config: { spread: state }

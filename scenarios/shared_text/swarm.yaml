@@ -1,7 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of users, how much and how close together they type, the kinds of
-  faults and their rates. Nodes that know the same edits have the same text, and once the faults end all
-  copies are equal.
+  Swarm testing: each seed picks the number of users, how much and how close together they type, the kinds of faults
+  and their rates. Nodes that know the same edits have the same text, and all copies converge once the faults end.
 protocol: shared_text
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,7 @@
 about: >
-  An erased letter must be kept as long as a user who does not know of the erasure may type beside it. Once
-  every node knows, all drop it. While B is partitioned, its partners keep all that it may refer to.
+  An erased letter must be kept as a tombstone for as long as a user who has not seen the erasure may type next to it.
+  Once every node knows about the erasure, all of them drop it. While B is partitioned, the others keep every letter
+  that it may refer to.
 protocol: shared_text
 nodes: [A, B, C]
 config: { collect_tombstones: true, anti_entropy: 50ms }

@@ -1,6 +1,6 @@
 about: >
-  Two disconnected users type at the same place, one "Hello" and the other "World". Once they are connected
-  again both read the same text, and the words do not interleave.
+  Two disconnected users type at the same position, one "Hello" and the other "World". Once they reconnect, both see
+  the same text, and the words are not interleaved.
 protocol: shared_text
 nodes: [A, B]
 network: { latency: 10ms..50ms }

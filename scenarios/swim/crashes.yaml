@@ -1,5 +1,5 @@
 about: >
-  Twenty members. Three crash, one of them for good. All others declare them dead, and the two that restart
+  Three of twenty members crash, one of them permanently. All the others declare them dead, and the two that restart
   begin a new incarnation.
 protocol: swim
 nodes: 20

@@ -1,6 +1,6 @@
 about: >
-  B stays able to send, and receives nothing more. No one answers it, so it declares all others dead, one after the
-  other, and says so to them. They refute that, and when E crashes, A, C and D notice it, and know each other as up.
+  B can still send but no longer receives anything. It gets no replies, so it declares all the others dead, one after
+  another, and tells them so. They refute this. When E crashes, A, C and D notice, and still see each other as alive.
 # Fails with --set config.flaw=never_refutes.
 protocol: swim
 nodes: [A, B, C, D, E]

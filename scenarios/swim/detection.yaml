@@ -1,7 +1,7 @@
 about: >
-  How long it takes until the crash of one member is noticed, how long until all know of it, and how many messages each
-  member sends, by the size of the group. Periods last a second. The crash is noticed within e / (e - 1) periods, 1.58,
-  whatever the size (Das, Gupta and Motivala 2002, §3.1).
+  Measures how group size affects the time to detect a crash, the time until all members know about it, and the number
+  of messages per member. A period lasts one second. Regardless of size, the crash is detected within e / (e - 1) =
+  1.58 periods on average (Das, Gupta and Motivala 2002, §3.1).
 protocol: swim
 nodes: 100
 config: { period: 1s, timeout: 100ms, suspicion: 10s }

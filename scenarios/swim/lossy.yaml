@@ -1,6 +1,6 @@
 about: >
-  For ten seconds a fifth of all messages is lost, and some are late or come twice. Members are suspected again and again,
-  and refute that.
+  For ten seconds, a fifth of all messages are lost, and some arrive late or twice. Members are repeatedly suspected,
+  and refute the suspicions.
 protocol: swim
 nodes: 10
 network: { latency: 1ms..10ms }

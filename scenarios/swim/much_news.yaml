@@ -1,6 +1,6 @@
 about: >
-  Eight of forty members crash at once, and a message has room for one item of news. The least told item goes first, so no
-  crash waits until the news of all others is used up.
+  Eight of forty members crash at once, and a message has room for only one update. The update that has been sent
+  least often goes first, so no crash has to wait until all the other updates have finished spreading.
 protocol: swim
 nodes: 40
 config: { news: 1, suspicion: 1min }
@@ -11,6 +11,6 @@ measure: [spreading_time]
 run: { for: 8s, seeds: 0..10 }
 expect:
   always: all
-  # One item alone reaches 32 members in about four periods. Eight that share the messages take less than half as long as
-  # one after another: 18 periods at most.
+  # A single update reaches 32 members in about four periods. Eight updates that share the messages take less than
+  # half as long as they would one after another: at most 18 periods.
   measured: { spreading_time: 0s..3.6s }

@@ -1,6 +1,6 @@
 about: >
-  A and B do not hear each other, and all others hear both. Their helpers do, so no member is suspected for long, and
-  when E crashes, all notice it and know each other as up.
+  A and B cannot reach each other, but all other members can reach both. Indirect pings get through, so no member is
+  suspected for long. When E crashes, all the others notice, and still see each other as alive.
 protocol: swim
 nodes: [A, B, C, D, E]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  The two sides of a partition declare each other dead. Members also ping the dead in their turn, and so the sides find
-  each other when the partition heals.
+  The two sides of a partition declare each other dead. Members keep pinging dead members too, so the sides find each
+  other again when the partition heals.
 protocol: swim
 nodes: [A, B, C, D, E, F]
 network: { latency: 1ms..10ms }

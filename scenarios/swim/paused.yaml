@@ -1,5 +1,5 @@
 about: >
-  B stands still for three seconds, and is declared dead. Then it hears of that, and refutes it.
+  B is paused for three seconds and is declared dead. When it resumes, it learns of this and refutes it.
 protocol: swim
 nodes: [A, B, C, D, E]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
 about: >
-  The mistakes of the detector, and its time. No member is suspected while it answers in time, if only through a helper.
+  Measures the failure detector's false suspicions and detection time. No member is suspected as long as it replies in
+  time, even if only to an indirect ping.
 protocol: swim
 nodes: 6
 network: { latency: 10ms }
@@ -11,7 +12,7 @@ matrix:
       expect.measured: { refuted: 0%, helped: 100% }
     # A round trip is longer than a period, and the acknowledgement of one probe does not count for the next.
     slow: { nodes: 2, network.latency: 150ms, expect.measured: { late_ack: 100%, refuted: 100% } }
-    # A cycle comes to each of the five others: five periods, the end of the last probe, and a second of suspicion.
+    # One cycle probes each of the five others: five periods, the end of the last probe, and one second of suspicion.
     one is left:
       faults: [{ crash: "B,C,D,E,F", at: 0s }]
       expect.eventually: { completeness: 2300ms }

@@ -1,6 +1,6 @@
 about: >
-  Each seed draws the size of the group, which faults exist, and how severe they are. In the calm at the end each member
-  knows which others are up.
+  Swarm testing: each seed picks the group size, the kinds of faults and their severity. Once the faults end, every
+  member knows which others are up.
 protocol: swim
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  Seventeen of twenty members are dead, and then A and B do not hear each other. C hears both, and each of them finds it:
-  helpers are drawn among the members that are alive.
+  Seventeen of twenty members are dead, and then A and B lose contact with each other. C can reach both, and each of
+  them uses it for indirect pings, because helpers are chosen only among live members.
 protocol: swim
 nodes: 20
 groups: { dead: "D,E,F,G,H,I,J,K,L,M,N,O,P,Q,R,S,T" }

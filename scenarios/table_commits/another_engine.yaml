@@ -1,6 +1,6 @@
 about: >
-  The reply to a commit is lost, and the client sends its request to another query engine. That one learns from the
-  catalogue that the request is committed, and does not execute it again.
+  The reply to a commit is lost, and the client retries at a different query engine. That engine learns from the
+  catalogue that the request is already committed, and does not execute it again.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 network: { latency: 1ms..5ms }

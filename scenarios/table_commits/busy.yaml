@@ -1,6 +1,6 @@
 about: >
-  How much does optimistic concurrency cost? Eight clients change the same few partitions, and each commit makes those
-  of the others start again. Readers never wait, and see whole snapshots.
+  How much does optimistic concurrency cost? Eight clients change the same few partitions, and each commit forces the
+  others to restart. Readers never wait, and always see complete snapshots.
 protocol: table_commits
 nodes: [catalogue, store, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,5 +1,5 @@
 about: >
-  The messages and the time of a transaction, and the files that it leaves. Each message takes 1 ms.
+  Measures the messages and latency of a transaction, and the files that it leaves behind. Each message takes 1 ms.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 config: { retention: 1h, clean: 1h }
@@ -9,19 +9,20 @@ script:
   - { at: 10ms, through: A, do: append x, expect: ok }
 matrix:
   case:
-    # Load, read, write and commit are four round trips. The store asks once for the files in use.
+    # Load, read, write and commit take four round trips. The store asks once which files are in use.
     calm: { expect.measured: { messages_per_request: 10, latency: 7.9ms..8.1ms, files: 1 } }
-    # The catalogue sends a client to an engine: two round trips more.
+    # The catalogue redirects a client to an engine: two more round trips.
     redirected:
       clients.count: 1
       script: [{ at: 10ms, by: c1, do: append x }]
       expect.measured: { latency: 11.9ms..12.1ms }
-    # The loser deletes its file, and takes four round trips more: (8 + 16) / 2 ms. The store restarts without that file.
+    # The loser deletes its file, and takes four more round trips: (8 + 16) / 2 ms. The store restarts without that
+    # file.
     conflict:
       script: [{ at: 10ms, through: A, do: append x }, { at: 10ms, through: B, do: append x }]
       faults: [{ crash: store, at: 1s, until: 1100ms }]
       expect.measured: { latency: 11.9ms..12.1ms, files: 2 }
-    # The file that the second commit replaces is kept for the time of retention, and no longer.
+    # The file that the second commit replaces is kept for the retention period, and no longer.
     replaced:
       config: { retention: 1s, clean: 100ms }
       script: [{ at: 10ms, through: A, do: append x }, { at: 50ms, through: A, do: append x }]
@@ -32,12 +33,12 @@ matrix:
       script: [{ at: 10ms, through: A, do: append x }, { at: 50ms, through: A, do: append x }]
       run.for: 1050ms
       expect.measured: { files: 2 }
-    # Each retry repeats the last message alone. The third one comes to A again, after 20 ms at two other nodes.
+    # Each retry repeats only the last message. The third one reaches A again, after 20 ms at two other nodes.
     lost commit:
       nodes: [catalogue, store, A]
       faults: [{ drop: true, when: { message: Commit, nth: 1 } }]
       expect.measured: { messages_per_request: 11, files: 1 }
-    # The engine knows its reply, and sends no message for a retry.
+    # The engine has cached its reply, and sends no message for a retry.
     lost reply:
       nodes: [catalogue, store, A]
       faults: [{ cut: A -> c1, at: 0s, until: 50ms }]
@@ -49,9 +50,9 @@ matrix:
       nodes: [catalogue, store, A]
       faults: [{ crash: A, at: 16500us, until: 50ms }]
       expect.measured: { messages_per_request: 12 }
-    # Catalogue and store answer both copies of a message, and the engine goes on once: 3 × 5 messages.
+    # The catalogue and the store answer both copies of a message, but the engine continues only once: 3 × 5 messages.
     duplicates: { network.duplicate: 100%, expect.measured: { messages_per_request: 15 } }
-    # A reader whose files are removed begins anew.
+    # A reader whose files have been removed starts again.
     slow reader:
       config: { retention: 200ms, clean: 50ms }
       clients.retry: 3s
@@ -61,7 +62,7 @@ matrix:
         - { at: 60ms, through: A, do: append x }
       faults: [{ delay: 1s, when: { message: Read, nth: 2 } }]
       expect.sometimes: [snapshot_expired]
-    # A writer whose files may be removed does not commit them.
+    # A writer whose files may have been removed does not commit them.
     slow writer:
       config: { retention: 200ms, clean: 50ms }
       clients.retry: 3s

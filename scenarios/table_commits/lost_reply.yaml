@@ -1,7 +1,7 @@
 about: >
-  A commit succeeds, and its reply is lost: may the writer repeat it? It sends the same commit again, which the
-  catalogue takes once. If it made a new one, the rows would be there twice; if it deleted its files, the table would
-  lack them.
+  A commit succeeds but its reply is lost, so the writer does not know the outcome. It resends the same commit, which
+  the catalogue applies only once. If it made a new commit, the rows would be duplicated, and if it deleted its files,
+  the table would be missing them.
 protocol: table_commits
 nodes: [catalogue, store, A]
 network: { latency: 1ms..5ms }

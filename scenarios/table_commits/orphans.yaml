@@ -1,6 +1,6 @@
 about: >
-  When may the files of failed commits be removed? Engines crash and leave files that no snapshot has. The store
-  removes them after three seconds, for until then they may belong to a commit in progress.
+  When is it safe to remove the files of failed commits? Engines crash and leave behind files that belong to no
+  snapshot. The store removes them after three seconds, because until then they may belong to a commit in progress.
 protocol: table_commits
 nodes: [catalogue, store, A, B, C]
 config: { retention: 3s, clean: 50ms }

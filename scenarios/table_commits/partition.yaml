@@ -1,6 +1,6 @@
 about: >
-  Is the table available in a partition? An engine that is cut off from the catalogue can neither commit nor read,
-  because it cannot know the current snapshot. The others go on, and afterwards it sees their commits.
+  Is the table available during a partition? An engine that is cut off from the catalogue can neither commit nor read,
+  because it cannot know the current snapshot. The other engines carry on, and it sees their commits afterwards.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 network: { latency: 1ms..5ms }

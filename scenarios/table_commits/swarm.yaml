@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of query engines, the load, the kinds of faults and their rates.
-  Transactions are serializable, and no file of the current snapshot is removed.
+  Swarm testing: each seed picks the number of query engines, the load, the kinds of faults and their rates.
+  Transactions are serializable, and no file in the current snapshot is removed.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  A cross-region transaction that reads and compares: 30 move from an account in Europe to one in America. Then two clients
-  each want 60 of the remaining 70. The first gets them, and the second is refused.
+  A cross-region transaction checks a balance and moves 30 from an account in Europe to one in America. Then two
+  clients each try to transfer 60 of the remaining 70. The first succeeds, and the second is refused.
 protocol: transfers
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  Four clients move money between three accounts in both directions, and read them. No account is overdrawn, no transfer
-  waits for ever, and every read fits one order of all transactions.
+  Four clients transfer money between three accounts in both directions, and read the balances. No account is
+  overdrawn, no transfer waits forever, and all reads are consistent with a single order of the transactions.
 protocol: transfers
 nodes: [A, B, C]
 network: { latency: 1ms..30ms }

@@ -1,5 +1,6 @@
 about: >
-  Messages are lost, duplicated and delayed, so shards ask each other again for outcomes. Each transfer is booked once.
+  Messages are lost, duplicated and delayed, so shards have to ask each other for outcomes repeatedly. Each transfer
+  is applied exactly once.
 protocol: transfers
 nodes: [A, B, C]
 network: { latency: 1ms..10ms, loss: 10%, duplicate: 10%, reorder: 20% }

@@ -1,6 +1,6 @@
 about: >
-  Asia is cut off. Its client cannot spend from its account, and the other two regions can. When the network has healed, the
-  account shows their transfer alone.
+  Asia is cut off, so its client cannot spend from an account that the other two regions can still use. After the
+  network heals, the account shows only their transfer.
 protocol: transfers
 nodes:
   - { name: eu, region: eu }

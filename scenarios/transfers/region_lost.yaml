@@ -1,6 +1,7 @@
 about: >
-  Europe has locked the payer's account and sent the transfer to America, and is lost for good before it has the outcome. A new
-  leader finds the lock in the log, and finishes the transfer: the money is neither lost nor paid twice.
+  Europe locks the payer's account and sends the transfer to America, and is then lost permanently before it learns
+  the outcome. A new leader finds the lock in the log and finishes the transfer, so the money is neither lost nor paid
+  twice.
 protocol: transfers
 nodes:
   - { name: eu, region: eu }

@@ -1,6 +1,6 @@
 about: >
-  Outcomes take long from the shard of y to that of x. Meanwhile y shows a transfer that x does not have yet, so a read of x
-  waits for the lock.
+  Outcomes are slow to travel from y's shard to x's. In the meantime, y shows a transfer that x does not have yet, so
+  a read of x waits for the lock.
 protocol: transfers
 nodes: [A, B, C]
 network: { latency: 1ms..5ms, links: { B -> A: { latency: 200ms } } }

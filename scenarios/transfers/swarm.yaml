@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the numbers of nodes, shards and accounts, the kinds of faults and their rates. Transactions
-  are strictly serializable, and once the faults end no account stays locked.
+  Swarm testing: each seed picks the numbers of nodes, shards and accounts, the kinds of faults and their rates.
+  Transactions are strictly serializable, and no account stays locked once the faults end.
 protocol: transfers
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

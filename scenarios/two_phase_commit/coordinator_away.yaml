@@ -1,7 +1,6 @@
 about: >
-  The coordinator crashes after B and C have voted yes, and before it has decided. Both are blocked: they may
-  neither commit nor abort. After its restart the coordinator does not know the transaction, and so it is
-  aborted.
+  The coordinator crashes after B and C have voted yes, but before it has decided. Both are blocked: they may neither
+  commit nor abort. After restarting, the coordinator has no record of the transaction, so it is aborted.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { vote_timeout: 200ms, retry: 200ms, refuse: 0% }
@@ -12,7 +11,7 @@ script:
   - { at: 2s, through: A, do: "transaction B,C", expect: not_ok }
   - { at: 6s, through: A, do: "transaction B,C", expect: value committed }
 faults:
-  - crash: A            # the votes are under way
+  - crash: A            # the votes are in flight
     at: 2015ms
     until: 5s
 run: { for: 8s, seeds: 0..1_000 }

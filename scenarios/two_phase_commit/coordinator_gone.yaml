@@ -1,7 +1,6 @@
 about: >
-  Two-phase commit blocks if the coordinator never restarts: the transaction that B and C voted for stays
-  undecided for ever, and its locks are held. Asking each other does not help, because no other node knows the
-  decision.
+  Two-phase commit blocks if the coordinator never restarts. The transaction that B and C voted for stays undecided
+  forever, and its locks stay held. Asking each other does not help, because no other node knows the decision.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { vote_timeout: 200ms, retry: 200ms, refuse: 0% }

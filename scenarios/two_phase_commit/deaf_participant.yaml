@@ -1,6 +1,6 @@
 about: >
-  D stays able to send, and receives nothing more. It never hears of a transaction, so its vote is missing, and the
-  coordinator aborts. Transactions without D go on.
+  Participant D can still send but no longer receives anything. It never learns of a transaction, so its vote is
+  missing and the coordinator aborts. Transactions that do not involve D continue.
 # Fails with --set config.flaw=silence_is_consent.
 protocol: two_phase_commit
 nodes: [A, B, C, D]

@@ -1,6 +1,6 @@
 about: >
-  One transaction of two participants, in every order in which messages can arrive, with a crash at any step,
-  and with votes of yes and no. A complete search shows that no participant commits what another one aborts.
+  Explores one transaction with two participants, with every possible message order, a crash at any step, and both yes
+  and no votes. The exhaustive search shows that no participant commits what another aborts.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { refuse: 50% }

@@ -1,6 +1,6 @@
 about: >
-  Nodes crash just after they have sent a message: the coordinator after a decision, a participant after its
-  vote. Both are durable, and clients that retry get the same reply.
+  Nodes crash just after sending a message: the coordinator after a decision, and a participant after its vote. Both
+  are durable, so clients that retry get the same reply.
 protocol: two_phase_commit
 nodes: [A, B, C, D]
 config: { vote_timeout: 200ms, retry: 100ms, refuse: 20% }

@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated and delayed, so that votes are missing, decisions do not arrive, and `Prepare`
-  arrives again after the transaction is over.
+  Messages are lost, duplicated and delayed, so votes go missing, decisions do not arrive, and `Prepare` arrives again
+  after the transaction has finished.
 protocol: two_phase_commit
 nodes: [A, B, C, D]
 config: { vote_timeout: 100ms, retry: 50ms, refuse: 10% }

@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of participants, the kinds of faults and their rates. All
-  participants commit a transaction or none does. Once the faults end and the coordinator is up, all of them
-  learn the outcome.
+  Swarm testing: each seed picks the number of participants, the kinds of faults and their rates. Either all
+  participants commit a transaction or none does. Once the faults end and the coordinator is up, all of them learn the
+  outcome.
 protocol: two_phase_commit
 nodes: [A, B, C, D]
 config: { vote_timeout: 200ms, retry: 100ms, refuse: 10% }

@@ -1,5 +1,6 @@
 about: >
-  The time that a change takes, without a fault and with one. The client is a round trip of 20 ms away, and a sync takes 5 ms.
+  Measures the latency of a write, with and without faults. The client is a 20 ms round trip away, and a sync takes 5
+  ms.
 protocol: write_ahead_log
 nodes: [A]
 network: { latency: 10ms }
@@ -9,7 +10,8 @@ script: [{ at: 100ms, by: c1, do: put x 1 }]
 matrix:
   case:
     change: { expect.measured: { latency: 24.5ms..25.5ms } }
-    # The second entry is appended while the first one is synced, and does not wait for a retry: (25 + 29) / 2 at most.
+    # The second entry is appended while the first is being synced, and does not wait for a retry: at most (25 + 29) /
+    # 2.
     two changes:
       script: [{ at: 100ms, by: c1, do: put x 1 }, { at: 101ms, by: c2, do: put y 2 }]
       expect.measured: { latency: 24.5ms..27.5ms }

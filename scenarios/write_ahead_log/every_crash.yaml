@@ -1,7 +1,7 @@
 about: >
-  Four changes and two checkpoints, with a crash at every disk operation, and another one at every disk
-  operation of the recovery. Each crash leaves every possible state of the disk, sector by sector and name by
-  name.
+  Makes four changes and two checkpoints, with a crash at every disk operation and a second crash at every disk
+  operation during recovery. Every disk state that a crash could leave is tried, for each sector and each directory
+  entry.
 protocol: write_ahead_log
 nodes: [A]
 config: { checkpoint_every: 2 }

@@ -1,7 +1,6 @@
 about: >
-  The power fails again and again: between any two calls to the file system, just after one of them, and
-  during recovery. Each time the disk has kept some of the unsynced data, sector by sector, and half of one
-  sector.
+  The power fails repeatedly: between any two file system calls, just after one, and during recovery. Each time, the
+  disk keeps an arbitrary subset of the unsynced sectors, and half of one sector.
 protocol: write_ahead_log
 nodes: [A]
 config: { checkpoint_every: 5 }

@@ -1,6 +1,6 @@
 about: >
-  The disk reports errors for a while, and drops the data that it was told to sync. A sync that is only
-  repeated succeeds, but the data is not on disk, and the next crash shows it.
+  The disk reports errors for a while, and drops the data that it was asked to sync. Simply repeating the sync
+  succeeds, but the data is not on disk, as the next crash reveals.
 protocol: write_ahead_log
 nodes: [A]
 config: { checkpoint_every: 20 }

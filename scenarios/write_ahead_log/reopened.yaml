@@ -1,7 +1,7 @@
 about: >
-  Three keys are written, one of them is changed and another deleted. Then the power fails twice, the second
-  time during recovery. The store is as it was: the deletion comes from the log, and the earlier changes from
-  a snapshot.
+  Three keys are written, one is changed and another is deleted, and then the power fails twice, the second time
+  during recovery. The store comes back unchanged: the deletion is recovered from the log, and the earlier changes
+  from a snapshot.
 protocol: write_ahead_log
 nodes: [A]
 config: { checkpoint_every: 4 }

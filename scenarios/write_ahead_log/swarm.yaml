@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the load, the interval between checkpoints, the kinds of faults and their
-  rates. Confirmed changes are kept, and once the faults end all requests are answered.
+  Swarm testing: each seed picks the load, the checkpoint interval, the kinds of faults and their rates. Acknowledged
+  changes survive, and all requests are answered once the faults end.
 protocol: write_ahead_log
 nodes: [A]
 config: { checkpoint_every: 10 }

@@ -1,6 +1,6 @@
 about: >
-  After each thousand entries a checkpoint replaces the log so far. The power fails, and recovery needs the last snapshot and
-  the entries after it.
+  Every thousand entries, a checkpoint replaces the log written so far. The power then fails, and recovery needs only
+  the last snapshot and the entries after it.
 protocol: write_ahead_log
 nodes: [A]
 config: { checkpoint_every: 1_000 }
