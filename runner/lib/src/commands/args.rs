@@ -26,8 +26,8 @@ use sim_view::export::Notation;
 use sim_view::report::format::ReportFormat;
 use sim_view::terminal::Color;
 
-/// Tests distributed protocols in a deterministic simulation, with partitions, crashes and lost messages: thousands of
-/// seeds at a time, each the same every time.
+/// A deterministic simulator for distributed systems. It tests a protocol on thousands of seeds,
+/// with partitions, crashes and lost messages, and can replay any run exactly.
 #[derive(Parser, Debug)]
 #[command(name = "sim", version, max_term_width = 80, after_help = EXIT_CODES)]
 pub(crate) struct Cli {
@@ -40,91 +40,108 @@ pub(crate) struct Cli {
 }
 
 const EXIT_CODES: &str = "\
-Exit codes: 0 as expected; 1 a property was violated, or a required point was never reached; 2 \
-wrong usage, scenario or file; 3 inconclusive: too little was exercised or judged, or two runs of one \
-seed differed; 130 interrupted, 143 terminated, 129 \
-terminal closed.";
+Exit codes:
+  0    everything was as expected
+  1    a property was violated, or a required coverage point was never reached
+  2    invalid command line, scenario or file
+  3    inconclusive: too little was checked, or two runs of one seed differed
+  129  the terminal was closed
+  130  interrupted
+  143  terminated";
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum Command {
     /// Run a scenario on many seeds and report violations
     ///
-    /// Several scenarios, or a folder of them, get a line each and a verdict together, which is that of the worst.
+    /// If you name several scenarios or a folder, each scenario is reported on one line, and the
+    /// overall verdict is the worst of their verdicts.
     Run(Run),
-    /// Make one result of the shards of a sweep, as if one machine had run it
+    /// Combine the shards of a sweep into one result
     ///
-    /// `sim run SCENARIO --seeds 1000000 --shard 3/100` runs the third of a hundred parts, on any machine and in any
-    /// order. A shard that ran twice counts once. Missing shards are named with the commands that run them, and end
-    /// with 3.
+    /// The result is the same as if one machine had run the whole sweep. `sim run SCENARIO --seeds
+    /// 1000000 --shard 3/100` runs the third of 100 shards; shards can run on any machine and in
+    /// any order. A shard that ran twice is counted once. If shards are missing, this command
+    /// prints the commands that run them and exits with code 3.
     Merge(Merge),
-    /// Run one seed and show what happened in it
+    /// Run one seed and print its trace
     ///
-    /// The file of a kept failure (results/…/failures/PROPERTY-SEED.json) contains its scenario and seed. It is
-    /// replayed with its recorded decisions, even if this build would draw others. If the run still differs, the replay
-    /// shows the first event that differs, then and now, and ends with 3.
+    /// A saved failure (results/…/failures/PROPERTY-SEED.json) contains its own scenario and seed.
+    /// It is replayed with the random decisions that it recorded, even if this build would make
+    /// different ones. If the run still diverges, the replay shows the first event that differs,
+    /// both as recorded and as replayed, and exits with code 3.
     Replay(Replay),
-    /// Open the page of a run in the browser, and change it there: crash a node, cut a link, lose a message
+    /// Open a run in the browser and inject faults interactively
     ///
-    /// Each change gives another run, with its verdict. A button saves the changed run as a scenario, which `sim run`
-    /// sweeps. The page is served on this machine alone, until Ctrl-C.
+    /// You can crash a node, cut a link or drop a message. Each change produces a new run with its
+    /// own verdict. A button saves the modified run as a scenario for `sim run`. The timeline is
+    /// served on localhost only, until you press Ctrl-C.
     Play(Play),
     /// Shrink a failing seed to the smallest scenario that fails in the same way
     ///
-    /// The world, the faults and the requests that the seed drew are written out and, where it matters, single
-    /// decisions too. Then everything is removed that the failure does not need: faults, requests, clients, nodes,
-    /// time, random choices. The result is an ordinary scenario, which is read from its file and run before it is
-    /// announced. It does not depend on the number of threads, unless the time runs out.
+    /// The environment, faults and requests that the seed generated are written out explicitly,
+    /// along with any individual decisions that matter. Then everything that the failure does not
+    /// need is removed: faults, requests, clients, nodes, time and random choices. The result is an
+    /// ordinary scenario file, which is read back and run to confirm that it fails. The result does
+    /// not depend on the number of threads, unless the time budget runs out.
     Shrink(Shrink),
-    /// Search for the known flaws, and report how many seeds each takes
+    /// Search for each known flaw and report how many seeds it takes to find
     ///
-    /// Every flaw of the catalogue has a scenario that searches for it, seed after seed, until a property is violated:
-    /// that must be one that the flaw breaks. The correct version runs on the same seeds. It must violate nothing, and
-    /// must reach the line that the flaw breaks on at least as many seeds as the flaw was found on. Any other result
-    /// ends with 1. Without names of flaws and without `--fast`, the table is written to zoo.md in the folder for
-    /// results.
+    /// A flaw is a known bug that can be switched on. Each flaw names a scenario, which is run on
+    /// one seed after another until a property is violated. That property must be one that the flaw
+    /// is expected to violate. The correct protocol is then run on the same seeds. It must violate
+    /// nothing, and it must reach the code that the flaw changes on at least as many seeds as
+    /// exposed the flaw. Otherwise the command exits with code 1. Unless you name flaws or pass
+    /// `--fast`, the table is also written to zoo.md in the results folder.
     Zoo(Zoo),
-    /// Search all runs of a small scenario, instead of one run for each seed
+    /// Exhaustively check every possible run of a small scenario
     ///
-    /// The search calls the same handlers. Messages in flight arrive at any time, in any order, or never, and every
-    /// choice has every outcome. The scenario limits under `explore` how often timers fire, processes crash and
-    /// messages are duplicated. A violation is found with as few steps as possible; it is shown as a story, and written
-    /// as a scenario that fails on every seed. The result does not depend on the number of threads.
+    /// The search calls the same handlers as a normal run. Messages in flight may arrive at any
+    /// time, in any order, or never, and every outcome of every random choice is tried. The
+    /// scenario's `explore` section limits how often timers fire, processes crash and messages are
+    /// duplicated. If there is a violation, the shortest run that leads to it is printed as a trace
+    /// and saved as a scenario that fails on every seed. The result does not depend on the number
+    /// of threads.
     Explore(Explore),
-    /// Explain a failing seed: its causes, a change that prevents it, and when it became inevitable
+    /// Explain why a seed fails
     ///
-    /// The seed runs again and again with changes: with single decisions changed, the latest first, until the run
-    /// passes; and with other seeds from a time on, to see how many of these runs still fail. The result does not
-    /// depend on the number of threads, unless the time runs out.
+    /// Shows the causes of the failure, a change that prevents it, and when it became inevitable.
+    /// The seed is rerun many times. First, one decision at a time is changed, starting with the
+    /// latest, until the run passes. Then the run is continued with other seeds from various points
+    /// in time, to see how many of those runs still fail. The result does not depend on the number
+    /// of threads, unless the time budget runs out.
     Explain(Explain),
-    /// Check a history that another system recorded: is it linearizable, serializable, …?
+    /// Check a recorded history for linearizability, serializability and more
     ///
-    /// Reads histories of Jepsen (EDN, JSON or its log) and those of `sim replay --export`. Ends with 0 if all are
-    /// as promised, 1 if one is not, 2 if one cannot be read, and 3 if the budget was too small to tell.
+    /// Reads Jepsen histories (EDN, JSON or log output) and histories written by `sim replay
+    /// --export`. Exits with code 0 if every history satisfies the consistency model, 1 if one does
+    /// not, 2 if one cannot be read, and 3 if the budget was too small to decide.
     Check(Check),
-    /// Learn by doing: write a protocol in Rust, Go or Python, and have each save judged under faults
+    /// Work through exercises: implement protocols in Rust, Go or Python
     ///
-    /// Without an exercise, it lists them. With one, it writes a folder with the task, a skeleton and scenarios, and
-    /// judges the solution until it passes them all. A failure is shrunk and drawn. Teachers have `--mark`, and
-    /// `--course` with `--verify` for exercises of their own.
+    /// Without an argument, this lists the exercises. Given an exercise, it creates a folder with
+    /// the task, skeleton code and scenarios, and checks your solution every time you save it,
+    /// until all scenarios pass. A failing run is shrunk and drawn as a timeline. Teachers can mark
+    /// solutions with `--mark`, and use their own exercises with `--course` and `--verify`.
     Learn(Learn),
-    /// List protocols and scenarios, and the names that a scenario can use
+    /// List protocols, scenarios, and the names that scenarios can use
     List(List),
-    /// Write a crate with a protocol of your own: a small one to begin with, its scenarios and its tests
+    /// Create a starter crate for your own protocol, with scenarios and tests
     New(New),
-    /// Print a scenario, to begin a file of your own: `sim show partition > mine.yaml`
+    /// Print a scenario, for example to copy it: `sim show partition > mine.yaml`
     Show(Scenario),
-    /// Print the JSON schema of scenarios, with which editors complete keys and names
+    /// Print the JSON schema for scenario files, for completion in editors
     Schema,
-    /// Print the completions for a shell
+    /// Print a shell completion script
     Completions(Completions),
-    /// Write the manual pages, one for each command
+    /// Write a man page for each command
     Man(Man),
 }
 
 /// The scenario of a command, and the changes to it.
 #[derive(Args, Debug)]
 pub(crate) struct Scenario {
-    /// The scenario's file. `sim replay`, `shrink` and `explain` also take the file of a kept failure
+    /// A scenario file, or the name of a built-in scenario. `sim replay`, `shrink` and `explain`
+    /// also accept a saved failure
     #[arg(value_name = "SCENARIO")]
     path: PathBuf,
 
@@ -142,16 +159,17 @@ impl Scenario {
 /// The changes to a scenario.
 #[derive(Args, Debug)]
 pub(crate) struct Changes {
-    /// Change a value of the scenario: `config.flaw=vote_not_durable`
+    /// Override a value in the scenario, such as `config.flaw=vote_not_durable`
     #[arg(long = "set", value_name = "KEY=VALUE")]
     set: Vec<String>,
 
-    /// The length of a run, in simulated time: `20s`. Short for `--set run.for=20s`; with a swarm, for
-    /// `--set run.chaos=20s`, which leaves the calm as it is
+    /// The length of each run in simulated time, such as `20s`. Short for `--set run.for=20s`. In a
+    /// swarm scenario it is short for `--set run.chaos=20s`, and the final calm phase keeps its
+    /// length
     #[arg(long = "for", value_name = "DURATION")]
     lasting: Option<String>,
 
-    /// The program that each node runs, in a scenario of `maelstrom`: a file that was built for WASI. Short for `--set
+    /// The WASI program that each node runs in a `maelstrom` scenario. Short for `--set
     /// config.program=FILE`
     #[arg(long, value_name = "FILE")]
     program: Option<String>,
@@ -184,36 +202,38 @@ impl Run {
 
 #[derive(Args, Debug)]
 pub(crate) struct Run {
-    /// The files of scenarios, the names of built-in ones, or folders with scenarios
+    /// Scenario files, names of built-in scenarios, or folders of scenarios
     #[arg(value_name = "SCENARIO", required = true)]
     pub(crate) scenarios: Vec<PathBuf>,
 
     #[command(flatten)]
     pub(crate) changes: Changes,
 
-    /// The seeds to run: a number, from the scenario's first seed on, or a range whose end is not included [default:
-    /// the scenario's seeds]
+    /// The seeds to run: either a count, starting at the scenario's first seed, or a range that
+    /// excludes its end [default: the scenario's seeds]
     #[arg(long, value_name = "N|A..B")]
     seeds: Option<Seeds>,
 
-    /// Only this seed, as for `sim replay`: short for `--seeds 5..6`
+    /// Run only this seed: `--seed 5` is short for `--seeds 5..6`
     #[arg(long, value_name = "N", value_parser = seed, conflicts_with_all = ["seeds", "salt"])]
     seed: Option<u64>,
 
-    /// Begin at a seed that follows from this text: a commit, a date or the number of a CI run. Another text leads to
-    /// other seeds, and the same text to the same ones
+    /// Derive the first seed from this text, such as a commit hash, a date or a CI run number. The
+    /// same text always selects the same seeds
     #[arg(long, value_name = "TEXT")]
     pub(crate) salt: Option<String>,
 
-    /// End after this real time. All scenarios share it, and without --seeds each runs as many seeds as it has time for
+    /// Stop after this much wall-clock time, shared among all scenarios. Without --seeds, each
+    /// scenario runs as many seeds as time allows
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     pub(crate) budget: Option<Duration>,
 
-    /// The number of threads. The result does not depend on it [default: one for each core]
+    /// The number of threads. The result does not depend on it [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = jobs)]
     pub(crate) jobs: Option<NonZeroUsize>,
 
-    /// Run only a part of the seeds, such as `3/100`, the third of a hundred: `sim merge` makes one result of all
+    /// Run only one shard of the seeds: `3/100` is the third of 100 shards. Combine the results
+    /// with `sim merge`
     #[arg(long, value_name = "K/N", conflicts_with_all = ["budget", "fail_fast", "verify_determinism", "formats"])]
     pub(crate) shard: Option<Shard>,
 
@@ -221,38 +241,40 @@ pub(crate) struct Run {
     #[arg(long)]
     pub(crate) fail_fast: bool,
 
-    /// Keep the files of this many failing seeds for each property: first the cheapest seed of each kind of failure,
-    /// the most frequent kind first, and then the lowest seeds
+    /// Save at most this many failures per property. The cheapest seed of each kind of failure is
+    /// saved first, starting with the most frequent kind, followed by the lowest seeds
     #[arg(long, value_name = "K", default_value_t = 5)]
     pub(crate) max_failures: usize,
 
-    /// Report what the runs covered: which role handled which message, which role followed which, and which names of
-    /// the protocol no run reached. Takes longer
+    /// Report coverage: which roles handled which messages, which role transitions occurred, and
+    /// which parts of the protocol no run reached. This slows the sweep down
     #[arg(long)]
     pub(crate) coverage: bool,
 
-    /// Run the first N seeds (or `all`) a second time and compare
+    /// Run the first N seeds (or `all`) twice and check that both runs are identical
     #[arg(long, value_name = "N|all", num_args = 0..=1, require_equals = true,
           default_missing_value = "100")]
     pub(crate) verify_determinism: Option<Verify>,
 
-    /// The format of the result; may be given several times. Without a file it is printed [default: human]
+    /// The output format; may be repeated. Without a file name, the result goes to standard output
+    /// [default: human]
     #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = ExportParser::<ReportFormat>::new())]
     pub(crate) formats: Vec<Export<ReportFormat>>,
 
-    /// The folder for results
+    /// The folder to write results to
     #[arg(long, value_name = "DIR", default_value = "results")]
     pub(crate) out: PathBuf,
 
-    /// Show no progress, and of the result only failures and the verdict
+    /// Hide progress, and print only failures and the verdict
     #[arg(long, short)]
     pub(crate) quiet: bool,
 }
 
 /// The colours of [`sim_record::story`].
 const COLOURS: &str = "\
-Colours: cyan a role, a point or a note; yellow a fault and its effects; green a reply; magenta a \
-missing reply or a warning; red a violation; bold the acting node or client; grey a detail.";
+Colours: cyan for roles, coverage points and notes; yellow for faults and their effects; green \
+for replies; magenta for missing replies and warnings; red for violations; bold for the acting \
+node or client; grey for details.";
 
 #[derive(Args, Debug)]
 #[command(after_help = COLOURS)]
@@ -260,65 +282,66 @@ pub(crate) struct Replay {
     #[command(flatten)]
     pub(crate) scenario: Scenario,
 
-    /// The seed to run; a kept failure has its own
+    /// The seed to run; not needed for a saved failure
     #[arg(long, value_name = "N", value_parser = seed)]
     pub(crate) seed: Option<u64>,
 
-    /// Begin the story, the page or the exported events at this time: `5s`
+    /// Start the trace, HTML timeline or export at this time, such as `5s`
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) from: Option<Duration>,
 
-    /// End the story, the page or the exported events at this time
+    /// End the trace, HTML timeline or export at this time
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) until: Option<Duration>,
 
-    /// Show only this node or client, or several: `--node A,c1`
+    /// Show only these nodes or clients, such as `--node A,c1`
     #[arg(long = "node", value_name = "NAME", value_delimiter = ',')]
     pub(crate) nodes: Vec<String>,
 
-    /// Show only this kind of message or event; may be given several times
+    /// Show only this kind of message or event; may be repeated
     #[arg(long = "kind", value_name = "KIND")]
     pub(crate) kinds: Vec<String>,
 
-    /// Show only this much time before a violation. The default for a run with a violation, if no other part is
-    /// selected
+    /// Show only this much time before the violation. This is the default view of a failing run if
+    /// no other filter is given
     #[arg(long, value_name = "DURATION", value_parser = duration, conflicts_with = "all")]
     pub(crate) around_violation: Option<Duration>,
 
-    /// Show only the plot: faults, roles, points, scripted requests with their replies, and violations. The default for
-    /// a run without a violation
+    /// Show only a summary: faults, role changes, coverage points, scripted requests and their
+    /// replies, and violations. This is the default view of a run without a violation
     #[arg(long, conflicts_with_all = ["all", "kinds", "around_violation"])]
     pub(crate) plot: bool,
 
-    /// Show everything
+    /// Show every event
     #[arg(long)]
     pub(crate) all: bool,
 
-    /// Print the run as a scenario instead of a story: with the nodes, clocks and faults that its seed drew, and for a
-    /// kept run with a schedule of the decisions that this build would draw differently. The run stays the same
+    /// Print the run as a scenario instead of a trace. The scenario reproduces the same run: it
+    /// spells out the nodes, clocks and faults that the seed generated and, for a saved failure,
+    /// any decisions that this build would make differently
     #[arg(long, conflicts_with_all = ["all", "around_violation", "from", "until", "nodes", "kinds",
           "plot", "states"])]
     pub(crate) as_scenario: bool,
 
-    /// Write the run as a page for the browser instead of a story; the page needs no other file
+    /// Write a self-contained HTML timeline instead of printing a trace
     #[arg(long, value_name = "FILE", conflicts_with_all = ["all", "around_violation", "nodes",
           "kinds", "plot", "states", "as_scenario"])]
     pub(crate) html: Option<PathBuf>,
 
-    /// Step through the run in the terminal, event by event: forward, backward, to a violation, a node or a kind of
-    /// event; inspect states; change a decision, and save the result as a scenario
+    /// Debug the run in the terminal: step forward and backward, jump to a violation, a node or a
+    /// kind of event, inspect state, change a decision, and save the result as a scenario
     #[arg(long, conflicts_with_all = ["as_scenario", "exports", "html", "from", "until", "nodes", "kinds",
           "around_violation", "plot", "all", "states"])]
     pub(crate) interactive: bool,
 
-    /// Write the run in the format of another tool; may be given several times. Without a file it is printed in place of
-    /// the story
+    /// Export the run in another tool's format; may be repeated. Without a file name, the export is
+    /// printed instead of the trace
     #[arg(long = "export", value_name = "FORMAT[=FILE]", conflicts_with_all = ["as_scenario", "html"],
           value_parser = ExportParser::<Notation>::new())]
     pub(crate) exports: Vec<Export<Notation>>,
 
-    /// Show a node's state before each step, and what the step changed: for all nodes, or for one with `--state=NAME`,
-    /// which may be given several times
+    /// Show each node's state before every step, and what the step changed. Use `--state=NAME` (may
+    /// be repeated) to select nodes
     #[arg(long = "state", value_name = "NAME", num_args = 0..=1, require_equals = true,
           default_missing_value = "")]
     pub(crate) states: Vec<String>,
@@ -329,71 +352,75 @@ pub(crate) struct Shrink {
     #[command(flatten)]
     pub(crate) scenario: Scenario,
 
-    /// The seed that fails; a kept failure has its own
+    /// The failing seed; not needed for a saved failure
     #[arg(long, value_name = "N", value_parser = seed)]
     pub(crate) seed: Option<u64>,
 
-    /// The file to write [default: beside the kept failure, or among the kept failures of the scenario:
+    /// The file to write [default: next to the saved failure, or
     /// results/SCENARIO/failures/PROPERTY-SEED.yaml]
     #[arg(long, value_name = "FILE")]
     pub(crate) out: Option<PathBuf>,
 
-    /// Write it as a lesson, which passes when the property is violated: `violated` in place of `always`
+    /// Write a scenario that expects the violation, and so passes when it occurs: the property is
+    /// listed under `violated` instead of `always`
     #[arg(long)]
     pub(crate) lesson: bool,
 
-    /// Find the smallest scenario that passes without its faults: another bug may need none
+    /// Accept only scenarios that pass once their faults are removed. This avoids shrinking to a
+    /// different bug that needs no faults
     #[arg(long)]
     pub(crate) needs_faults: bool,
 
-    /// The real time to spend
+    /// The maximum wall-clock time to spend
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
     pub(crate) budget: Duration,
 
-    /// The most runs to try
+    /// The maximum number of runs to try
     #[arg(long, value_name = "N", value_parser = seed)]
     pub(crate) runs: Option<u64>,
 
-    /// The number of threads [default: one for each core]
+    /// The number of threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = jobs)]
     pub(crate) jobs: Option<NonZeroUsize>,
 
-    /// Show no progress
+    /// Hide progress
     #[arg(long, short)]
     pub(crate) quiet: bool,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Zoo {
-    /// The flaws to search for, or protocols for all that they have; everything if none is named
+    /// The flaws to search for. A protocol name selects all of its flaws [default: all flaws]
     #[arg(value_name = "FLAW")]
     pub(crate) flaws: Vec<String>,
 
-    /// Search for no flaw, and only swap replies: a property of the protocol must notice replies of each kind
+    /// Instead of searching for flaws, swap replies and verify that the protocol's properties
+    /// detect a wrong reply of every kind
     #[arg(long)]
     pub(crate) replies: bool,
 
-    /// The number of searches for each flaw, on different seeds [default: 20, or 8 with --fast]
+    /// The number of searches per flaw, each on different seeds [default: 20, or 8 with --fast]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub(crate) searches: Option<u64>,
 
-    /// Check only whether each flaw is still found: eight searches, and none with a swarm
+    /// Only check that each flaw can still be found: run eight searches per flaw, and skip the
+    /// swarm searches
     #[arg(long)]
     pub(crate) fast: bool,
 
-    /// The folder with the scenarios that flaws name
+    /// The folder containing the scenarios that the flaws refer to
     #[arg(long, value_name = "DIR", default_value = "scenarios")]
     pub(crate) scenarios: PathBuf,
 
-    /// The folder for results
+    /// The folder to write results to
     #[arg(long, value_name = "DIR", default_value = "results")]
     pub(crate) out: PathBuf,
 
-    /// The number of threads. The result does not depend on it [default: one for each core]
+    /// The number of threads. The result does not depend on it [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = jobs)]
     pub(crate) jobs: Option<NonZeroUsize>,
 
-    /// Show no progress
+    /// Hide progress
     #[arg(long, short)]
     pub(crate) quiet: bool,
 }
@@ -403,25 +430,26 @@ pub(crate) struct Explore {
     #[command(flatten)]
     pub(crate) scenario: Scenario,
 
-    /// The file to write if a property is violated [default: among the kept failures of the scenario:
+    /// The file to write if a property is violated [default:
     /// results/SCENARIO/failures/PROPERTY-explored.yaml]
     #[arg(long, value_name = "FILE")]
     pub(crate) out: Option<PathBuf>,
 
-    /// Write it as a lesson, which passes when the property is violated: `violated` in place of `always`
+    /// Write a scenario that expects the violation, and so passes when it occurs: the property is
+    /// listed under `violated` instead of `always`
     #[arg(long)]
     pub(crate) lesson: bool,
 
-    /// Give up when the states need more than this many megabytes
+    /// Give up when the visited states need more than this many megabytes of memory
     #[arg(long, value_name = "MB", value_parser = clap::value_parser!(u64).range(1..=1 << 24),
           default_value_t = 4_096)]
     pub(crate) memory: u64,
 
-    /// The number of threads. The result does not depend on it [default: one for each core]
+    /// The number of threads. The result does not depend on it [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = jobs)]
     pub(crate) jobs: Option<NonZeroUsize>,
 
-    /// Show no progress
+    /// Hide progress
     #[arg(long, short)]
     pub(crate) quiet: bool,
 }
@@ -431,19 +459,20 @@ pub(crate) struct Explain {
     #[command(flatten)]
     pub(crate) scenario: Scenario,
 
-    /// The seed that fails; a kept failure has its own
+    /// The failing seed; not needed for a saved failure
     #[arg(long, value_name = "N", value_parser = seed)]
     pub(crate) seed: Option<u64>,
 
-    /// The real time to spend
+    /// The maximum wall-clock time to spend
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
     pub(crate) budget: Duration,
 
-    /// The number of threads [default: one for each core]
+    /// The number of threads [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = jobs)]
     pub(crate) jobs: Option<NonZeroUsize>,
 
-    /// Show everything: the chains of causes, the faults, the change, and the share of runs that fail from each time on
+    /// Show all details: the causal chains, the faults, the change that prevents the failure, and
+    /// the share of runs that still fail from each point in time
     #[arg(long)]
     pub(crate) all: bool,
 
@@ -451,76 +480,79 @@ pub(crate) struct Explain {
     #[arg(long, value_name = "FORMAT", default_value = "human")]
     pub(crate) format: Format,
 
-    /// Also write the run with its explanation as a page for the browser, which needs no other file
+    /// Also write the run and its explanation as a self-contained HTML report
     #[arg(long, value_name = "FILE")]
     pub(crate) html: Option<PathBuf>,
 
-    /// Show no progress
+    /// Hide progress
     #[arg(long, short)]
     pub(crate) quiet: bool,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Check {
-    /// The files; `-` is standard input
+    /// The history files; `-` reads standard input
     #[arg(value_name = "FILE", required = true)]
     pub(crate) files: Vec<PathBuf>,
 
-    /// The format of the files [default: recognised]
+    /// The format of the files [default: detected automatically]
     #[arg(long, value_name = "FORMAT")]
     pub(crate) format: Option<HistoryFormat>,
 
-    /// The kind of objects that the operations use [default: recognised by their functions]
+    /// The data type that the operations act on [default: inferred from the operation names]
     #[arg(long, value_name = "MODEL", value_parser = ModelNames)]
     pub(crate) model: Option<String>,
 
-    /// The promise of the database [default: linearizable, of transactions strict-serializable, and of the workloads of
-    /// Jepsen and Maelstrom that of their checkers]
+    /// The consistency model to check [default: linearizable; strict-serializable for transactions;
+    /// for Jepsen and Maelstrom workloads, the model that their own checker uses]
     #[arg(long, value_name = "PROMISE")]
     pub(crate) consistency: Option<Promise>,
 
-    /// The value of each register before the first write, as the file writes values [default: as first read]
+    /// The value of each register before the first write, in the same notation as the history file
+    /// [default: the first value read]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     pub(crate) initial: Option<String>,
 
-    /// Search for so long, in real time
+    /// The maximum wall-clock time for the search
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
     pub(crate) budget: Duration,
 
-    /// Search with so many megabytes
+    /// The maximum memory for the search, in megabytes
     #[arg(long, value_name = "MB", value_parser = clap::value_parser!(u64).range(1..=1 << 24),
           default_value_t = 4_096)]
     pub(crate) memory: u64,
 
-    /// Judge the events that nodes logged, by the invariants of this protocol
+    /// Check events logged by nodes against the invariants of this protocol
     ///
-    /// The files are no histories then, but have a JSON object a line, such as {"node": "n1", "event": "leader", "term":
-    /// 3}. Those of raft are restart; follower and leader with a term; vote with a term and the candidate as for; append
-    /// with index, term and, if you like, a value; truncate and commit with an index; snapshot with index and term.
+    /// The files are then event logs instead of histories, with one JSON object per line, such as
+    /// {"node": "n1", "event": "leader", "term": 3}. The events for raft, with their fields, are:
+    /// restart; follower and leader (term); vote (term, and the candidate in `for`); append (index,
+    /// term, and optionally value); truncate and commit (index); snapshot (index, term).
     #[arg(long, value_name = "PROTOCOL",
           conflicts_with_all = ["format", "model", "consistency", "initial", "html"])]
     pub(crate) trace: Option<String>,
 
-    /// After a violation, list all anomalies, the promises that they rule out, and those that the history keeps
+    /// After a violation, list all anomalies, the consistency models that they rule out, and the
+    /// models that the history still satisfies
     #[arg(long, conflicts_with = "trace")]
     pub(crate) anomalies: bool,
 
-    /// Write the verdict as a page
+    /// Write the verdict as an HTML report
     #[arg(long, value_name = "FILE")]
     pub(crate) html: Option<PathBuf>,
 
-    /// Print one JSON object a line for each file
+    /// Print one line of JSON per file
     #[arg(long)]
     pub(crate) json: bool,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct List {
-    /// The list to print, or a protocol, whose lists are all printed
+    /// The list to print, or a protocol to print all lists for
     #[arg(value_name = "LIST", value_parser = TopicOrName)]
     what: Option<What>,
 
-    /// Only the names of this protocol, or the scenarios of this folder
+    /// Restrict the list to this protocol, or to the scenarios in this folder
     #[arg(value_name = "PROTOCOL")]
     of: Option<String>,
 }
@@ -571,7 +603,8 @@ impl TypedValueParser for TopicOrName {
 
 #[derive(Args, Debug)]
 pub(crate) struct New {
-    /// The folder of the crate, which gets its name; with --tokio, that of the service
+    /// The folder to create, which also names the crate; with --tokio, the folder of your existing
+    /// service
     #[arg(
         value_name = "DIR",
         required = false,
@@ -580,29 +613,29 @@ pub(crate) struct New {
     )]
     pub(crate) folder: PathBuf,
 
-    /// Write the nodes as async code, and not as a state machine
+    /// Write the nodes as async code instead of state machines
     #[arg(long = "async")]
     pub(crate) is_async: bool,
 
-    /// Write `simulation/` beside a service on tokio, which runs it under faults
+    /// Add a `simulation/` crate to an existing tokio service, to run the service under faults
     #[arg(long = "tokio", conflicts_with = "is_async")]
     pub(crate) is_service: bool,
 
-    /// Depend on this checkout of `sim`, and not on its public repository
+    /// Depend on this local checkout of `sim` instead of its public repository
     #[arg(long, value_name = "CHECKOUT")]
     pub(crate) path: Option<PathBuf>,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Completions {
-    /// The shell
+    /// The shell to print completions for
     #[arg(value_name = "SHELL")]
     pub(crate) shell: Shell,
 }
 
 #[derive(Args, Debug)]
 pub(crate) struct Man {
-    /// The folder for the pages: `~/.local/share/man/man1`
+    /// The folder to write the man pages to, such as `~/.local/share/man/man1`
     #[arg(value_name = "DIR")]
     pub(crate) out: PathBuf,
 }
@@ -611,19 +644,19 @@ pub(crate) struct Man {
 pub(crate) enum Topic {
     /// Protocols that can be simulated
     Protocols,
-    /// Scenarios of the folder `scenarios`, and built-in ones
+    /// Built-in scenarios and those in the `scenarios` folder
     Scenarios,
     /// Properties that must hold: `always` and `eventually`
     Properties,
-    /// Coverage points, which runs must reach: `sometimes`
+    /// Coverage points that runs must reach: `sometimes`
     Points,
-    /// Quantities to measure, besides coverage points
+    /// Quantities that can be measured
     Quantities,
     /// Behaviours of Byzantine nodes
     Lies,
     /// Adversarial schedulers, which delay messages
     Schedulers,
-    /// Flaws to switch on in a protocol's config
+    /// Known bugs that can be switched on in `config`
     Flaws,
 }
 
@@ -653,7 +686,7 @@ impl Topic {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub(crate) enum Format {
-    /// A summary for people
+    /// A human-readable summary
     Human,
     /// One JSON object
     Json,
@@ -710,7 +743,7 @@ impl<F: ValueEnum> FromStr for Export<F> {
         let format = F::from_str(name, false);
         let format = format.map_err(|_| format!("the formats are {}", listed(&known)))?;
         match file {
-            Some("") => Err(format!("the file is missing: write {name}=FILE, or {name} alone")),
+            Some("") => Err(format!("the file name is missing: write {name}=FILE, or just {name}")),
             _ => Ok(Self { format, file: file.map(PathBuf::from) }),
         }
     }
@@ -754,7 +787,9 @@ impl FromStr for Verify {
         match text {
             "all" => Ok(Self(u64::MAX)),
             _ => match seed(text) {
-                Ok(0) | Err(_) => Err(String::from("write a number of seeds, 100, or all")),
+                Ok(0) | Err(_) => {
+                    Err(String::from("expected a number of seeds, such as 100, or `all`"))
+                }
                 Ok(count) => Ok(Self(count)),
             },
         }
@@ -764,14 +799,14 @@ impl FromStr for Verify {
 pub(crate) fn seed(text: &str) -> Result<u64, String> {
     seeds::number(text).map_err(|wrong| match wrong {
         NoNumber::TooLarge => String::from("the limit is 2^64 - 1"),
-        NoNumber::Other => String::from("write a number, 1_000"),
+        NoNumber::Other => String::from("expected a number, such as 1_000"),
     })
 }
 
 pub(crate) fn jobs(text: &str) -> Result<NonZeroUsize, String> {
     match text.parse::<NonZeroUsize>() {
         Ok(jobs) if jobs.get() <= MOST_JOBS => Ok(jobs),
-        _ => Err(format!("write a number of threads, 1 to {MOST_JOBS}")),
+        _ => Err(format!("expected a number of threads from 1 to {MOST_JOBS}")),
     }
 }
 

@@ -57,9 +57,9 @@ fn failure(
     }
     let mut report = format!("{}: {}", ending.word.name().to_uppercase(), ending.why.join("; "));
     if let Some(parting) = parting {
-        let told = |event: Option<String>| event.unwrap_or_else(|| "nothing more".into());
+        let told = |event: Option<String>| event.unwrap_or_else(|| "(no more events)".into());
         let (first, second) = (told(parting.first), told(parting.second));
-        report += &format!("\nThe runs part at event {}:\n  {first}\n  {second}", parting.event);
+        report += &format!("\nThe runs diverge at event {}:\n  {first}\n  {second}", parting.event);
     } else if let Some(shown) = summary.failures.keys().find_map(|property| summary.shown(property))
     {
         let mut story = Vec::new();

@@ -24,7 +24,7 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
     // The scenario of that run alone: a decision may be added to its schedule.
     let scenario = catalogue.prepare(&Source::new(run.source.path.clone(), run.text.clone()))?;
     let stop = signals::heed();
-    let progress = Spinner::new(args.quiet, "a first run");
+    let progress = Spinner::new(args.quiet, "initial run");
     let options = ExplainOptions {
         scenario: &*scenario,
         seed: run.seed,

@@ -59,11 +59,14 @@ fn unseen(
     let timer = scenario.expectations().words.timers.first().copied();
     let timer = timer.filter(|_| !source.has(&["explore", "timers"])).map(|timer| {
         format!(
-            "note: no timer ever fired; those that may are named: --set explore.timers.{timer}=1"
+            "note: no timer fired, because only timers listed under `explore` may fire; try \
+             --set explore.timers.{timer}=1"
         )
     });
     let flaw = catalogue.flaw_of(scenario, &source.text);
-    let flaw = flaw.map(|flaw| format!("note: the flaw {} is on, and did not show", flaw.name));
+    let flaw = flaw.map(|flaw| {
+        format!("note: the flaw {} is switched on, but caused no violation", flaw.name)
+    });
     timer.into_iter().chain(flaw).collect()
 }
 
@@ -92,7 +95,7 @@ fn search(
     let elapsed = line.over();
     let mut found = searched.map_err(|panic| {
         let (place, message) = (place.unwrap_or_default(), panics::said_by(&*panic));
-        anyhow!("the search panicked at {place}: {message}. This is a bug in the tool")
+        anyhow!("the search panicked at {place}: {message}. This is a bug in sim")
     })??;
     if is_full && found.ending == Ending::Stopped {
         found.ending = Ending::OutOfMemory;
@@ -104,7 +107,7 @@ fn search(
 fn progress(at: &Progress, elapsed: Duration) -> String {
     let found = format!("{}, depth {}", many(at.states, "state"), at.depth);
     let (next, rate) = (grouped(at.frontier), grouped(per_second(at.states, elapsed)));
-    format!("{found}, {next} ahead, {rate}/s, {} MB", grouped(at.memory >> 20))
+    format!("{found}, {next} queued, {rate}/s, {} MB", grouped(at.memory >> 20))
 }
 
 /// A counterexample, to be written to a file and shown as a story.
@@ -127,8 +130,8 @@ impl Example<'_> {
         let outcome = retold.worker().run(0);
         if !matches!(&outcome.verdict, Verdict::Violated(it) if it.property == *property) {
             bail!(
-                "the search found a violation of {property} ({message}), but its scenario has none. This is \
-                 a bug in the tool:\n{text}"
+                "the search found a violation of {property} ({message}), but the generated \
+                 scenario does not reproduce it. This is a bug in sim:\n{text}"
             );
         }
         let flaw = self.catalogue.flaw_of(&*retold, &text);
@@ -143,7 +146,7 @@ impl Example<'_> {
             time: Duration::from_secs(20),
             runs: u64::MAX,
             stop: signals::heed(),
-            progress: &Spinner::new(self.args.quiet, "a first run"),
+            progress: &Spinner::new(self.args.quiet, "initial run"),
             known: &Known::default(),
         });
         let Verdict::Violated(violation) = &tidied.outcome().verdict else {
@@ -172,7 +175,7 @@ impl Example<'_> {
         };
         written.replay(seed, None, &options, out)?;
         let replay = Invocation::of_this_process().replay(&shown, seed, &[]);
-        writeln!(out, "\nfile        {shown}\nto see it:\n  {replay}\n")?;
+        writeln!(out, "\nfile        {shown}\nto replay it:\n  {replay}\n")?;
         Ok(())
     }
 
@@ -196,13 +199,13 @@ fn summary(
     let stand_for = match found.namings {
         1 => String::new(),
         ways => format!(
-            ", which stand for {}: there are {ways} ways to name nodes that are alike",
+            ", representing {} (interchangeable nodes can be permuted in {ways} ways)",
             grouped(found.stand_for)
         ),
     };
     let mut lines = vec![
         format!("states      {}{stand_for}", grouped(found.states)),
-        format!("steps       {}, at most {} in a row", grouped(found.transitions), found.depth),
+        format!("steps       {}, maximum depth {}", grouped(found.transitions), found.depth),
     ];
     let reached: Vec<&str> = found.points.iter().copied().collect();
     lines.extend(labelled("reached", &reached.join(", ")));
@@ -219,24 +222,30 @@ fn summary(
         }
         Ending::Violated(it) => {
             let why =
-                format!("{} after {} steps, and in no run with fewer", it.property, found.depth);
+                format!("{} after {} steps; no shorter run violates it", it.property, found.depth);
             (BAD, "VIOLATED", why, 1)
         }
         Ending::Complete if !expected.violated.is_empty() => {
-            let why = format!("{} in none of {states}", listed(&expected.violated));
+            let why = format!(
+                "expected a violation of {}, but found none in {states}",
+                listed(&expected.violated)
+            );
             (BAD, "NOT BROKEN", why, 1)
         }
         Ending::Complete if !never.is_empty() => {
             let why = format!("no run reaches {}", listed(&never));
             (BAD, "NEVER", why, 1)
         }
-        Ending::Complete => (GOOD, "HELD", format!("in all of {states}"), 0),
+        Ending::Complete => (GOOD, "HELD", format!("in all {states}"), 0),
         Ending::TooDeep => {
-            let why = format!("in all runs of up to {} steps; there are longer ones", found.depth);
+            let why = format!(
+                "in all runs of up to {} steps; longer runs were not explored",
+                found.depth
+            );
             (GOOD, "HELD", why, 0)
         }
         Ending::OutOfMemory => {
-            let why = format!("out of memory after {states}: --memory MB");
+            let why = format!("out of memory after {states}; raise the limit with --memory MB");
             (DOUBTFUL, "INCONCLUSIVE", why, INCONCLUSIVE)
         }
         Ending::Stopped => {

@@ -81,11 +81,17 @@ pub(super) fn report_none(
     let path = paths::shown(scenario.path());
     let text = match seed {
         Some(seed) if kept::is_one(scenario.path()) => format!(
-            "seed {seed} of {path} does not fail: a kept failure has one seed; without --seed it is that one"
+            "seed {seed} of {path} does not fail; omit --seed to use the seed of the saved \
+             failure"
         ),
-        Some(seed) => format!("seed {seed} of {path} does not fail: there is nothing to {to_do}"),
+        Some(seed) => {
+            format!("seed {seed} of {path} does not fail, so there is nothing to {to_do}")
+        }
         None => {
-            format!("{path} does not fail with this build as it did: there is nothing to {to_do}")
+            format!(
+                "{path} no longer fails in the same way with this build, so there is nothing to \
+                 {to_do}"
+            )
         }
     };
     complain(color, &wrapped(&text, WIDTH).join("\n"));

@@ -37,35 +37,38 @@ use sim_view::terminal::{Color, GOOD, Out};
 #[command(group = ArgGroup::new("task").args(["hint", "once", "marked", "verify"]))]
 #[command(group = ArgGroup::new("teaching").args(["marked", "verify"]))]
 pub(crate) struct Learn {
-    /// The exercise. Its folder has this name, and is written if it is missing
+    /// The exercise to work on. A folder with this name is created if it does not exist
     #[arg(value_name = "EXERCISE")]
     exercise: Option<String>,
 
-    /// The language of the solution [default: that of the folder, or rust]
+    /// The language of your solution [default: the language already in the folder, or rust]
     #[arg(long = "in", value_name = "LANGUAGE")]
     language: Option<Language>,
 
-    /// Give the next of four hints: the broken promise, the shrunk run, its decisive step, known mistakes that fail alike
+    /// Show the next of four hints: the violated guarantee, the shrunk run, its decisive step, and
+    /// known mistakes that fail in the same way
     #[arg(long)]
     hint: bool,
 
-    /// Judge the solution once, and do not wait for changes
+    /// Check the solution once instead of watching for changes
     #[arg(long)]
     once: bool,
 
-    /// Judge the solution in each of these folders by the course's own scenarios, and print a line for each
+    /// Mark the solution in each of these folders against the course's own scenarios, and print one
+    /// line per folder
     #[arg(long = "mark", value_name = "DIR", num_args = 1..)]
     marked: Vec<PathBuf>,
 
-    /// The format of the marks
+    /// The output format for --mark
     #[arg(long, value_name = "FORMAT", default_value = "json", requires = "marked")]
     format: marks::Format,
 
-    /// Check the exercises themselves: each reference passes, and each skeleton and known mistake fails as it says
+    /// Check the exercises themselves: every reference solution must pass, and every skeleton and
+    /// known mistake must fail as declared
     #[arg(long)]
     verify: bool,
 
-    /// Begin at a seed that follows from this text, so that learners do not know the seeds
+    /// Derive the first seed from this text, so that learners cannot know the seeds in advance
     #[arg(long, value_name = "TEXT", requires = "teaching")]
     salt: Option<String>,
 
@@ -73,11 +76,11 @@ pub(crate) struct Learn {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), requires = "verify")]
     seeds: Option<u64>,
 
-    /// A folder with exercises of your own, in place of the built-in ones
+    /// Use the exercises in this folder instead of the built-in ones
     #[arg(long, value_name = "DIR")]
     course: Option<PathBuf>,
 
-    /// The number of threads. The result does not depend on it [default: one for each core]
+    /// The number of threads. The result does not depend on it [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = args::jobs)]
     jobs: Option<NonZeroUsize>,
 }
@@ -108,8 +111,8 @@ pub(super) fn learn(
     let exercise = match named {
         Some(exercise) => exercise,
         None if args.hint || args.once || args.language.is_some() => {
-            let missing =
-                "the exercise is missing: name it, as in `sim learn lock`, or go into its folder";
+            let missing = "no exercise given: name one, as in `sim learn lock`, or run this \
+                           command in its folder";
             course.find(within.as_deref().context(missing)?)?
         }
         None => return list(&course, &folder, args, color),
@@ -151,7 +154,7 @@ fn list(
     let mut out = Out::new(color);
     out.print(aligned(&rows))?;
     if let Some(next) = next {
-        writeln!(out, "\nThe next one, in Rust; `--in go` or `--in python` for another language:")?;
+        writeln!(out, "\nStart the next exercise in Rust (or add `--in go` or `--in python`):")?;
         writeln!(out, "  {}", args.command(next))?;
     }
     out.flush()?;

@@ -65,7 +65,7 @@ impl Lists<'_> {
         }
         let protocols = self.catalogue.entries().map(|entry| entry.name().into());
         let names: Vec<String> = Topic::ALL.map(Topic::name).into_iter().chain(protocols).collect();
-        let help = suggest::did_you_mean(of, names.iter().map(String::as_str), "There are");
+        let help = suggest::did_you_mean(of, names.iter().map(String::as_str), "The choices are");
         bail!("there is no list or protocol `{of}`: {help}");
     }
 
@@ -114,7 +114,7 @@ impl Lists<'_> {
                 let rows = |points: &[Point]| {
                     points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
                 };
-                let sites = (String::from(", to buggify"), rows(entry.sites()));
+                let sites = (String::from(", buggify sites"), rows(entry.sites()));
                 vec![(String::new(), rows(entry.points())), sites]
             }),
             Topic::Quantities => {
@@ -149,7 +149,7 @@ impl Lists<'_> {
                 lines.push(format!("  {}", flaw.name));
                 let or = if flaw.or_breaks.is_empty() { "" } else { " or " };
                 let breaks = format!("{}{or}{}", flaw.breaks, flaw.or_breaks.join(" or "));
-                let found = format!("    breaks {breaks} in {FOLDER}/{}.yaml", flaw.scenario);
+                let found = format!("    violates {breaks} in {FOLDER}/{}.yaml", flaw.scenario);
                 for text in [format!("    {}", first_sentence(flaw.about)), found] {
                     lines.extend(wrapped(&text, self.width.clamp(40, WIDTH)));
                 }
@@ -235,7 +235,7 @@ const fn heading(topic: Topic) -> &'static str {
         Topic::Protocols => "Protocols: protocol: NAME",
         Topic::Properties => "Properties: expect: { always: [NAME], eventually: { NAME: 3s } }",
         Topic::Flaws => "Flaws: sim run SCENARIO --set config.flaw=NAME, sim zoo NAME",
-        Topic::Points => "Points: expect: { sometimes: [NAME] }",
+        Topic::Points => "Coverage points: expect: { sometimes: [NAME] }",
         Topic::Quantities => "Quantities: measure: [NAME]",
         Topic::Lies => "Byzantine nodes: faults: [{ corrupt: NODE, how: NAME, at: 0ms }]",
         Topic::Schedulers => "Schedulers: network: { scheduler: { NAME: 10ms } }",
@@ -246,13 +246,13 @@ const fn heading(topic: Topic) -> &'static str {
 const ALWAYS: [[&str; 2]; 4] = [
     [builtin::NO_PANIC, "no handler panics (always checked)"],
     [builtin::NO_RUNAWAY, "no run exceeds its limits (always checked)"],
-    [builtin::SCRIPT, "scripted operations end as the script expects (always checked)"],
-    [builtin::ANSWERED_WITHIN, "every request is answered in this time, whatever faults there are"],
+    [builtin::SCRIPT, "scripted operations return the expected results (always checked)"],
+    [builtin::ANSWERED_WITHIN, "every request is answered within this time, even during faults"],
 ];
 
 /// A goal that a scenario of any protocol can expect.
 const EVENTUALLY: [[&str; 2]; 1] =
-    [[builtin::REPLY, "every request is answered in time, once the faults are over"]];
+    [[builtin::REPLY, "every request is answered in time once the faults have ended"]];
 
 /// A table, with the rest of its heading after the protocol's name.
 type Block = (String, Vec<[&'static str; 2]>);

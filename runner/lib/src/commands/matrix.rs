@@ -27,8 +27,8 @@ use sim_view::report::{Ending, Report, Session, Word, human, plot};
 pub(super) fn check(args: &Run) -> anyhow::Result<()> {
     if args.coverage || args.verify_determinism.is_some() || args.shard.is_some() {
         anyhow::bail!(
-            "--coverage, --shard and --verify-determinism do not work with the grid of this scenario: \
-             remove it with --set matrix=null"
+            "--coverage, --shard and --verify-determinism cannot be used with a scenario that \
+             has a `matrix`: remove it with --set matrix=null"
         );
     }
     Ok(())
@@ -108,7 +108,7 @@ pub(super) fn run(
 /// The progress of a cell: `raft, 2%: 120 of 1,000 seeds`.
 fn about(labels: &str, summary: &Summary, under_way: &[UnderWay]) -> String {
     let long = taking_long(under_way);
-    let long = if long.is_empty() { long } else { format!(", at {long}") };
+    let long = if long.is_empty() { long } else { format!(", still running {long}") };
     format!("{labels}: {}{long}", so_far(summary))
 }
 

@@ -23,15 +23,15 @@ use sim_view::terminal::{Color, Out};
 
 #[derive(Args, Debug)]
 pub(crate) struct Merge {
-    /// The folders that the shards had as `--out`, or those to which their files were copied
+    /// The `--out` folders of the shards, or the folders that their files were copied to
     #[arg(value_name = "DIR", required = true)]
     folders: Vec<PathBuf>,
 
-    /// The folder for results
+    /// The folder to write results to
     #[arg(long, value_name = "DIR", default_value = "results")]
     out: PathBuf,
 
-    /// Merge shards of different programs, if all are built from the same source
+    /// Accept shards from different binaries, provided that all were built from the same source
     #[arg(long)]
     any_build: bool,
 }
@@ -80,7 +80,7 @@ fn collect(args: &Merge) -> anyhow::Result<(Whole, BTreeMap<u64, PathBuf>)> {
             let (sweep, first) = sweep.get_or_insert_with(|| (header.sweep.clone(), path.clone()));
             if let Some(why) = sweep.difference(&header.sweep, args.any_build) {
                 let (one, other) = (first.display(), path.display());
-                bail!("{one} and {other} are shards of two sweeps; {why}");
+                bail!("{one} and {other} are shards of different sweeps; {why}");
             }
             match files.entry(header.shard) {
                 Entry::Vacant(none) => drop(none.insert(path)),
@@ -89,7 +89,7 @@ fn collect(args: &Merge) -> anyhow::Result<(Whole, BTreeMap<u64, PathBuf>)> {
         }
     }
     let Some((sweep, _)) = sweep else {
-        bail!("there are no shards in these folders: sim run SCENARIO --shard 1/100 writes one");
+        bail!("these folders contain no shards; create one with: sim run SCENARIO --shard 1/100");
     };
     Ok((sweep, files))
 }
@@ -102,8 +102,8 @@ fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
         if run? != other_run? {
             let (one, other) = (one.display(), other.display());
             bail!(
-                "shard {shard} ran twice, and seed {seed} differs between {one} and {other}: the protocol is not \
-                 deterministic, or the machines are not alike"
+                "shard {shard} ran twice, and seed {seed} differs between {one} and {other}: \
+                 either the protocol is not deterministic, or the machines behave differently"
             );
         }
     }
@@ -125,7 +125,7 @@ fn again(sweep: &Whole, missing: &[u64], sim: &Invocation, folder: &Path) -> Vec
     };
     let mut lines: Vec<String> = missing.iter().map(command).collect();
     let (shards, are) = if missing.len() == 1 { ("shard", "is") } else { ("shards", "are") };
-    lines.insert(0, String::from("To be run:"));
+    lines.insert(0, String::from("Run the missing shards with:"));
     lines.push(format!("INCONCLUSIVE: {shards} {} of {} {are} missing", ranges(missing), sweep.of));
     lines
 }
@@ -190,7 +190,8 @@ fn check_failures(scenario: &dyn Prepared, report: &Report<'_>, most: usize) -> 
         let seed = failure.seed;
         if worker.run(seed).fingerprint != failure.fingerprint {
             bail!(
-                "seed {seed} runs otherwise here than in its shard: merge with the build that ran the shards"
+                "seed {seed} gives a different run here than in its shard: merge with the same \
+                 build that ran the shards"
             );
         }
     }

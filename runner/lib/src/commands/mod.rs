@@ -96,7 +96,8 @@ fn read(catalogue: &Catalogue, scenario: &Scenario) -> Result<Source, ScenarioEr
 fn seed_or_only(seed: Option<u64>, scenario: &dyn Prepared) -> anyhow::Result<u64> {
     let seeds = scenario.seeds();
     let only = (seeds.end - seeds.start == 1).then_some(seeds.start);
-    seed.or(only).ok_or_else(|| anyhow::anyhow!("the seed is missing: --seed {}", seeds.start))
+    seed.or(only)
+        .ok_or_else(|| anyhow::anyhow!("no seed given: add one, such as --seed {}", seeds.start))
 }
 
 /// The number of threads: as given, or one for each core.
@@ -148,7 +149,7 @@ fn check_files<F>(exports: &[Export<F>]) -> anyhow::Result<()> {
     for (place, file) in files.iter().enumerate() {
         let is_same = |other: &&Path| paths::absolute(other) == paths::absolute(file);
         if files[..place].iter().any(is_same) {
-            bail!("two formats would go to {}", paths::shown(file));
+            bail!("two formats would be written to the same file, {}", paths::shown(file));
         }
         files::find_room_for(file)?;
     }

@@ -23,7 +23,8 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
     let name = crate_name(folder)?;
     check_vacant(folder)?;
     let checkout = args.path.as_deref().map(checkout).transpose()?;
-    let (files, in_async) = assets.starter.context("this program has no crate to write")?;
+    let (files, in_async) =
+        assets.starter.context("this build does not include the starter crates")?;
     for &file in files {
         let (path, text) = if args.is_async && file.0 == in_async.0 { in_async } else { file };
         let text = match path {
@@ -34,11 +35,15 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
         files::place_text(&folder.join(path), &text)?;
     }
     let mut out = Out::new(color);
-    writeln!(out, "{name} has a protocol, two properties, two flaws, scenarios and tests:\n")?;
+    writeln!(
+        out,
+        "Created {name} with a protocol, properties, flaws, scenarios and tests. Try \
+         it:\n"
+    )?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;
     writeln!(out, "  cargo run -- run lossy")?;
     writeln!(out, "  cargo test")?;
-    writeln!(out, "\nIts README.md has the other commands, and says what each file is for.")?;
+    writeln!(out, "\nIts README.md lists more commands and explains each file.")?;
     out.flush()?;
     Ok(0)
 }
@@ -55,8 +60,8 @@ fn crate_name(folder: &Path) -> anyhow::Result<String> {
     if !name.starts_with(|first: char| first.is_ascii_alphabetic()) || !name.chars().all(is_letter)
     {
         bail!(
-            "the folder `{name}` cannot give a crate its name: choose one that begins with a letter and has only \
-             letters, digits, `-` and `_`"
+            "the folder name `{name}` is not a valid crate name: it must start with a letter and \
+             contain only letters, digits, `-` and `_`"
         );
     }
     Ok(name)
@@ -65,7 +70,7 @@ fn crate_name(folder: &Path) -> anyhow::Result<String> {
 /// The absolute path of a checkout.
 fn checkout(path: &Path) -> anyhow::Result<String> {
     if !path.join("sim-core/Cargo.toml").is_file() {
-        bail!("{} is no checkout of sim: it has no sim-core/Cargo.toml", path.display());
+        bail!("{} is not a checkout of sim: it has no sim-core/Cargo.toml", path.display());
     }
     Ok(shown(&absolute(path)))
 }

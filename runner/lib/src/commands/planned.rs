@@ -79,7 +79,7 @@ pub(super) fn all(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
         }
     }
     if wrong > 0 {
-        bail!("{wrong} of {count} scenarios cannot run, so none did");
+        bail!("{wrong} of {count} scenarios are invalid, so none were run");
     }
     let mut names = BTreeMap::new();
     for Planned { source, .. } in &planned {
@@ -87,8 +87,8 @@ pub(super) fn all(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
         if let Some(other) = names.insert(source.name.as_str(), path.clone()) {
             let name = &source.name;
             bail!(
-                "{other} and {path} would both write to the results of {name}: run one at a time, each with an --out \
-                 DIR of its own"
+                "{other} and {path} would both write their results to {name}: run them \
+                 separately, each with its own --out DIR"
             );
         }
     }
@@ -100,7 +100,7 @@ fn files(path: &Path, built_in: BuiltIn) -> anyhow::Result<Vec<(PathBuf, Option<
     if path.is_dir() {
         let files = files_below(path).with_context(|| format!("cannot read {}", path.display()))?;
         if files.is_empty() {
-            bail!("there are no scenarios in {}: they are files of YAML", path.display());
+            bail!("there are no scenarios (YAML files) in {}", path.display());
         }
         return Ok(files.into_iter().map(|file| (file, Some(path))).collect());
     }

@@ -26,15 +26,16 @@ pub(crate) struct Play {
     #[command(flatten)]
     scenario: Scenario,
 
-    /// The seed to begin with [default: the first one of the scenario; a kept failure has its own]
+    /// The seed to start with [default: the scenario's first seed, or the seed of the saved
+    /// failure]
     #[arg(long, value_name = "N", value_parser = args::seed)]
     seed: Option<u64>,
 
-    /// The port on this machine; 0 is any free one
+    /// The local port to listen on; 0 picks any free port
     #[arg(long, value_name = "PORT", default_value_t = 0)]
     port: u16,
 
-    /// Only print the address, and open no browser
+    /// Print the address without opening a browser
     #[arg(long)]
     no_browser: bool,
 }
@@ -54,7 +55,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::
     // An error of the run is reported here, and not in the browser.
     stage.page(&Address::default())?;
     let server = Server::http((Ipv4Addr::LOCALHOST, args.port)).map_err(|error| {
-        anyhow!("port {} cannot be used: {error}. Without --port, any free one is", args.port)
+        anyhow!("cannot listen on port {}: {error}. Omit --port to use any free port", args.port)
     })?;
     let port = server.server_addr().to_ip().map_or(args.port, |address| address.port());
     let guard = Guard::new(port)?;
@@ -62,11 +63,11 @@ pub(super) fn play(catalogue: &Catalogue, args: &Play, color: Color) -> anyhow::
     let mut out = Out::new(color);
     writeln!(out, "{}", guard.address())?;
     if std::env::var_os("SSH_CONNECTION").is_some() {
-        writeln!(out, "On your own machine, this line leads there: {}", forward(port))?;
+        writeln!(out, "To forward the port, run this on your own machine: {}", forward(port))?;
     } else if !args.no_browser && open::that_detached(guard.address()).is_err() {
-        writeln!(out, "No browser was found: open this address in one.")?;
+        writeln!(out, "Could not start a browser. Open the address above manually.")?;
     }
-    writeln!(out, "Ctrl-C ends this page.")?;
+    writeln!(out, "Press Ctrl-C to stop the server.")?;
     out.flush()?;
     while !stop.load(Ordering::Relaxed) {
         // The longest time until such a signal is noticed.

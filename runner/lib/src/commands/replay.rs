@@ -88,8 +88,8 @@ pub(super) fn check_draws(run: &Run) -> anyhow::Result<()> {
         && (retrace(run, recording)?.changed > 0 || !recording.is_complete)
     {
         bail!(
-            "this build draws other values than {}, which kept the run: write it with --as-scenario, and \
-             step through that",
+            "this build makes different random decisions from {}, which saved the run: convert \
+             it with --as-scenario, and step through that scenario instead",
             kept.build
         );
     }
@@ -99,8 +99,8 @@ pub(super) fn check_draws(run: &Run) -> anyhow::Result<()> {
 #[cfg(not(feature = "debugger"))]
 fn interactive(_: &Catalogue, _: &Run, _: bool) -> anyhow::Result<u8> {
     bail!(
-        "this program was built without the debugger: in Cargo.toml, give sim-runner `features = [\"debugger\"]`; or \
-         step through the run in a browser, by the command `play`"
+        "this program was built without the debugger: add `features = [\"debugger\"]` to \
+         sim-runner in Cargo.toml, or use the `play` command to step through the run in a browser"
     )
 }
 
@@ -163,8 +163,8 @@ fn as_scenario(run: &Run, out: &mut Out, color: Color) -> anyhow::Result<u8> {
     let note = match difference(kept, &retraced) {
         Some(difference) => difference,
         None if unsaid > 0 => format!(
-            "{} of the kept run cannot be written in a schedule, and this build draws them differently: the \
-             scenario is not exactly that run",
+            "the scenario does not reproduce the saved run exactly: {} that this build makes \
+             differently cannot be expressed in a schedule",
             many(unsaid, "decision")
         ),
         None => return Ok(0),
@@ -175,7 +175,7 @@ fn as_scenario(run: &Run, out: &mut Out, color: Color) -> anyhow::Result<u8> {
 
 fn retrace(run: &Run, recording: &Recording) -> anyhow::Result<Retraced> {
     let retraced = run.scenario.retrace(run.seed, recording);
-    retraced.map_err(anyhow::Error::msg).context("the file is damaged")
+    retraced.map_err(anyhow::Error::msg).context("the file is corrupt")
 }
 
 fn options(args: &Replay, out: &Out) -> StoryOptions {
@@ -264,8 +264,8 @@ fn tell_kept(
     if difference.is_none() && retraced.changed > 0 {
         let (changed, build) = (many(retraced.changed, "decision"), &kept.build);
         let text = format!(
-            "This is the run that {build} kept, event by event. The recording decided {changed} that \
-             this build would draw differently."
+            "This replay matches the run saved by {build}, event for event. It took {changed} \
+             from the recording that this build would have made differently."
         );
         writeln!(out)?;
         for line in wrapped(&text, options.width) {
@@ -286,14 +286,14 @@ fn difference(kept: &Kept, retraced: &Retraced) -> Option<String> {
     let (property, message) = match &retraced.outcome.verdict {
         Verdict::Violated(violation) => (violation.property, violation.message.as_str()),
         Verdict::Passed => ("nothing", ""),
-        Verdict::Inconclusive { property, .. } => (*property, "this could not be decided"),
+        Verdict::Inconclusive { property, .. } => (*property, "the check was inconclusive"),
     };
     let was = kept.property.as_deref().unwrap_or_default();
     (was != property).then(|| {
         let colon = if message.is_empty() { "" } else { ": " };
         format!(
-            "{} All events are the same, but then {was} was violated ({}), and now {property} \
-             is{colon}{message}.",
+            "{} All events are identical, but the saved run violated {was} ({}), whereas this \
+             run violates {property}{colon}{message}.",
             not_the_same(kept),
             kept.message
         )
@@ -311,17 +311,17 @@ fn states(given: &[String]) -> States {
 
 fn not_the_same(kept: &Kept) -> String {
     let (name, version) = (PROGRAM, env!("CARGO_PKG_VERSION"));
-    format!("NOT THE SAME RUN as {} kept (this is {name} {version}).", kept.build)
+    format!("NOT THE SAME RUN as the one saved by {} (this is {name} {version}).", kept.build)
 }
 
 /// `The runs differ at event 17. Then: at 21.3ms, A timer Election. Now: the run was over.`
 fn parts(departure: &Departure) -> String {
     let told = |event: &Option<Event>| match event {
         Some(event) => format!("at {}, {}.", event.time, event.label),
-        None => String::from("the run was over."),
+        None => String::from("the run had ended."),
     };
     format!(
-        "The runs differ at event {}. Then: {} Now: {}",
+        "The runs diverge at event {}. Saved: {} Now: {}",
         grouped(departure.event as u64),
         told(&departure.then),
         told(&departure.now)
@@ -330,8 +330,9 @@ fn parts(departure: &Departure) -> String {
 
 fn another_fingerprint(kept: &Kept, outcome: &Outcome) -> String {
     format!(
-        "{} Its fingerprint is {}, and that of the failure is {}. A file of schema 1 contains no more: its seed \
-         may give another run in another build. Schema 2 keeps the run itself.",
+        "{} This run's fingerprint is {}, but the saved failure's is {}. A schema 1 file does \
+         not record the run's decisions, so its seed may give a different run in a different \
+         build. Schema 2 files record the run itself.",
         not_the_same(kept),
         hex(outcome.fingerprint),
         kept.fingerprint
@@ -345,6 +346,6 @@ fn idle(run: &Run, outcome: &Outcome) -> Option<String> {
     let idle: Vec<String> =
         idle.map(|((line, anchor), _)| format!("`{anchor}` (line {line})")).collect();
     (!idle.is_empty()).then(|| {
-        format!("These decisions of the schedule did not apply to this run: {}.", idle.join(", "))
+        format!("These entries of the schedule did not apply to this run: {}.", idle.join(", "))
     })
 }

@@ -31,7 +31,9 @@ use sim_view::terminal::Color;
 pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Result<u8> {
     let range = matches!(args.seeds(), Some(Seeds::Range(_)));
     if range && args.salt.is_some() {
-        anyhow::bail!("--salt chooses the first seed: write the number of seeds, --seeds 1000");
+        anyhow::bail!(
+            "--salt chooses the first seed, so --seeds must be a count, such as --seeds 1000"
+        );
     }
     let scenarios = planned::all(catalogue, args, color)?;
     // Checked now, because a long sweep would lose its results.
@@ -43,7 +45,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
     }
     if let Some(shard) = args.shard {
         let [Planned { source, work: Work::Sweep(scenario), .. }] = &scenarios[..] else {
-            anyhow::bail!("--shard divides the seeds of one scenario: name one");
+            anyhow::bail!("--shard works on a single scenario: name only one");
         };
         return shard::run(args, shard, (source, scenario.as_ref()), color);
     }
@@ -162,7 +164,7 @@ impl Sweeper<'_> {
         let (seeds, notes) = (from..from + count, Notes::default());
         let plan = Plan { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
         let is_quiet = self.task.args.quiet;
-        let mut progress = Progress::new("run again", count, is_quiet, Budget::new(None));
+        let mut progress = Progress::new("rerun", count, is_quiet, Budget::new(None));
         let (mut first_time, mut differs) = (fingerprints.iter(), None);
         let again = watched(self.scenario, &plan, |summary, news| {
             progress.update(summary, &news);
@@ -233,7 +235,9 @@ impl Sweeper<'_> {
 fn hidden(flaw: &Flaw, summary: &Summary, ending: &Ending) -> Option<String> {
     let is_hidden = ending.word == Word::Passed && summary.broken_runs() == 0;
     let Flaw { name, scenario, .. } = flaw;
-    is_hidden.then(|| format!("the flaw {name} did not show; with it, {scenario} fails"))
+    is_hidden.then(|| {
+        format!("the flaw {name} caused no violation here; the scenario {scenario} exposes it")
+    })
 }
 
 /// From so many seeds on the first one runs twice in any case: it costs next to nothing there.

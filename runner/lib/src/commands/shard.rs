@@ -41,7 +41,7 @@ pub(super) fn run(
     let interrupted = |summary: &Summary, overdue: &[UnderWay]| {
         let mut ending = Ending::of(summary, None, true);
         ending.why.extend(left_behind(overdue));
-        ending.why.push(format!("shard {shard} has no result and must run again"));
+        ending.why.push(format!("shard {shard} is incomplete and must be run again"));
         Out::new(color).print(human::verdict(&ending))?;
         Ok(ending.word.exit_code())
     };

@@ -31,12 +31,15 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
     };
     let path = place(&run, args);
     if paths::absolute(&path) == paths::absolute(args.scenario.path()) {
-        bail!("{} is the file to shrink: name another with --out", paths::shown(&path));
+        bail!(
+            "{} is the input file: choose a different output file with --out",
+            paths::shown(&path)
+        );
     }
     files::find_room_for(&path)?;
     let stop = signals::heed();
     let jobs = threads(args.jobs);
-    let (known, progress) = (Known::default(), Spinner::new(args.quiet, "a first run"));
+    let (known, progress) = (Known::default(), Spinner::new(args.quiet, "initial run"));
     let options = ShrinkOptions {
         catalogue,
         text: run.text.clone(),
@@ -117,7 +120,7 @@ fn check(catalogue: &Catalogue, run: &Run, shrunk: &Shrunk, path: &Path) -> anyh
     match Run::of(catalogue, source, shrunk.seed(), text)? {
         Some(written) if written.property == run.property => Ok(written),
         other => bail!(
-            "the written scenario {} violates {}, and not {}. This is a bug in the tool",
+            "the shrunk scenario {} violates {} instead of {}. This is a bug in sim",
             paths::shown(path),
             other.map_or("nothing", |other| other.property),
             run.property
@@ -156,7 +159,7 @@ fn summary(
         None => String::from("this seed fails"),
         Some(failing) => format!("{failing} of {} seeds fail", shrink::SAMPLE),
     };
-    lines.push(format!("breaks      {} at {}; {seeds}", run.property, shrunk.outcome().ended));
+    lines.push(format!("violates    {} at {}; {seeds}", run.property, shrunk.outcome().ended));
     if let Verdict::Violated(violation) = &shrunk.outcome().verdict {
         let anomaly = anomaly::named_by(violation);
         lines.extend(anomaly.map(|anomaly| format!("anomaly     {anomaly}, as before")));
@@ -165,27 +168,29 @@ fn summary(
         && before != now
     {
         // A scenario that passes without its flaw shows that flaw.
-        let doubt = if shrunk.has_flaw() { "" } else { ": this may be another bug" };
-        let text = format!("`{now}` violates it, and no longer `{before}`{doubt}");
+        let doubt = if shrunk.has_flaw() { "" } else { "; this may be a different bug" };
+        let text = format!("the violation now occurs at `{now}` instead of `{before}`{doubt}");
         lines.extend(labelled("step", &text));
     }
     if shrunk.before.faults > 0 && shrunk.after().faults == 0 {
         lines.push(String::from(
-            "faults      none is needed: if the run needed one, this is another bug, and\n            \
-             --needs-faults finds the first",
+            "faults      none needed; if the original failure needed a fault, this is \
+             a\n            different bug, and --needs-faults shrinks the original one",
         ));
     }
     if shrunk.has_unwritten_requests {
         lines.push(String::from(
-            "requests    stay random: the protocol prints them in another form than it reads",
+            "requests    not shrunk: the protocol cannot parse requests as it prints them",
         ));
     }
     lines.push(format!("file        {file}"));
-    lines.extend([String::from("to see it:"), format!("  {replay}"), String::new()]);
+    lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);
     let (style, word, why) = match shrunk.ending {
         Ending::Smallest => (GOOD, "SHRUNK", "nothing more can be removed"),
-        Ending::BudgetSpent => (GOOD, "SHRUNK", "the budget is used up: --budget, --runs"),
-        Ending::Interrupted => (DOUBTFUL, "INTERRUPTED", "this is the smallest scenario so far"),
+        Ending::BudgetSpent => (GOOD, "SHRUNK", "the budget ran out; raise --budget or --runs"),
+        Ending::Interrupted => {
+            (DOUBTFUL, "INTERRUPTED", "this is the smallest scenario found so far")
+        }
     };
     lines.push(format!("{style}{word}{style:#}: {why}"));
     lines

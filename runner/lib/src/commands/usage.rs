@@ -30,7 +30,7 @@ fn tip(error: &Error, built_in: BuiltIn) -> Option<String> {
         }
         (ErrorKind::MissingRequiredArgument, _, Some(ContextValue::Strings(missing))) => {
             let scenario = missing.iter().any(|argument| argument.contains("<SCENARIO>"));
-            scenario.then(|| format!("the scenarios and their names: {}", sim.list()))
+            scenario.then(|| format!("to list the available scenarios: {}", sim.list()))
         }
         (ErrorKind::UnknownArgument, _, Some(ContextValue::String(typed))) => typed
             .starts_with("--flaw")

@@ -18,7 +18,7 @@ use sim_view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out};
 const SWAPS: u64 = 200;
 
 pub(super) fn zoo(catalogue: &Catalogue, args: &Zoo, color: Color) -> anyhow::Result<u8> {
-    let reads = signals::without_result(String::from("the first reading of the scenarios"));
+    let reads = signals::without_result(String::from("loading the scenarios"));
     let targets = zoo::targets(catalogue, &args.flaws, &args.scenarios)?;
     let targets = if args.replies { Vec::new() } else { targets };
     let swaps = zoo::swaps(catalogue, &args.flaws, &args.scenarios)?;
@@ -79,8 +79,8 @@ fn show(
     let flaws = many(results.len() as u64, "flaw");
     let code = if interrupted {
         let so_far = match results.len() {
-            0 => String::from("before the first search ended"),
-            _ => format!("these are the results so far, about {flaws}"),
+            0 => String::from("before the first search finished"),
+            _ => format!("these are partial results, covering {flaws}"),
         };
         writeln!(out, "{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: {so_far}")?;
         signals::exit_code()
@@ -89,8 +89,8 @@ fn show(
         INCONCLUSIVE
     } else if wrong.is_empty() {
         let passed = match results.len() {
-            0 => String::from("replies of each kind are judged"),
-            _ => format!("{flaws} found in every search, and no other violation"),
+            0 => String::from("every kind of reply is checked by a property"),
+            _ => format!("{flaws} found in every search, with no unexpected violations"),
         };
         writeln!(out, "{GOOD}PASSED{GOOD:#}: {passed}")?;
         0

@@ -33,8 +33,8 @@ impl Course {
     /// The exercises in a folder, or the built-in ones.
     pub(super) fn open(assets: &Assets, folder: Option<&Path>) -> anyhow::Result<Self> {
         let [built_in, libraries] = assets.course.context(
-            "this build has no exercises, because it runs no programs: build it with the feature `programs`, which \
-             `--no-default-features` leaves out",
+            "this build has no exercises because it cannot run programs: rebuild it with the \
+             `programs` feature, which `--no-default-features` disables",
         )?;
         let files = folder.map_or_else(|| Ok(built_in()), read)?;
         let folder = folder.unwrap_or_else(|| Path::new(""));
@@ -44,7 +44,7 @@ impl Course {
         let mut exercises = names.map(exercise).collect::<anyhow::Result<Vec<_>>>()?;
         ensure!(
             !exercises.is_empty(),
-            "{} has no exercise: each is a folder in it, with a file {FACTS}",
+            "{} contains no exercises: each exercise is a subfolder with a file named {FACTS}",
             shown(folder)
         );
         exercises.sort_by_key(|exercise| exercise.facts.order);
@@ -142,9 +142,12 @@ impl Exercise {
         let place = shown(&folder.join(FACTS));
         let facts = Source::new(folder.join(FACTS), files[FACTS].clone()).read_as("exercise")?;
         let exercise = Self { name: name.into(), folder, files, libraries, facts };
-        let lacks = |what: &str| format!("{} lacks {what}", shown(&exercise.folder));
-        ensure!(exercise.files.contains_key(TEXT), lacks("README.md, the page with the task"));
-        ensure!(exercise.scenarios().next().is_some(), lacks("a scenario: scenarios/1-NAME.yaml"));
+        let lacks = |what: &str| format!("{} is missing {what}", shown(&exercise.folder));
+        ensure!(exercise.files.contains_key(TEXT), lacks("README.md, which describes the task"));
+        ensure!(
+            exercise.scenarios().next().is_some(),
+            lacks("a scenario, such as scenarios/1-NAME.yaml")
+        );
         ensure!(exercise.languages().next().is_some(), lacks("reference.rs, .go or .py"));
         let Facts { begins_with, mistakes, .. } = &exercise.facts;
         let scenarios = || exercise.scenarios().map(|(name, _)| name);
@@ -152,13 +155,16 @@ impl Exercise {
             if let Some(fails) = fails.iter().find(|it| !scenarios().any(|known| known == *it)) {
                 let help =
                     did_you_mean(fails, scenarios().collect::<Vec<_>>(), "The scenarios are");
-                bail!("{place}: the mistake {name} fails `{fails}`, which is no scenario: {help}");
+                bail!(
+                    "{place}: the mistake {name} lists `{fails}` under `fails`, but there is no \
+                     such scenario: {help}"
+                );
             }
         }
         if let Some(name) = begins_with.as_ref().filter(|_| exercise.planted().is_none()) {
             let known = mistakes.iter().map(|mistake| mistake.name.as_str());
             let help = did_you_mean(name, known, "The mistakes are");
-            bail!("{place}: `begins_with` names no mistake: {help}");
+            bail!("{place}: `begins_with` must name one of the mistakes: {help}");
         }
         Ok(exercise)
     }
@@ -178,7 +184,7 @@ impl Exercise {
     }
 
     pub(super) fn kind(&self) -> &'static str {
-        if self.planted().is_some() { "find it" } else { "write it" }
+        if self.planted().is_some() { "find the bug" } else { "implement" }
     }
 
     /// The mistake that learners have to find.
@@ -208,7 +214,7 @@ impl Exercise {
         let known = self.languages().map(Language::name).collect::<Vec<_>>().join(" or ");
         let text = self.files.get(&reference(language)).map(String::as_str);
         text.with_context(|| {
-            format!("{} cannot be done in {}: choose {known}", self.name, language.name())
+            format!("{} is not available in {}: choose {known}", self.name, language.name())
         })
     }
 
@@ -218,7 +224,10 @@ impl Exercise {
             Some(mistake) => self.with(mistake, language),
             None => without_solution(self.reference(language)?).with_context(|| {
                 let file = shown(&self.folder.join(reference(language)));
-                format!("{file}: write `{BEGIN}` and `{END}` in turn, around each part that learners write")
+                format!(
+                    "{file}: each part that learners write must be enclosed in one `{BEGIN}` and \
+                     one `{END}`"
+                )
             }),
         }
     }
@@ -234,7 +243,8 @@ impl Exercise {
             let times = text.matches(old).count();
             ensure!(
                 times == 1,
-                "{place} replaces `{old}`, which {} has {times} times: name a text that it has once",
+                "{place} replaces `{old}`, which appears in {} {times} times: choose text that \
+                 appears exactly once",
                 reference(language)
             );
             text = text.replacen(old, new, 1);

@@ -8,9 +8,9 @@ use sim_view::page::origin;
 
 /// Each gives more away than the one before.
 pub(super) const HINTS: [&str; 4] = [
-    "the broken promise",
-    "the smallest case, step by step",
-    "its decisive step",
+    "the violated guarantee",
+    "the shrunk run, step by step",
+    "the decisive step",
     "known mistakes that fail like this",
 ];
 
@@ -37,10 +37,12 @@ pub(super) fn mistakes(exercise: &Exercise, failure: &Failure) -> String {
     let most = known.iter().map(likeness).max().unwrap_or(0);
     let Failure { scenario, breaks, .. } = failure;
     let opening = match most {
-        0 => return format!("No known mistake fails {scenario} or breaks {breaks}."),
-        1 => format!("These break {breaks} too, though in other scenarios than {scenario}:"),
-        2 => format!("These fail {scenario} too, though in other ways:"),
-        _ => format!("These fail {scenario} first, and in the same way:"),
+        0 => return format!("No known mistake fails {scenario} or violates {breaks}."),
+        1 => {
+            format!("These mistakes also violate {breaks}, but in scenarios other than {scenario}:")
+        }
+        2 => format!("These mistakes also fail {scenario}, but in a different way:"),
+        _ => format!("These mistakes also fail first at {scenario}, and in the same way:"),
     };
     let alike = known.iter().filter(|mistake| likeness(mistake) == most);
     alike.fold(opening, |text, mistake| format!("{text}\n\n  {}", mistake.about.trim()))

@@ -118,7 +118,7 @@ impl Failure {
     pub(super) fn briefly(&self) -> String {
         self.seed.map_or_else(
             || self.breaks.clone(),
-            |seed| format!("seed {seed} breaks {}", self.breaks),
+            |seed| format!("seed {seed} violates {}", self.breaks),
         )
     }
 }

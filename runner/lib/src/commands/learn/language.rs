@@ -63,7 +63,9 @@ impl Language {
         match self {
             Self::Rust => "Rust 1.90 or later, and `rustup target add wasm32-wasip1`",
             Self::Go => "Go 1.22 or later",
-            Self::Python => "Python 3, best 3.11, and a CPython for WASI that SIM_PYTHON names",
+            Self::Python => {
+                "Python 3 (preferably 3.11), and SIM_PYTHON set to a WASI build of CPython"
+            }
         }
     }
 }

@@ -69,7 +69,8 @@ impl<'a> Lesson<'a> {
         let has_solution = language.is_some_and(|it| folder.join(it.solution()).is_file());
         ensure!(
             found.as_ref().map_or(is_vacant || has_solution, |found| found.exercise == *name),
-            "{} is not the folder of the exercise {name}, and nothing was written to it: begin in another folder",
+            "{} already exists and does not belong to the exercise {name}, so nothing was \
+             written: start in a different folder",
             shown(&folder)
         );
         let language = language.or_else(|| exercise.languages().next()).unwrap_or(Language::Rust);
@@ -90,7 +91,7 @@ impl<'a> Lesson<'a> {
         let (text, solution) = (shown(&self.at(course::TEXT)), shown(&self.workshop.solution()));
         self.say(&format!("{}. The task is in {text}.\n", self.exercise.title()))?;
         if !self.at("target").exists() {
-            self.say("The first build takes longer than those after a save.\n")?;
+            self.say("The first build is slow; later builds are faster.\n")?;
         }
         let enters = (!is_once && io::stdin().is_terminal()).then(enters);
         loop {
@@ -104,7 +105,7 @@ impl<'a> Lesson<'a> {
                     let passed = self.progress()?.count(self.exercise);
                     let all = self.exercise.scenarios().count();
                     let how = match enters {
-                        Some(_) => "Enter gives a hint.".into(),
+                        Some(_) => "Press Enter for a hint.".into(),
                         None => format!("For a hint:\n  {} --hint", self.command),
                     };
                     self.out.print([format!("\n{passed} of {all} scenarios passed. {how}")])?;
@@ -113,7 +114,9 @@ impl<'a> Lesson<'a> {
             if is_once {
                 return Ok(1);
             }
-            self.say(&format!("Each save of {solution} is judged, until Ctrl-C.\n"))?;
+            self.say(&format!(
+                "Checking {solution} every time you save it. Press Ctrl-C to stop.\n"
+            ))?;
             while !self.is_saved() {
                 pause();
                 let is_asked = enters.as_ref().is_some_and(|enters| enters.try_recv().is_ok());
@@ -193,9 +196,9 @@ impl<'a> Lesson<'a> {
     fn show_smallest(&mut self, failure: &Failure, program: &Path) -> anyhow::Result<()> {
         let Some(smallest) = self.shrunk(failure, program)? else { return Ok(()) };
         let picture = smallest.with_extension("html");
-        writeln!(self.out, "\nsmallest case  {}", shown(&smallest))?;
+        writeln!(self.out, "\nshrunk run     {}", shown(&smallest))?;
         if self.finish(sim("replay")?.arg(&smallest).arg("--html").arg(&picture))? {
-            writeln!(self.out, "its picture    {}", shown(&picture))?;
+            writeln!(self.out, "HTML timeline  {}", shown(&picture))?;
         }
         Ok(self.out.flush()?)
     }
@@ -299,7 +302,8 @@ impl<'a> Lesson<'a> {
 
 /// Another command of this program. In a process of its own, a search can be ended at once.
 fn sim(command: &str) -> anyhow::Result<Command> {
-    let mut sim = Command::new(std::env::current_exe().context("cannot find this program's file")?);
+    let mut sim =
+        Command::new(std::env::current_exe().context("cannot find the path of this executable")?);
     sim.arg(command).stdin(Stdio::null());
     Ok(sim)
 }

@@ -21,9 +21,9 @@ use sim_view::terminal::{Color, Out};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub(super) enum Format {
-    /// One JSON object a line
+    /// One JSON object per line
     Json,
-    /// A table with a line of headings
+    /// A CSV table with a header row
     Csv,
 }
 
@@ -91,7 +91,7 @@ impl Mark {
     ) -> anyhow::Result<(&'a Exercise, Language, Vec<u8>)> {
         let own = || {
             let missing =
-                "the folder does not name its exercise: write `sim learn EXERCISE --mark`";
+                "cannot tell which exercise this folder is for: use `sim learn EXERCISE --mark`";
             course.find(&Progress::read(folder)?.context(missing)?.exercise)
         };
         let exercise = named.map_or_else(own, Ok)?;
@@ -104,7 +104,7 @@ impl Mark {
         File::open(folder.join(&name))
             .and_then(|file| file.take(LARGEST + 1).read_to_end(&mut solution))
             .with_context(|| format!("cannot read {name}"))?;
-        ensure!(solution.len() as u64 <= LARGEST, "{name} has more than a megabyte");
+        ensure!(solution.len() as u64 <= LARGEST, "{name} is larger than one megabyte");
         Ok((exercise, language, solution))
     }
 
@@ -114,7 +114,7 @@ impl Mark {
         let mut writer = csv::Writer::from_writer(Vec::new());
         let (folder, failed) =
             (format!("{here}{}", self.folder), self.failed.as_ref().map(|it| &it.scenario));
-        let error = self.error.as_ref().map(|error| format!("not judged: {error}"));
+        let error = self.error.as_ref().map(|error| format!("not checked: {error}"));
         writer.serialize((
             folder,
             &self.exercise,

@@ -39,8 +39,9 @@ impl Progress {
     /// The progress in a folder; `None` if that is not the folder of an exercise.
     pub(super) fn read(folder: &Path) -> anyhow::Result<Option<Self>> {
         let file = folder.join(FILE);
-        let cannot =
-            || format!("cannot read {}; without it, the solution is judged anew", shown(&file));
+        let cannot = || {
+            format!("cannot read {}; delete it to check the solution from the start", shown(&file))
+        };
         let text = match fs::read_to_string(&file) {
             Err(error)
                 if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) =>
@@ -52,7 +53,7 @@ impl Progress {
         let progress: Self = serde_json::from_str(&text).with_context(cannot)?;
         ensure!(
             progress.schema <= SCHEMA,
-            "a later version of `sim` wrote {}: use that one",
+            "{} was written by a newer version of `sim`: use that version",
             shown(&file)
         );
         Ok(Some(progress))

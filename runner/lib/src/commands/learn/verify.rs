@@ -40,14 +40,13 @@ pub(super) fn verify(
         }
     }
     let Check { mut out, solutions, wrong, .. } = check;
-    anyhow::ensure!(solutions > 0, "no exercise has a reference in this language");
+    anyhow::ensure!(solutions > 0, "no exercise has a reference solution in this language");
     let solutions = many(solutions, "solution");
     match wrong {
-        0 => writeln!(out, "{GOOD}PASSED{GOOD:#}: {solutions}, each as its exercise says")?,
-        _ => writeln!(
-            out,
-            "{BAD}FAILED{BAD:#}: {wrong} of {solutions} differ from what their exercises say"
-        )?,
+        0 => writeln!(out, "{GOOD}PASSED{GOOD:#}: {solutions} behaved as declared")?,
+        _ => {
+            writeln!(out, "{BAD}FAILED{BAD:#}: {wrong} of {solutions} did not behave as declared")?
+        }
     }
     out.flush()?;
     Ok(u8::from(wrong > 0))
@@ -93,7 +92,7 @@ impl Known<'_> {
             }
             (Self::Mistake(Mistake { fails, breaks, says, .. }), _) => {
                 let (fails, breaks) = (fails.join(" or "), breaks.join(" or "));
-                Some(format!("fail {fails} by {breaks} {says}").trim_end().into())
+                Some(format!("fail {fails} by violating {breaks} {says}").trim_end().into())
             }
         }
     }

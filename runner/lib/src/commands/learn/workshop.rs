@@ -72,7 +72,7 @@ pub(super) fn language_in(
     let found: Vec<Language> = Language::ALL.into_iter().filter(is_there).collect();
     if found.len() > 1 {
         let files: Vec<String> = found.iter().map(|language| language.solution()).collect();
-        bail!("{} has {}: choose one with --in", shown(&folder.join(".")), listed(&files));
+        bail!("{} contains {}: choose one with --in", shown(&folder.join(".")), listed(&files));
     }
     Ok(found.first().copied())
 }
@@ -110,7 +110,10 @@ impl Scratch {
                     Workshop::open(exercise, self.folder.path().join(language.name()), language)?;
                 if let Err(errors) = build(&workshop, exercise.reference(language)?.as_bytes())? {
                     let (name, needs) = (&exercise.name, language.needs());
-                    bail!("the reference of {name} does not build; it needs {needs}:\n{errors}");
+                    bail!(
+                        "the reference solution of {name} does not build; it needs \
+                         {needs}:\n{errors}"
+                    );
                 }
                 place.insert(workshop)
             }

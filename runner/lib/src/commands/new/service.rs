@@ -22,7 +22,9 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
     let folder = folder.strip_prefix(".").unwrap_or(&folder);
     check_vacant(folder)?;
     let checkout = args.path.as_deref().map(checkout).transpose()?;
-    for &(path, text) in assets.service_starter.context("this program has no crate to write")? {
+    for &(path, text) in
+        assets.service_starter.context("this build does not include the starter crates")?
+    {
         let text = match path {
             "Cargo.toml" => {
                 let text =
@@ -36,15 +38,20 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
     }
     let mut out = Out::new(color);
     let folder = shown(folder);
-    writeln!(out, "{folder} runs a stand-in for {} on simulated machines:\n", package.name)?;
+    writeln!(
+        out,
+        "Created {folder}, which simulates a placeholder for {}. Try it:\n",
+        package.name
+    )?;
     writeln!(out, "  cd {}", quoted(&folder))?;
     writeln!(out, "  cargo run --release -- run faults")?;
     writeln!(out, "  cargo test")?;
-    writeln!(out, "\nStart your service in src/main.rs, where the stand-in starts now.")?;
+    writeln!(out, "\nThen edit src/main.rs to start your service instead of the placeholder.")?;
     if !package.has_library() {
         writeln!(
             out,
-            "It needs a library for that: move what its src/main.rs runs to a function in src/lib.rs."
+            "Your service needs a library target for that: move the code in its src/main.rs into \
+             a function in src/lib.rs."
         )?;
     }
     out.flush()?;
@@ -90,7 +97,7 @@ impl Package {
         let metadata: Metadata = serde_json::from_slice(&output.stdout)?;
         let mut packages = metadata.packages.into_iter();
         packages.find(|package| Path::new(&package.manifest_path) == manifest).with_context(|| {
-            format!("{} is a workspace: name the folder of the service in it", shown(folder))
+            format!("{} is a workspace: name the folder of your service's package", shown(folder))
         })
     }
 

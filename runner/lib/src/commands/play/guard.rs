@@ -23,8 +23,9 @@ pub(super) struct Asked<'a> {
 impl Guard {
     pub(super) fn new(port: u16) -> anyhow::Result<Self> {
         let mut bytes = [0; 16];
-        getrandom::fill(&mut bytes)
-            .map_err(|error| anyhow!("this system has no random bytes: {error}"))?;
+        getrandom::fill(&mut bytes).map_err(|error| {
+            anyhow!("cannot get random bytes from the operating system: {error}")
+        })?;
         Ok(Self { port, secret: format!("{:032x}", u128::from_ne_bytes(bytes)) })
     }
 

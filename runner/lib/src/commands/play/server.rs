@@ -34,7 +34,7 @@ fn admitted(stage: &Stage<'_>, method: &Method, query: &str) -> Answer {
         }),
         Method::Post => save(stage, query)
             .map(|saved| with(text(303, String::new()), "Location", &format!("?{saved}"))),
-        _ => Ok(text(405, String::from("this page is read or saved"))),
+        _ => Ok(text(405, String::from("only GET and POST are supported"))),
     };
     answer.unwrap_or_else(|error| text(500, format!("{error:#}")))
 }
@@ -56,7 +56,7 @@ fn unused(stem: &str) -> PathBuf {
     let first = PathBuf::from(format!("{stem}.yaml"));
     let others = (2_u64..).map(|number| PathBuf::from(format!("{stem}-{number}.yaml")));
     let mut files = std::iter::once(first).chain(others);
-    files.find(|file| !file.exists()).expect("a folder has no end of files")
+    files.find(|file| !file.exists()).expect("some file name is still unused")
 }
 
 fn text(status: u16, text: String) -> Answer {
@@ -75,6 +75,6 @@ fn with(answer: Answer, name: &str, value: &str) -> Answer {
     ];
     let headers = kept.into_iter().chain([(name, value)]);
     headers.fold(answer, |answer, (name, value)| {
-        answer.with_header(Header::from_bytes(name, value).expect("these are letters"))
+        answer.with_header(Header::from_bytes(name, value).expect("the header is ASCII"))
     })
 }

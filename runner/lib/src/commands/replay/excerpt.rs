@@ -49,8 +49,8 @@ pub(super) fn record(run: &Run, excerpt: &Excerpt) -> anyhow::Result<Chronicle> 
         let (most, from) = (grouped(MOST_EVENTS as u64), excerpt.from.since(Time::ZERO));
         let until = below(reached.get().since(Time::ZERO));
         bail!(
-            "there are more than {most} events, too many to be read: choose a part of the run, such as --from \
-             {from} --until {until}"
+            "the trace has more than {most} events, which is too many to read: select part of \
+             the run, such as --from {from} --until {until}"
         );
     };
     Ok(recorded)
