@@ -44,14 +44,16 @@ impl Added {
 
     /// The entry as a map.
     fn read(&self) -> Result<Node, Problem> {
-        let wrong = |what: &str| Err(Problem::new(what).help("write { crash: A, at: 2s }"));
+        let wrong = |what: &str| {
+            Err(Problem::new(what).help("write an entry such as { crash: A, at: 2s }"))
+        };
         let typed = self.entry.trim();
         let bracketed =
             if typed.starts_with('{') { typed.to_owned() } else { format!("{{ {typed} }}") };
         match yaml::parse(&bracketed) {
             Ok(node) if node.entries().is_empty() => wrong("the entry has no keys"),
             Ok(node) => Ok(node),
-            Err(_) => wrong("the entry is not YAML"),
+            Err(_) => wrong("the entry is not valid YAML"),
         }
     }
 }

@@ -184,10 +184,10 @@ pub(super) fn scenario(
 fn check_protocol(check: &mut Checker<'_>, words: &Vocabulary, document: &Document) {
     let Some(protocol) = &document.protocol else {
         return check
-            .missing("the scenario names no `protocol`", set_at(["protocol"], words.protocol));
+            .missing("the scenario has no `protocol`", set_at(["protocol"], words.protocol));
     };
     if let Some(name) = protocol.value.as_deref().filter(|name| *name != words.protocol) {
-        let what = format!("this is a scenario of `{name}`, not of {}", words.protocol);
+        let what = format!("this scenario is for `{name}`, not for {}", words.protocol);
         check.error(&protocol.span, what, write(words.protocol));
     }
 }
@@ -218,7 +218,8 @@ fn run(check: &mut Checker<'_>, document: &Document) -> Run {
         }
         (true, None, Some(_), Some(_)) => {
             let chaos = check.positive(&spec.chaos, "`chaos`", write("60s"));
-            let help = write("10s").because("goals are judged during the calm");
+            let help =
+                write("10s").because("liveness properties are checked during the calm phase");
             let calm = check.positive(&spec.calm, "`calm`", help);
             let chaos = chaos.map(|chaos| Time::ZERO + chaos);
             let end = chaos.zip(calm).map(|(chaos, calm)| chaos + calm);
@@ -235,13 +236,17 @@ fn run(check: &mut Checker<'_>, document: &Document) -> Run {
                 ["run"],
                 format!("{{ chaos: {chaos}, calm: {calm}, seeds: {} }}", seeds_of(check, spec)),
             );
-            check.error(wrong, "a swarm needs the lengths `chaos` and `calm`", help);
+            check.error(wrong, "a swarm needs the durations `chaos` and `calm`", help);
             Run { seeds, ..Run::default() }
         }
         (false, length, chaos, calm) => {
             let wrong = chaos.as_ref().or(calm.as_ref()).map_or(&at.span, |at| &at.span);
             if length.is_none() && chaos.is_none() && calm.is_none() {
-                check.error(wrong, "`run` lacks `for`, the length of a run", set("for", "20s"));
+                check.error(
+                    wrong,
+                    "`run` is missing `for`, the length of a run",
+                    set("for", "20s"),
+                );
                 return Run { seeds, ..Run::default() };
             }
             let given = [length, chaos, calm].into_iter().filter_map(given);
@@ -271,7 +276,7 @@ fn seeded_ties(check: &mut Checker<'_>, document: &Document) -> bool {
     let Some(At { span, value: Some(text) }) = &document.ties else { return false };
     if !["seeded", "arrival"].contains(&text.as_str()) {
         let help = meant(text, ["seeded", "arrival"], "The choices are");
-        check.error(span, format!("`{text}` is not a choice here"), help);
+        check.error(span, format!("`{text}` is not a valid value here"), help);
     }
     text == "seeded"
 }
@@ -287,7 +292,7 @@ fn limits(check: &mut Checker<'_>, document: &Document) -> Limits {
         spec.events_at_one_instant.as_ref().filter(|at| at.value == Some(0)).map(|at| &at.span),
     ];
     for span in zero.into_iter().flatten() {
-        check.error(span, "a limit of 0 allows no event", write("1"));
+        check.error(span, "a limit of 0 allows no events", write("1"));
     }
     limits
 }

@@ -172,7 +172,7 @@ impl<'de> Reader<'de, '_> {
                 let mut error = self.mismatch(wanted);
                 if let Some(known) = known {
                     let keys = suggest::list(known.iter().copied(), "and");
-                    let help = format!("a map with the keys {keys} belongs here");
+                    let help = format!("expected a map with the keys {keys}");
                     error.0 = Box::new(error.0.help(help));
                 }
                 Err(error)
@@ -410,7 +410,7 @@ impl<'de, 's> Fields<'de, 's> {
             write(format!("\"{}\"", whole.replace('"', "")))
         };
         let problem =
-            Problem::at(value.span.start..end, "a comma ends a value inside { }").help(help);
+            Problem::at(value.span.start..end, "inside { }, a comma ends the value").help(help);
         self.parent.sink.problems.borrow_mut().push(problem);
         true
     }

@@ -27,10 +27,12 @@ pub struct Problem {
 }
 
 impl Problem {
+    /// An error about the file as a whole.
     pub fn new(what: impl Into<String>) -> Self {
         Self { span: None, what: what.into(), remedy: None }
     }
 
+    /// An error about these bytes of the text.
     pub fn at(span: Range<usize>, what: impl Into<String>) -> Self {
         Self { span: Some(span), what: what.into(), remedy: None }
     }
@@ -40,6 +42,7 @@ impl Problem {
         Self { span: Some(span), ..self }
     }
 
+    /// Attaches a suggested fix.
     pub fn help(self, remedy: impl Into<Remedy>) -> Self {
         Self { remedy: Some(remedy.into()), ..self }
     }
@@ -133,7 +136,10 @@ impl fmt::Display for ScenarioErrors {
         }
         if !self.overrides.is_empty() {
             let list = self.overrides.iter().map(|one| format!("--set {one}")).collect::<Vec<_>>();
-            let note = format!("note: line numbers are those after {}", list.join(" "));
+            let note = format!(
+                "note: line numbers refer to the scenario after applying {}",
+                list.join(" ")
+            );
             write!(f, "\n\n{}", wrap(words(&note, Long::Stays), 0, 6))?;
         }
         Ok(())

@@ -57,12 +57,14 @@ fn habit(text: &str, tree: &Node, problem: &Problem) -> Option<Problem> {
     Some(Problem::at(span, what).help(remedy))
 }
 
-const IS_A_RANGE: &str = "a range is two values with two dots";
+const IS_A_RANGE: &str = "a range is written as two values separated by `..`";
 
 fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remedy)> {
     let found = match &node.value {
         Value::Scalar { text, .. } => scalar(text, path)?,
-        Value::List(items) if path == ["run", "seeds"] => ("seeds are a range", seeds(items)?),
+        Value::List(items) if path == ["run", "seeds"] => {
+            ("seeds must be written as a range", seeds(items)?)
+        }
         Value::List(items) => {
             let names: Vec<&str> = items.iter().map(Node::text).collect::<Option<_>>()?;
             match (&names[..], example_of(path)) {
@@ -76,8 +78,8 @@ fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remed
         }
         Value::Map(_) if matches!(path, ["faults" | "script" | "schedule"]) => {
             let entry = sim_yaml::in_brackets(node);
-            let help = write(format!("[{entry}]")).in_words("begin each entry with `- `");
-            ("this is a list of entries", help)
+            let help = write(format!("[{entry}]")).in_words("start each entry with `- `");
+            ("this must be a list of entries", help)
         }
         Value::Map(_) if may_be_a_range(problem) => (IS_A_RANGE, write(ends(node)?)),
         Value::Map(_) | Value::Null => return None,
@@ -88,12 +90,12 @@ fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remed
 fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Remedy)> {
     if text.contains("${") {
         let value = format!("--set {}=…", path.join("."));
-        let help = format!("write its value, or give it on the command line: `{value}`");
-        return Some(("no variables are replaced here", help.into()));
+        let help = format!("write the value itself, or pass it on the command line: `{value}`");
+        return Some(("variables are not expanded in scenarios", help.into()));
     }
     if path == ["expect"] {
         let list = write(format!("{{ always: [{text}] }}"));
-        return Some(("`expect` has lists of properties", list));
+        return Some(("`expect` must be a map with lists of properties", list));
     }
     if let Some(example) = example_of(path) {
         return Some((HAS_VALUES, with_values(&[text], example)));
@@ -101,7 +103,7 @@ fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Remedy)> {
     if let Some(range) = dashed(text) {
         return Some((IS_A_RANGE, write(range)));
     }
-    Some(("a comma neither groups digits nor begins a fraction", of_commas(text)?))
+    Some(("a number cannot contain a comma", of_commas(text)?))
 }
 
 /// Whether the value that belongs here has a form with two dots.
@@ -113,7 +115,7 @@ fn may_be_a_range(problem: &Problem) -> bool {
     notations.flatten().any(|notation| notation.contains(".."))
 }
 
-const HAS_VALUES: &str = "each name has a value here";
+const HAS_VALUES: &str = "each name needs a value here";
 
 fn with_values(names: &[&str], example: &str) -> Remedy {
     let entries: Vec<String> = names.iter().map(|name| format!("{name}: {example}")).collect();

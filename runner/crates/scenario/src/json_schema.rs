@@ -18,7 +18,7 @@ type Word = [&'static str; 2];
 pub fn of_scenarios(protocols: &[Word], parts: impl Iterator<Item = Value>) -> Value {
     let mut schema = of_shape(&shape_of::<Document>());
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
-    schema["title"] = "A scenario of sim".into();
+    schema["title"] = "A sim scenario".into();
     schema["properties"]["protocol"] = one_of(protocols);
     let (mut all, mut definitions) = (Vec::new(), Map::new());
     for mut part in parts {
@@ -55,7 +55,7 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn Terms) -> Value {
         some.map(|it| [it.name, it.about]).collect()
     };
     let (invariants, goals) = (properties(false), properties(true));
-    let judged = ALWAYS_JUDGED.map(|name| [name, "judged in every run"]);
+    let judged = ALWAYS_JUDGED.map(|name| [name, "checked in every run"]);
     let always = [&invariants[..], &judged].concat();
     let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
     let points: Vec<Word> = facts.points.iter().map(|point| [point.name, point.about]).collect();

@@ -95,7 +95,9 @@ pub struct Scenario<S: Subject> {
 
 /// A scenario that is ready to run, with the protocol's own values as ids of its [`Terms`].
 pub struct Compiled {
+    /// The parts of the scenario that do not depend on the protocol's types.
     pub outline: Outline,
+    /// The nodes' configs, as ids.
     pub configs: Configs<ConfigId>,
     /// The configs for each combination of the knobs; empty without knobs.
     pub(crate) turned: Vec<Configs<ConfigId>>,
@@ -336,11 +338,12 @@ impl<'s> Parsed<'s> {
         let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
         let problem = match tree.value {
             Value::Map(_) => return Ok(Self { source, tree }),
-            Value::Null => Problem::new("the scenario is empty")
-                .help(set_at(["protocol"], "raft").because("a scenario begins so")),
+            Value::Null => Problem::new("the scenario is empty").help(
+                set_at(["protocol"], "raft").because("every scenario must name its protocol"),
+            ),
             Value::Scalar { .. } | Value::List(_) => {
                 let what = "a scenario must be a map of keys and values";
-                Problem::at(tree.span, what).help("begin with `protocol: raft`")
+                Problem::at(tree.span, what).help("start with `protocol: raft`")
             }
         };
         Err(source.errors(vec![problem]))
@@ -351,10 +354,10 @@ impl<'s> Parsed<'s> {
         let list = suggest::list(known.iter().copied(), "or");
         let problem = match self.tree.get("protocol") {
             None => {
-                let what = "the scenario names no `protocol`";
+                let what = "the scenario has no `protocol`";
                 match misspelt(&self.tree, "protocol") {
                     Some(key) => Problem::at(key.span.clone(), what)
-                        .help(write("protocol").in_words("the key is `protocol`")),
+                        .help(write("protocol").in_words("the key is called `protocol`")),
                     None => {
                         let first = known.first().copied().unwrap_or("raft");
                         let help = set_at(["protocol"], first);
@@ -369,11 +372,11 @@ impl<'s> Parsed<'s> {
                     let meant = meant(name, known.iter().copied(), "The protocols are");
                     let mut help = meant.to_string();
                     if built_in.has_protocol(name) {
-                        help += ". This program was built without the others, as \
-                                 `--no-default-features` does";
+                        help += ". This program was built without the other protocols, for example \
+                             with `--no-default-features`";
                     } else if suggest::closest(name, known.iter().copied()).is_none() {
-                        help += ". A protocol of your own is run by the program of its crate: \
-                                 there, `cargo run --` takes the place of `sim`";
+                        help += ". To run your own protocol, use `cargo run --` in its crate instead \
+                             of `sim`";
                     }
                     Problem::at(node.span.clone(), format!("there is no protocol `{name}`"))
                         .help(meant.in_words(help))
@@ -415,8 +418,9 @@ where
     let waits = *queue && asks.is_empty();
     let is_judged = answered_within.is_some() || !measured.is_empty();
     if *traffic != Traffic::default() || is_judged || waits {
-        let what = "a `Scenario` has no limits of links and nodes, no `answered_within`, no `measured` and no `queue`";
-        return Err(source.errors(vec![Problem::new(what).help("run it by a `Catalogue`")]));
+        let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
+             `measured` or `queue`";
+        return Err(source.errors(vec![Problem::new(what).help("run it through a `Catalogue`")]));
     }
     Ok(compiled.typed(&terms))
 }

@@ -90,13 +90,13 @@ fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
     };
     if grid.entries().is_empty() {
         problems
-            .push(Problem::at(grid.span.clone(), "a grid needs at least one axis").help(EXAMPLE));
+            .push(Problem::at(grid.span.clone(), "a matrix needs at least one axis").help(EXAMPLE));
     }
     for (name, values) in grid.entries() {
         let name = name.text().unwrap_or_default();
         let choices = choices(name, values, problems);
         if matrix.cells.len().saturating_mul(choices.len()) > MOST_CELLS {
-            let what = "this grid has too many cells";
+            let what = "this matrix has too many cells";
             problems.push(Problem::at(grid.span.clone(), what).help("the limit is 1_000"));
             return matrix;
         }

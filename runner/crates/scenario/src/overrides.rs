@@ -18,14 +18,14 @@ pub(super) enum Refusal {
 /// The text with one value replaced or added.
 pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
     let refuse = |what: &str, help: &str| Err(Refusal::Override(Problem::new(what).help(help)));
-    let form = "write path=value: --set network.loss=2%";
+    let form = "write path=value, as in --set network.loss=2%";
     let Some((path, value)) = given.split_once('=') else {
         return refuse("this override has no `=`", form);
     };
     let (path, value) = (path.trim(), value.trim());
     let keys: Vec<&str> = path.split('.').map(str::trim).collect();
     if keys.iter().any(|key| key.is_empty()) {
-        return refuse("a key of this override is empty", form);
+        return refuse("this override has an empty key", form);
     }
     if value.is_empty() {
         return refuse("this override has no value", form);
@@ -37,16 +37,16 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
         Ok(node) => node,
         Err(_) if !value.starts_with(['[', '{', '\'', '"']) => match yaml::parse(&quoted(value)) {
             Ok(node) => node,
-            Err(_) => return refuse("the value is not YAML", "put it in quotes"),
+            Err(_) => return refuse("the value is not valid YAML", "put it in quotes"),
         },
         Err(_) => {
             let help = "close its brackets and quotes: [1, 2], { a: 1 }, 'x'";
-            return refuse("the value is not YAML", help);
+            return refuse("the value is not valid YAML", help);
         }
     };
     let Some(written) = in_brackets(value, &wanted) else {
         let help = "write lists and maps in brackets: [1, 2], { a: 1 }";
-        return refuse("the value is a block", help);
+        return refuse("the value is written in YAML block style", help);
     };
     let tree = yaml::parse(text).map_err(Refusal::Scenario)?;
     let splice = splice::set(text, &tree, &keys, &written).map_err(Refusal::Override)?;
@@ -56,7 +56,7 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
     let there = there.as_ref().and_then(|tree| follow(tree, &keys));
     match there {
         Some(node) if node.says_the_same_as(&wanted) => Ok(changed),
-        _ => refuse("the value cannot be put there", "change the file instead"),
+        _ => refuse("the value cannot be set at this path", "edit the file instead"),
     }
 }
 

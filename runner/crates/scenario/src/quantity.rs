@@ -97,7 +97,10 @@ fn numbers(text: &str, unit: &str) -> Result<[f64; 2], String> {
     match number(from).zip(number(to)) {
         Some((from, to)) if from <= to => Ok([from, to]),
         Some((from, to)) => Err(format!("the range is reversed; write `{to}..{from}`")),
-        None => Err(format!("`{text}` is no range of numbers; two numbers with two dots: `4..8`")),
+        None => Err(format!(
+            "`{text}` is not a range of numbers; write two numbers separated by two dots, such \
+             as `4..8`"
+        )),
     }
 }
 

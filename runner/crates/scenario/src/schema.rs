@@ -434,7 +434,7 @@ impl<'de> Deserialize<'de> for Values {
 
 impl<'de> Deserialize<'de> for Listed {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_str(Text("the names of nodes: `B`, or `B,C`")).map(Self)
+        deserializer.deserialize_str(Text("one or more node names: `B`, or `B,C`")).map(Self)
     }
 }
 
@@ -466,7 +466,7 @@ impl Visitor<'_> for AllVisitor {
     type Value = All;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("`all`: it undoes every partition, cut, clog and link")
+        f.write_str("`all`, which undoes every partition, cut, clog and link fault")
     }
 
     fn visit_unit<E>(self) -> Result<All, E> {
@@ -497,7 +497,8 @@ impl Visitor<'_> for Text {
 
 impl<'de> Deserialize<'de> for Share {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = deserializer.deserialize_str(Text("a share, `50%`, or a weight, `3`"))?;
+        let text = deserializer
+            .deserialize_str(Text("a percentage, such as `50%`, or a weight, such as `3`"))?;
         match text.replace('_', "").parse::<u32>() {
             Ok(weight) => Ok(Self::Weight(weight)),
             Err(_) => text.parse().map(Self::Percent).map_err(D::Error::custom),
@@ -507,7 +508,8 @@ impl<'de> Deserialize<'de> for Share {
 
 impl<'de> Deserialize<'de> for Is {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = deserializer.deserialize_str(Text("a length, `180ms`, or a number, `2`"))?;
+        let text = deserializer
+            .deserialize_str(Text("a duration, such as `180ms`, or a number, such as `2`"))?;
         match text.replace('_', "").parse::<u64>() {
             Ok(pick) => Ok(Self::Pick(pick)),
             Err(_) => text.parse().map(Self::Length).map_err(D::Error::custom),
@@ -527,7 +529,7 @@ impl<'de> Visitor<'de> for NodesVisitor {
     type Value = Nodes;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a list of names, `[A, B, C]`, or a number of nodes, `5`")
+        f.write_str("a list of names, such as `[A, B, C]`, or a number of nodes, such as `5`")
     }
 
     fn visit_u64<E: Error>(self, count: u64) -> Result<Nodes, E> {
@@ -555,7 +557,7 @@ impl<'de> Visitor<'de> for NodeVisitor {
     type Value = NodeSpec;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a name, `A`, or a map with it: `{ name: A, region: eu }`")
+        f.write_str("a name, such as `A`, or a map, such as `{ name: A, region: eu }`")
     }
 
     fn visit_str<E>(self, name: &str) -> Result<NodeSpec, E> {

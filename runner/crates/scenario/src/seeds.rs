@@ -19,7 +19,9 @@ pub enum Written {
 
 /// Why a text is not a number.
 pub enum NoNumber {
+    /// The number does not fit in 64 bits.
     TooLarge,
+    /// The text is not a non-negative whole number.
     Other,
 }
 
@@ -67,7 +69,7 @@ impl FromStr for Seeds {
             Written::Count(0) => Err(format!("this selects no seeds; {FORMS}")),
             Written::Count(count) => Ok(Self(0..count)),
             Written::Range(range) if range.is_empty() => Err(format!(
-                "the range {0}..{0} is empty; its end is not included: `{0}..{1}`",
+                "the range {0}..{0} is empty; a range excludes its end, so write `{0}..{1}`",
                 range.start,
                 range.end.saturating_add(1)
             )),
@@ -82,7 +84,7 @@ impl<'de> Deserialize<'de> for Seeds {
     }
 }
 
-const FORMS: &str = "write a number of seeds, `1_000`, or a range, `0..1_000`";
+const FORMS: &str = "write a number of seeds, such as `1_000`, or a range, such as `0..1_000`";
 
 #[cfg(test)]
 mod tests {

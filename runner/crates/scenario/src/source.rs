@@ -172,7 +172,7 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
         return Err(directory(path));
     }
     if is_named_pipe(path) {
-        let help = "reading it may block for ever: write its content to a file first";
+        let help = "reading it could block forever: write its contents to a file first";
         return Err(Problem::new("this is a named pipe, not a file").help(help));
     }
     let mut bytes = Vec::new();
@@ -189,11 +189,11 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
             Err(missing(path, built_in))
         }
         Err(error) if error.kind() == ErrorKind::PermissionDenied => {
-            let help = "it exists: ask its owner for read access";
-            Err(Problem::new("you may not read this file").help(help))
+            let help = "the file exists: ask its owner for read access";
+            Err(Problem::new("permission to read this file was denied").help(help))
         }
         Err(error) => {
-            let help = "a scenario is a file of YAML";
+            let help = "a scenario must be a readable YAML file";
             Err(Problem::new(format!("cannot read it: {error}")).help(help))
         }
     }
@@ -220,14 +220,15 @@ fn decode(bytes: Vec<u8>) -> Result<String, Problem> {
         _ => String::from_utf8(bytes).map_err(|error| {
             let at = error.utf8_error().valid_up_to();
             let line = 1 + error.as_bytes()[..at].iter().filter(|&&byte| byte == b'\n').count();
-            Problem::new(format!("not UTF-8: byte {at}, in line {line}")).help("save it as UTF-8")
+            Problem::new(format!("not valid UTF-8: byte {at}, on line {line}"))
+                .help("save it as UTF-8")
         })?,
     };
     let text = text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text);
     // Text copied from a web page may contain non-breaking spaces, which YAML does not treat as blanks.
     let text = with_plain_lines(text.replace('\u{a0}', " "));
     if text.trim().is_empty() {
-        return Err(Problem::new("this file is empty").help("begin with protocol: raft"));
+        return Err(Problem::new("this file is empty").help("start with protocol: raft"));
     }
     Ok(text)
 }
@@ -238,7 +239,8 @@ fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem>
     let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
     let text = String::from_utf16(&units).ok().filter(|_| rest.is_empty());
     text.ok_or_else(|| {
-        Problem::new("this file begins as UTF-16, but is not valid UTF-16").help("save it as UTF-8")
+        Problem::new("this file starts with a UTF-16 byte order mark, but is not valid UTF-16")
+            .help("save it as UTF-8")
     })
 }
 
@@ -293,7 +295,7 @@ fn missing(path: &Path, built_in: BuiltIn) -> Problem {
             Some(meant) => problem.help(format!("did you mean {}?", above.join(meant).display())),
             None => match suggest::closest(typed, names) {
                 Some(meant) => problem.help(did_you_mean_built_in(meant)),
-                None => problem.help("`sim list` shows the scenarios that come with the tool"),
+                None => problem.help("`sim list` shows the built-in scenarios"),
             },
         };
     }
@@ -301,7 +303,7 @@ fn missing(path: &Path, built_in: BuiltIn) -> Problem {
         return problem.help(format!("there are no scenarios in {}", folder.display()));
     }
     let list = suggest::list(near.iter().map(String::as_str), "and");
-    problem.help(format!("in {} are {list}", folder.display()))
+    problem.help(format!("{} contains {list}", folder.display()))
 }
 
 fn stem(name: &str) -> String {
@@ -322,7 +324,7 @@ fn built_in_beside(typed: &str, built_in: BuiltIn) -> Option<String> {
         && let Some(meant) = suggest::closest(&typed.replace('-', "_"), protocols)
     {
         return Some(format!(
-            "did you mean `{meant}`, whose built-in scenarios `sim list {meant}` names?"
+            "did you mean `{meant}`? `sim list {meant}` shows its built-in scenarios"
         ));
     }
     // `raft/partition` is `partition`, and `cap` is `dynamo/cap`.
@@ -425,11 +427,11 @@ mod tests {
             assert!(said.contains(part), "{name}: {said}");
         };
         says("blank.yaml", "this file is empty");
-        says("latin.yaml", "not UTF-8: byte 8, in line 2");
+        says("latin.yaml", "not valid UTF-8: byte 8, on line 2");
         says("wide.yaml", "is not valid UTF-16");
         says("partion.yaml", "partition.yaml?");
         says("partition", "partition.yaml?");
-        says("swarm.yaml", "are blank.yaml, latin.yaml, partition.yaml and wide.yaml");
+        says("swarm.yaml", "contains blank.yaml, latin.yaml, partition.yaml and wide.yaml");
         says("nowhere/swarm.yaml", "there is no folder");
         says("", "name a file in it");
     }

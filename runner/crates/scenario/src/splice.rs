@@ -30,14 +30,14 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
     for (depth, key) in keys.iter().enumerate() {
         let (above, rest) = (keys[..depth].join("."), &keys[depth..]);
         if node.borrowed {
-            let what = format!("`{above}` is an alias of a value elsewhere");
-            return Err(Problem::new(what).help("change the file instead"));
+            let what = format!("`{above}` is an alias for a value defined elsewhere");
+            return Err(Problem::new(what).help("edit the file instead"));
         }
         match &node.value {
             Value::Map(entries) => match node.entry(key) {
                 Some((key, _)) if key.borrowed => {
                     return Err(Problem::new(format!("`{}` comes from a merge key", rest[0]))
-                        .help("change the file instead"));
+                        .help("edit the file instead"));
                 }
                 Some((key, found)) => {
                     edge = value_of(text, key, found);
@@ -54,8 +54,8 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
                     let what = format!("`{key}` is not an entry of `{above}`");
                     let help = match items.len() {
                         0 => "it is empty: override it as a whole".into(),
-                        1 => "its only entry has the number 0".into(),
-                        many => format!("its entries have the numbers 0 to {}", many - 1),
+                        1 => "its only entry is number 0".into(),
+                        many => format!("its entries are numbered 0 to {}", many - 1),
                     };
                     return Err(Problem::new(what).help(help));
                 }

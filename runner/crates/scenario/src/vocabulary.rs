@@ -6,20 +6,25 @@ use sim_core::subject::{Point, Subject};
 
 /// The quantities that can be measured of every protocol, each with its description.
 pub const COMMON: [[&str; 2]; 5] = [
-    [LATENCY, "time until a request was answered"],
-    [MESSAGES, "all messages between nodes, divided by the answered requests"],
+    [LATENCY, "time from a request to its reply"],
+    [MESSAGES, "messages between nodes per answered request"],
     [ROUND_TRIPS, "message round trips that an answered request waited for"],
-    [ANSWERED, "the share of the requests that were answered"],
+    [ANSWERED, "the share of requests that were answered"],
     [
         STALENESS,
-        "time for which the value of a read had been overwritten; zero if it was the latest",
+        "how long ago the value that a read returned was overwritten; zero if it is the latest",
     ],
 ];
 
+/// The built-in quantity for the time from a request to its reply.
 pub const LATENCY: &str = "latency";
+/// The built-in quantity for messages between nodes per answered request.
 pub const MESSAGES: &str = "messages_per_request";
+/// The built-in quantity for the round trips that a request waited for.
 pub const ROUND_TRIPS: &str = "round_trips";
+/// The built-in quantity for the share of requests that were answered.
 pub const ANSWERED: &str = "answered";
+/// The built-in quantity for how long ago a read's value was overwritten.
 pub const STALENESS: &str = "staleness";
 
 /// The names of a protocol, and those that all protocols share.

@@ -59,7 +59,7 @@ pub fn list<'a>(names: impl IntoIterator<Item = &'a str>, and: &str) -> String {
         [first @ .., last] if names.len() <= SHOWN => {
             format!("{} {and} {last}", first.join(", "))
         }
-        _ => format!("{}, … ({} in all)", names[..SHOWN].join(", "), names.len()),
+        _ => format!("{}, … ({} in total)", names[..SHOWN].join(", "), names.len()),
     }
 }
 

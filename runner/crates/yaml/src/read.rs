@@ -102,7 +102,7 @@ fn place(text: &str, raw: Spanned<Raw>) -> Result<Node, Mistake> {
             for (key, value) in entries {
                 let key = place(text, key)?;
                 if key.text().is_none() {
-                    let help = "a key is a word: `key: value`";
+                    let help = "a key must be a plain word, as in `key: value`";
                     return Err(Mistake::new(key.span, "this cannot be a key", help));
                 }
                 placed.push((key, place(text, value)?));
@@ -140,14 +140,14 @@ fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
     let message = message.rfind(" at line ").map_or(message.as_str(), |end| &message[..end]);
     if let serde_saphyr::Error::DuplicateMappingKey { key, .. } = error {
         let key = key.as_deref().unwrap_or("this key");
-        let help = "a map has each key once: remove this one or the one above";
+        let help = "keys must be unique: remove this one or the earlier one";
         let correction = correction::without_block(text, &span);
         return Mistake::new(span, format!("`{key}` is set twice"), help).correct(correction);
     }
     if message.contains("illegal placement of ':'") {
         let help = match correction::open_brackets(&text[..span.start]).last() {
-            Some((bracket, line)) => format!("close the `{bracket}` of line {line}"),
-            None => "close the bracket further up".into(),
+            Some((bracket, line)) => format!("close the `{bracket}` on line {line}"),
+            None => "close the bracket that was opened earlier".into(),
         };
         let what = "a key is not allowed inside a list or map in brackets";
         let correction = correction::with_closed_line(text, &span);
@@ -158,18 +158,19 @@ fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
         return if line.contains(": ") {
             let help = "put a value that contains `: ` in quotes";
             let correction = correction::with_quoted_value(text, &span);
-            Mistake::new(span, "a second `:` on one line", help).correct(correction)
+            Mistake::new(span, "this line has a second `:`", help).correct(correction)
         } else {
-            let help = "keys of one block begin in the same column; is this line, or the one \
-                        above, indented too far?";
+            let help = "keys of the same block must start in the same column; is this line, or the one \
+                 above, indented too far?";
             let correction = correction::indented_as_above(text, &span);
             Mistake::new(span, "a key is not allowed here", help).correct(correction)
         };
     }
     if message.contains("unexpected character") && text[span.start..].starts_with(FENCE) {
-        let help = "remove the lines with three backticks: they come from the page from which this was copied";
+        let help = "remove the lines with three backticks, which were probably copied from a Markdown \
+             page";
         let correction = correction::without_lines(text, |line| line.starts_with(FENCE));
-        return Mistake::new(span, "a code fence of Markdown is no part of a scenario", help)
+        return Mistake::new(span, "a Markdown code fence is not allowed in a scenario", help)
             .correct(correction);
     }
     let known = KNOWN.iter().find(|(part, ..)| message.contains(part));
@@ -179,8 +180,8 @@ fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
             Mistake::new(span, *what, *help).correct(correction)
         }
         None => {
-            let help = "a scenario is YAML: keys and values, as in `protocol: raft`";
-            Mistake::new(span, format!("this is not YAML: {message}"), help)
+            let help = "a scenario consists of YAML keys and values, as in `protocol: raft`";
+            Mistake::new(span, format!("this is not valid YAML: {message}"), help)
         }
     }
 }
@@ -194,11 +195,16 @@ type Known = (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) 
 const KNOWN: [Known; 16] = [
     (
         "multiline quoted scalar",
-        "a quoted text above is never closed",
-        "close it on its own line",
+        "a quoted string above is never closed",
+        "close it on the line where it starts",
         correction::with_closed_quote,
     ),
-    ("tabs disallowed", "a tab cannot indent", "indent with spaces", correction::without_tabs),
+    (
+        "tabs disallowed",
+        "tabs cannot be used for indentation",
+        "indent with spaces",
+        correction::without_tabs,
+    ),
     (
         "unclosed bracket",
         "this bracket is never closed",
@@ -213,34 +219,40 @@ const KNOWN: [Known; 16] = [
     ),
     (
         "did not find expected '-'",
-        "this line belongs neither to the list above nor after it",
-        "align the keys of a list's entry with its first key, right of the `-`; align what follows \
+        "this line's indentation does not match the list above",
+        "align the keys of a list entry with its first key, after the `-`; align anything after \
          the list with the list's own key",
         correction::in_the_entry_above,
     ),
     (
         "block sequence entries are not allowed",
         "a list entry is not allowed here",
-        "each entry of a list begins with `- ` on a line of its own",
+        "each list entry must start with `- ` on a new line",
         correction::on_a_line_of_its_own,
     ),
     (
         "multiple YAML documents",
-        "a second document begins here",
-        "a file has one scenario: put this one into a file of its own, and `sim run FOLDER` runs both",
+        "a second YAML document starts here",
+        "a file can hold only one scenario: move this one to its own file, and run both with \
+         `sim run FOLDER`",
         correction::without_second_document,
     ),
-    ("unknown anchor", "no anchor has this name", "define it further up: `&name`", by_hand),
-    ("recursive references", "this alias refers to itself", "write the value out", by_hand),
+    (
+        "unknown anchor",
+        "no anchor has this name",
+        "define it earlier in the file with `&name`",
+        by_hand,
+    ),
+    ("recursive references", "this alias refers to itself", "write the value out in full", by_hand),
     (
         "unexpected character",
-        "a value cannot begin with this character",
+        "a value cannot start with this character",
         "put the value in quotes",
         correction::with_quotes,
     ),
     (
         "unknown escape",
-        "this text contains an unknown escape",
+        "this string contains an unknown escape sequence",
         "in double quotes write \\\\ for a backslash, or use single quotes",
         correction::with_plain_backslash,
     ),
@@ -253,7 +265,7 @@ const KNOWN: [Known; 16] = [
     ("recursion limit", "the scenario is nested too deeply", "the limit is 64 levels", by_hand),
     (
         "alias replay limit",
-        "the values of the aliases are too large",
+        "the aliases expand to too much data",
         "the limits are 20_000 values and 64 levels",
         by_hand,
     ),
@@ -266,7 +278,7 @@ const KNOWN: [Known; 16] = [
     (
         "unsupported tag",
         "tags are not supported",
-        "remove the word that begins with !, or quote it",
+        "remove the word that starts with !, or quote it",
         correction::without_tag,
     ),
 ];

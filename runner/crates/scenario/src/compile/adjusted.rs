@@ -22,7 +22,8 @@ pub(super) fn adjusted(check: &mut Checker<'_>, tree: &Node, protocol: &str, top
         "cache" => replicas(check, tree, topology.count.saturating_sub(1)),
         "regions" => regions(check, tree, topology),
         "saga" if topology.sizes.contains(&1) => {
-            let what = "a saga needs a service besides its agency, the first node";
+            let what = "a saga needs at least one service in addition to the first node, which is the \
+                 agency";
             let span = &tree.get("nodes").unwrap_or(tree).span;
             check.error(span, what, set_at(["nodes"], "[Agency, Hotel]"));
         }
@@ -45,9 +46,11 @@ fn shared(check: &mut Checker<'_>, tree: &Node, keys: &[&str]) {
         for (key, value) in keys.iter().filter_map(|key| Some((key, config.get(key)?))) {
             let of_all = tree.get("config").and_then(|config| config.get(key));
             if of_all.and_then(Node::text) != value.text() {
-                let what = format!("`{key}` is a setting of the whole cluster, not of one node");
+                let what =
+                    format!("`{key}` applies to the whole cluster and cannot be set for one node");
                 let own = value.text().unwrap_or("…");
-                let help = set_at(["config", key], own).because("all nodes have to agree on it");
+                let help =
+                    set_at(["config", key], own).because("all nodes must use the same value");
                 check.warn(&value.span, what, help);
             }
         }
@@ -73,7 +76,11 @@ fn quorums_of(check: &mut Checker<'_>, config: &Node, topology: &Topology) {
         for (key, node) in ["read", "write"].iter().filter_map(|key| config.entry(key)) {
             let key = key.text().unwrap_or_default();
             let what = format!("`{key}` has no effect with `level: weak`");
-            check.warn(&node.span, what, remove(key).because("every node answers alone"));
+            check.warn(
+                &node.span,
+                what,
+                remove(key).because("each node answers without consulting the others"),
+            );
         }
         return;
     }
@@ -81,7 +88,7 @@ fn quorums_of(check: &mut Checker<'_>, config: &Node, topology: &Topology) {
     let &[nodes] = &topology.sizes[..] else { return };
     let nodes = u64::from(nodes);
     if let Some((node, size)) = written("read").filter(|(_, size)| *size > nodes) {
-        let what = format!("`read: {nodes}` is used, not {size}");
+        let what = format!("`read: {nodes}` is used instead of {size}");
         let help = write(nodes.to_string()).because(format!("there are {nodes} nodes"));
         check.warn(&node.span, what, help);
     }
@@ -89,13 +96,14 @@ fn quorums_of(check: &mut Checker<'_>, config: &Node, topology: &Topology) {
     let Some((node, size)) = written("write") else { return };
     let least = (nodes + 1).saturating_sub(read);
     if size < least {
-        let what = format!("`write: {least}` is used, not {size}");
+        let what = format!("`write: {least}` is used instead of {size}");
         let help = write(least.to_string()).because(format!(
-            "a read of {read} and a write of {size} out of {nodes} nodes may not overlap, so a read can miss a write"
+            "with {nodes} nodes, a read quorum of {read} and a write quorum of {size} need not \
+             overlap, so a read could miss a write"
         ));
         check.warn(&node.span, what, help);
     } else if size > nodes {
-        let what = format!("`write: {nodes}` is used, not {size}");
+        let what = format!("`write: {nodes}` is used instead of {size}");
         let help = write(nodes.to_string()).because(format!("there are {nodes} nodes"));
         check.warn(&node.span, what, help);
     }
@@ -115,14 +123,17 @@ fn regions(check: &mut Checker<'_>, tree: &Node, topology: &Topology) {
     let count = names.len().to_string();
     let written = tree.get("config").and_then(|config| config.get("regions"));
     if let Some(other) = written.filter(|other| other.text() != Some(&count)) {
-        let what = format!("`regions: {count}` is used, not {}", other.text().unwrap_or_default());
+        let what =
+            format!("`regions: {count}` is used instead of {}", other.text().unwrap_or_default());
         let help = write(count.as_str()).because(format!("the nodes are in {}", names.join(", ")));
         check.warn(&other.span, what, help);
     }
     if let Some(node) = list(tree, "nodes").iter().find(|node| node.get("region").is_none()) {
-        let what = "this node is in no region, and others are";
-        let help = set("region", names[0])
-            .because("no row has its home there, and a copy on it counts for no region");
+        let what = "this node has no region, but other nodes do";
+        let help = set("region", names[0]).because(
+            "otherwise it cannot be the leaseholder of any row, and its replicas count \
+                 towards no region",
+        );
         check.warn(&node.span, what, help);
     }
 }
@@ -134,7 +145,7 @@ fn replicas(check: &mut Checker<'_>, tree: &Node, nodes: u32) {
         written.and_then(Node::text).and_then(|text| text.replace('_', "").parse::<u32>().ok());
     if let Some((written, size)) = written.zip(size).filter(|(_, size)| nodes > 0 && *size > nodes)
     {
-        let what = format!("`replicas: {nodes}` is used, not {size}");
+        let what = format!("`replicas: {nodes}` is used instead of {size}");
         let help = write(nodes.to_string());
         let help = help.because(format!("the ring has {}", many(nodes.into(), "node")));
         check.warn(&written.span, what, help);
@@ -150,18 +161,18 @@ fn places(check: &mut Checker<'_>, tree: &Node, topology: &Topology) {
     let member = nodes.first().and_then(|keeper| keeper.get("config")?.get("member"));
     if let Some(member) = member {
         let what = "`member` has no effect on the first node";
-        let help = remove("member").because("it keeps the ring and stores nothing");
+        let help = remove("member").because("that node manages the ring and stores no data");
         check.warn(&member.span, what, help);
     }
     let used = keepers.as_ref().and_then(Node::text);
     for places in nodes.iter().skip(1).filter_map(own).filter(|places| places.text() != used) {
         let keeper = topology.names.node(NodeId(0));
         let what = match used {
-            Some(used) => format!("`places: {used}` is used, as for all nodes"),
-            None => "the default of `places` is used, as for all nodes".into(),
+            Some(used) => format!("`places: {used}` is used here, as on all other nodes"),
+            None => "the default value of `places` is used here, as on all other nodes".into(),
         };
         let help = set_at(["config", "places"], places.text().unwrap_or("…"))
-            .because(format!("{keeper}, the first node, keeps the ring for the cluster"));
+            .because(format!("the first node, {keeper}, manages the ring for the whole cluster"));
         check.warn(&places.span, what, help);
     }
 }

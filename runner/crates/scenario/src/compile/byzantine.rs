@@ -26,13 +26,13 @@ pub(super) fn how(
     let Some(written) = how else {
         let first = How::PLAIN[0].name();
         let help = set("how", first).because(format!("the choices are {}", known(forgeries)));
-        check.error(at, "`corrupt` lacks `how`", help);
+        check.error(at, "`corrupt` is missing `how`", help);
         return None;
     };
     let how = named(check, forgeries, written.value.as_deref()?, &written.span, given(late))?;
     if let (Some(late), false) = (late, matches!(how, How::Late(_))) {
         let help = remove("late").because("only `how: late` delays messages");
-        check.error(&late.span, format!("`{}` has no `late`", how.name()), help);
+        check.error(&late.span, format!("`{}` does not accept `late`", how.name()), help);
     }
     Some(how)
 }
@@ -52,7 +52,7 @@ pub(super) fn named(
     }
     if name == LATE {
         if late.is_none() {
-            check.error(span, "`how: late` lacks the delay `late`", set("late", "500ms"));
+            check.error(span, "`how: late` needs a delay in `late`", set("late", "500ms"));
         }
         return late.map(How::Late);
     }
@@ -76,7 +76,7 @@ pub(super) fn drawn(
     let late = given(&spec.late).map(|range| (range.from, range.to));
     let Some(list) = &spec.how else {
         let help = set("how", format!("[{}]", How::PLAIN.map(How::name).join(", ")));
-        check.error(&at.span, "`corrupt` lacks `how`", help);
+        check.error(&at.span, "`corrupt` is missing `how`", help);
         return None;
     };
     let mut how = Vec::new();
@@ -89,7 +89,7 @@ pub(super) fn drawn(
     }
     let Some(field) = &spec.at_most else {
         let help = set("at_most", "f").or(set("at_most", "one"));
-        check.error(&at.span, "`corrupt` lacks `at_most`", help);
+        check.error(&at.span, "`corrupt` is missing `at_most`", help);
         return None;
     };
     let beyond = |more: u32| {
@@ -105,7 +105,7 @@ pub(super) fn drawn(
         "one" => (tolerated.iter().map(|&(nodes, _)| (nodes, 1)).collect(), 1),
         other => {
             let help = meant(other, ["f", "f+1", "one"], "The choices are");
-            check.error(&field.span, format!("`{other}` is not a choice here"), help);
+            check.error(&field.span, format!("`{other}` is not a valid value here"), help);
             return None;
         }
     };
@@ -160,14 +160,15 @@ pub(super) fn budget(
             1 => format!("{} tolerates 1 here", words.protocol),
             more => format!("{} tolerates {more} here", words.protocol),
         };
-        check.error(&at.span, format!("{many}, and {most}"), violating(expect));
+        check.error(&at.span, format!("{many}, but {most}"), violating(expect));
     }
 }
 
 /// The scenario shows a violation. Of several invariants, only the author knows which.
 fn violating(expect: &Expect) -> Remedy {
     let [invariant] = expect.always[..] else {
-        return "name the violated properties: `expect: { violated: […] }`".into();
+        return "list the properties that you expect to be violated: `expect: { violated: […] }`"
+            .into();
     };
     let violated = set_at(["expect", "violated"], format!("[{invariant}]"));
     let words = violated.to_string();

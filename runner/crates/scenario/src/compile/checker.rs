@@ -97,7 +97,7 @@ impl Checker<'_> {
         for name in section(list).map_or(&[][..], |list| &list.0) {
             let Some(known) = find(self, name) else { continue };
             if found.contains(&known) {
-                self.error(&name.span, format!("`{known}` is named twice"), cut());
+                self.error(&name.span, format!("`{known}` is listed twice"), cut());
             } else {
                 found.push(known);
             }
@@ -111,7 +111,7 @@ impl Checker<'_> {
         let length = given.value?;
         if length > LONGEST {
             let written = self.text.get(given.span.clone()).unwrap_or_default();
-            let what = format!("{written} is longer than any run");
+            let what = format!("{written} is longer than the longest possible run");
             return self.reject(&given.span, what, limit(LONGEST_TEXT));
         }
         Some(length)
@@ -204,7 +204,7 @@ pub(super) fn span_of(map: &Node, key: &str) -> Option<Range<usize>> {
 /// 100 years: sums of a few such lengths fit into 64 bits of nanoseconds.
 pub(super) const LONGEST: Duration = Duration::from_secs(100 * 365 * 24 * 3_600);
 /// Why a time is not a length.
-pub(super) const COUNTS_FROM_THE_BEGINNING: &str = "it counts from the beginning of the run";
+pub(super) const COUNTS_FROM_THE_BEGINNING: &str = "times are measured from the start of the run";
 pub(super) const LONGEST_TEXT: &str = "876_000h";
 
 #[cfg(test)]

@@ -52,7 +52,7 @@ pub(super) fn clients(
         && let Some(at) = spec.from.as_ref()
     {
         let help = check.longer(settings.from + Duration::from_secs(10));
-        check.error(&at.span, format!("the clients start after the end, {end:?}"), help);
+        check.error(&at.span, format!("the clients start after the run ends at {end:?}"), help);
     }
     let pace = if only_scripted {
         None
@@ -64,19 +64,19 @@ pub(super) fn clients(
     settings.pace = pace.unwrap_or(settings.pace);
     settings.mix = mix(check, words, &spec.mix);
     if words.operations.is_empty() {
-        check.error(&at.span, "this protocol has no operations for clients", remove("clients"));
+        check.error(&at.span, "this protocol has no client operations", remove("clients"));
     }
     settings
 }
 
 fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> Option<u32> {
     let Some(At { span, value }) = &spec.count else {
-        return check.reject(&at.span, "`clients` lacks `count`", set("count", "3"));
+        return check.reject(&at.span, "`clients` is missing `count`", set("count", "3"));
     };
     match (*value)? {
         0 => check.reject(span, "there are no clients", set("count", "3").or(remove("clients"))),
         count @ 1..=MOST_CLIENTS => Some(count),
-        many => check.reject(span, format!("{many} clients are too many"), limit("10_000")),
+        many => check.reject(span, format!("too many clients: {many}"), limit("10_000")),
     }
 }
 
@@ -115,9 +115,9 @@ fn scripted_pace(check: &mut Checker<'_>, spec: &ClientsSpec) -> Option<Pace> {
     ];
     for (key, span) in others {
         if let Some(span) = span {
-            let what = format!("`{key}` does not fit a script with requests of clients");
-            let help =
-                remove(key).because("a client sends its requests by the script, or at random");
+            let what =
+                format!("`{key}` cannot be combined with a script that gives requests to clients");
+            let help = remove(key).because("clients send either scripted or random requests");
             check.error(&span, what, help);
         }
     }
@@ -133,14 +133,16 @@ fn pace(
     match (&spec.rate, &spec.think) {
         (Some(_), Some(think)) => {
             let help = remove("think").or(remove("rate")).because(
-                "`rate` counts all requests, answered or not; `think` is each client's pause after an answer",
+                "`rate` is the total request rate, regardless of replies; `think` is how long \
+                 each client pauses after a reply",
             );
             check.reject(&think.span, "use either `rate` or `think`", help)
         }
         (None, None) => {
             let help = set("rate", "50/s").or(set("think", "10ms..20ms"));
-            let help = help.because("all clients send at one rate, or each pauses after an answer");
-            check.reject(&at.span, "`clients` lacks `rate` or `think`", help)
+            let help =
+                help.because("clients either send at a fixed total rate or pause after each reply");
+            check.reject(&at.span, "`clients` needs `rate` or `think`", help)
         }
         (None, Some(think)) => think.value.map(|think| Pace::Closed { think }),
         (Some(rate), None) => {
@@ -191,7 +193,11 @@ fn mix(check: &mut Checker<'_>, words: &Vocabulary, mix: &Maybe<Entries<Share>>)
     }
     let sum: u64 = weights.iter().map(|&weight| u64::from(weight)).sum();
     if percents > 0 && plain > 0 {
-        check.error(&at.span, "percentages and plain weights are mixed", "use one form for all");
+        check.error(
+            &at.span,
+            "percentages and plain weights are mixed",
+            "use the same form for every entry",
+        );
     } else if percents > 0 && sum != WHOLE {
         let percent = format!("{}.{:04}", sum / 10_000, sum % 10_000);
         let percent = percent.trim_end_matches('0').trim_end_matches('.');
@@ -214,11 +220,11 @@ fn as_weights(
         Some(format!("{}: {}", name.value.as_ref()?, share.parse::<u32>().ok()?))
     };
     let weights: Option<Vec<String>> = entries.iter().map(weight).collect();
-    let rule = "let them add up to 100%";
+    let rule = "make them add up to 100%";
     match weights.filter(|_| check.text[at.clone()].starts_with('{')) {
         Some(weights) => {
             let weights = write(format!("{{ {} }}", weights.join(", ")));
-            let words = format!("{rule}, or {weights}, which are weights");
+            let words = format!("{rule}, or {weights} to use relative weights");
             weights.in_words(words)
         }
         None => rule.into(),
@@ -255,9 +261,11 @@ pub(super) fn script(
             }
             Sender::Client(client) => {
                 if let Some(expect) = expect {
-                    let what = "`expect` does not work with `by`";
-                    let help = remove("expect")
-                        .because("only a client beside a node has one, as in `through: A`");
+                    let what = "`expect` cannot be combined with `by`";
+                    let help = remove("expect").because(
+                        "only requests sent with `through`, as in `through: A`, can have an \
+                             expected result",
+                    );
                     check.error(&expect.span, what, help);
                 }
                 asks[client.index()].push(Ask { at, task });
@@ -300,14 +308,18 @@ fn scripted<'d>(
     if let Some(help) = lacking().map(|(key, _, example)| set(key, *example)).reduce(Remedy::and) {
         let names: Vec<String> = lacking().map(|(key, ..)| format!("`{key}`")).collect();
         let names = suggest::list(names.iter().map(String::as_str), "and");
-        check.error(&line.span, format!("this line of the script lacks {names}"), help);
+        check.error(&line.span, format!("this script line is missing {names}"), help);
     }
     let at = check.instant(&spec.at);
     if let (Some(time), Some(field)) = (at, &spec.at)
         && time >= end
     {
         let help = check.longer(time + Duration::from_secs(1));
-        check.error(&field.span, format!("this request comes after the end, {end:?}"), help);
+        check.error(
+            &field.span,
+            format!("this request is sent after the run ends at {end:?}"),
+            help,
+        );
     }
     let sender = sender(check, topology, spec);
     Some(Line { sender, at, task: spec.task.as_ref(), expect: spec.expect.as_ref() })
@@ -329,8 +341,10 @@ fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Op
     match (&spec.through, &spec.by) {
         (Some(_), Some(by)) => {
             let help = remove("by").or(remove("through"));
-            let help = help
-                .because("a request comes from a client beside a node, or from one of `clients`");
+            let help = help.because(
+                "a request is sent either directly at a node (`through`) or by one of the \
+                     `clients` (`by`)",
+            );
             check.reject(&by.span, "use either `through` or `by`", help)
         }
         (Some(at), None) => {

@@ -106,7 +106,7 @@ fn can_be_turned(check: &mut Checker<'_>, tree: &Node, knobs: &Knobs) -> bool {
     let Some(at) = tree.get("swarm").and_then(|swarm| swarm.get("config")) else { return false };
     let are_too_many = knobs.ways() > MOST_WAYS;
     if are_too_many {
-        let what = format!("these values have {} combinations", knobs.ways());
+        let what = format!("these values produce {} combinations", knobs.ways());
         check.error(&at.span, what, "list fewer keys or values: the limit is 1_024");
     }
     !are_too_many
@@ -134,7 +134,7 @@ fn known_flaw(check: &mut Checker<'_>, node: &Node, flaws: &[&'static str]) -> O
         Some((_, "none")) => config.set("flaw", None),
         Some((span, text)) if !flaws.contains(&text) => {
             let help = match flaws {
-                [] => remove("flaw").because("this protocol has no planted flaws"),
+                [] => remove("flaw").because("this protocol has no flaws to switch on"),
                 _ => meant(text, flaws.iter().copied(), "The flaws are"),
             };
             return check.reject(span, format!("there is no flaw `{text}`"), help);

@@ -36,7 +36,7 @@ const WORDS: [(&str, &str, bool); 4] = [
     ("it", "the node that triggers the fault", true),
     ("receiver", "the receiver of the message", false),
     ("rest", "all other nodes", true),
-    ("another", "one further node", true),
+    ("another", "one other node", true),
 ];
 
 /// The names in the value of a fault that have a second meaning there. A fault `names_roles` if it begins at a time.
@@ -90,8 +90,8 @@ pub(super) fn warn(
             Meaning::Word(meaning) => meaning,
         };
         let sort = if node.is_some() { "node" } else { "group" };
-        let what = format!("`{name}` is the {sort} of that name here, not {other}");
-        let help = format!("if the {sort} had another name, `{name}` would be {other}");
+        let what = format!("`{name}` refers here to the {sort} with that name, not to {other}");
+        let help = format!("rename the {sort} if you want `{name}` to mean {other}");
         check.warn(span, what, help);
         warned.push(name);
     }

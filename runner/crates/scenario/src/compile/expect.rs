@@ -34,8 +34,8 @@ pub(super) fn expect(
     });
     let Some(at) = &document.expect else {
         if !scripted {
-            let help =
-                set_at(["expect"], "{ always: all }").because("a sweep judges what it names");
+            let help = set_at(["expect"], "{ always: all }")
+                .because("only the properties listed there are checked");
             check.missing("nothing is checked: there is no `expect`", help);
         }
         return expect;
@@ -45,8 +45,8 @@ pub(super) fn expect(
         let lists = [&spec.always, &spec.violated].into_iter().filter_map(section);
         let is_script = |name: &&At<String>| name.value.as_deref() == Some(builtin::SCRIPT);
         for name in lists.flat_map(|list| &list.0).filter(is_script) {
-            let help = cut().because("it judges the `expect` of the lines of a `script`");
-            check.error(&name.span, "there is no script to judge", help);
+            let help = cut().because("this property checks the `expect` of each line in `script`");
+            check.error(&name.span, "there is no script to check", help);
         }
     }
     expect.always = invariants(check, words, &spec.always);
@@ -57,7 +57,7 @@ pub(super) fn expect(
     let reply = reply(document).map(|(name, _)| (&name.span, builtin::REPLY));
     let answered = spec.answered_within.as_ref().map(|at| (&at.span, builtin::ANSWERED_WITHIN));
     for (span, name) in reply.into_iter().chain(answered).filter(|_| !asked) {
-        check.error(span, format!("`{name}` needs requests"), some_requests());
+        check.error(span, format!("`{name}` needs client requests"), some_requests());
     }
     expect.violated = violated(check, words, spec, &expect);
     if spec.answered_within.is_some() && !expect.violated.contains(&builtin::ANSWERED_WITHIN) {
@@ -74,7 +74,7 @@ pub(super) fn expect(
     let empty = expect == Expect::default() && !is_measured && check.problems.is_empty();
     if (nothing || empty) && !scripted {
         let help = set("always", "all")
-            .or("name a property under always, eventually, sometimes, often or violated");
+            .or("list a property under always, eventually, sometimes, often or violated");
         check.error(&at.span, "nothing is checked", help);
     }
     expect
@@ -112,7 +112,8 @@ fn goals(
 
 /// A workload, where there is none.
 pub(super) fn some_requests() -> Remedy {
-    set_at(["clients"], "{ count: 1, rate: 10/s }").because("a `script` has requests too")
+    set_at(["clients"], "{ count: 1, rate: 10/s }")
+        .because("alternatively, send requests from a `script`")
 }
 
 /// The error about a goal that has too little time at the end of the run, and how to give it more.
@@ -125,17 +126,17 @@ fn too_late(check: &Checker<'_>, calm: &Calm, within: Duration) -> (String, Reme
     match waits {
         // A longer run does not help: the fault may still begin at its end.
         Some((line, entry)) if !latest.is_zero() => {
-            let what = "no time is left: the fault in line";
-            let what = format!("{what} {line} may begin until the end of the run");
+            let what = "no time is left to check this: the fault on line";
+            let what = format!("{what} {line} may start as late as the end of the run");
             let waits = set_at(["faults", &entry.to_string(), "when", "until"], latest.to_string());
             let words = format!(
-                "let it wait until {latest} at the latest: `when: {{ …, until: {latest} }}`"
+                "make it start by {latest} at the latest: `when: {{ …, until: {latest} }}`"
             );
             (what, waits.in_words(words))
         }
         _ => {
             let left = end.since(*from);
-            let what = format!("only {left} are left after the last fault, at {from:?}");
+            let what = format!("the run has only {left} left after the last fault, at {from:?}");
             (what, check.longer(*from + within).because(format!("the run ends at {end:?}")))
         }
     }
@@ -153,8 +154,9 @@ fn often(
             Some(Share::Percent(share)) if share > Chance::NEVER => Least::Share(share),
             Some(Share::Weight(runs)) if runs > 0 => Least::Runs(runs),
             Some(_) => {
-                let help =
-                    write("5%").or(write("10")).because("a share of the runs, or their number");
+                let help = write("5%")
+                    .or(write("10"))
+                    .because("give either a percentage or a number of runs");
                 check.error(&at.span, "`often` needs more than 0 runs", help);
                 continue;
             }
@@ -177,7 +179,7 @@ pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> O
     let within = &section(&document.expect)?.answered_within;
     let length = check.length(within)?;
     if length.is_zero() {
-        check.error(&within.as_ref()?.span, "no answer comes in no time", write("2s"));
+        check.error(&within.as_ref()?.span, "`answered_within` must be longer than 0", write("2s"));
     }
     Some(length)
 }
@@ -196,12 +198,12 @@ fn violated(
     let entries = section(list).map_or(&[][..], |list| &list.0);
     for (name, text) in entries.iter().filter_map(|name| Some((name, name.value.as_deref()?))) {
         if expect.always.contains(&text) {
-            let what = format!("`{text}` cannot hold always and be violated");
+            let what = format!("`{text}` cannot be listed under both `always` and `violated`");
             check.error(&name.span, what, cut().or("remove it from `always`"));
         }
         let timed = expect.eventually.iter().any(|(goal, _)| *goal == text);
         if words.eventually.contains(&text) && !timed {
-            let what = format!("the goal `{text}` has no time");
+            let what = format!("the liveness property `{text}` needs a time limit");
             check.error(&name.span, what, set_at(["expect", "eventually", text], "2s"));
         }
     }
@@ -270,7 +272,7 @@ fn find(
         Some(meant) => write(meant).in_words(format!("did you mean `{meant}`? {here}")),
         None => choose(allowed(), here),
     };
-    check.reject(&name.span, format!("there is no property or point `{text}`"), help)
+    check.reject(&name.span, format!("there is no property or coverage point `{text}`"), help)
 }
 
 /// The kind of a misplaced name, and its place.
@@ -281,11 +283,14 @@ fn elsewhere(words: &Vocabulary, name: &str) -> Option<(&'static str, Remedy)> {
     if words.always.contains(&name) {
         Some(("an invariant", listed("always")))
     } else if words.eventually.contains(&name) {
-        Some(("a liveness goal, with a time", set_at(["expect", "eventually", name], "2s")))
+        Some((
+            "a liveness property, which needs a time limit",
+            set_at(["expect", "eventually", name], "2s"),
+        ))
     } else if words.points.contains(&name) {
         Some(("a coverage point", listed("sometimes")))
     } else if name == builtin::ANSWERED_WITHIN {
-        Some(("a time, beside the lists", set_at(["expect", name], "2s")))
+        Some(("a time limit, which is a separate key of `expect`", set_at(["expect", name], "2s")))
     } else {
         None
     }

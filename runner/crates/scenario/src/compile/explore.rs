@@ -21,7 +21,7 @@ pub(super) fn explore(
     if let (Some(at), false) = (&document.nodes, topology.late.is_empty()) {
         let late = topology.late.first().map_or(0, |node| node.0).to_string();
         let help = remove_at(["nodes", &late, "start"])
-            .because("the search also covers a node that receives nothing at first");
+            .because("the search already covers runs in which a node receives nothing at first");
         check.error(&at.span, "`explore` does not support `start: later`", help);
     }
     let crashes = times(check, &spec.crashes);
@@ -33,10 +33,22 @@ pub(super) fn explore(
 /// Rejects plans with times or chances: a search over all runs has neither.
 fn no_plans(check: &mut Checker<'_>, document: &Document) {
     let plans = [
-        ("faults", span(&document.faults), "`explore: { crashes: 1 }` limits their number"),
-        ("swarm", span(&document.swarm), "`explore: { crashes: 1 }` limits the number of faults"),
+        (
+            "faults",
+            span(&document.faults),
+            "use `explore: { crashes: 1 }` to allow faults in the search",
+        ),
+        (
+            "swarm",
+            span(&document.swarm),
+            "use `explore: { crashes: 1 }` to allow faults in the search",
+        ),
         ("schedule", span(&document.schedule), "the search tries every outcome of every decision"),
-        ("clients", span(&document.clients), "a script has requests: `{ through: A, do: … }`"),
+        (
+            "clients",
+            span(&document.clients),
+            "send requests from a script instead, as in `{ through: A, do: … }`",
+        ),
     ];
     for (key, span, help) in plans {
         if let Some(span) = span {
@@ -53,7 +65,10 @@ fn times(check: &mut Checker<'_>, given: &Maybe<u8>) -> u8 {
 fn one(check: &mut Checker<'_>, at: &At<u8>) -> u8 {
     let times = at.value.unwrap_or(0);
     if times > Budget::MOST {
-        let help = write("2").because(format!("the limit is {}, and few suffice", Budget::MOST));
+        let help = write("2").because(format!(
+            "the limit is {}, and a small number is usually enough",
+            Budget::MOST
+        ));
         check.error(&at.span, "this is too large to search", help);
     }
     times.min(Budget::MOST)
@@ -72,7 +87,7 @@ fn timers(check: &mut Checker<'_>, words: &Vocabulary, spec: &ExploreSpec) -> Ve
     }
     if let (Some(at), true) = (&spec.timers, timers.len() > Budget::MOST_TIMERS) {
         let help =
-            format!("name at most {}; timers that are not named never fire", Budget::MOST_TIMERS);
+            format!("list at most {}; timers that are not listed never fire", Budget::MOST_TIMERS);
         check.error(&at.span, "too many timers", help);
         timers.clear();
     }

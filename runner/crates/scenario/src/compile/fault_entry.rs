@@ -55,7 +55,7 @@ impl Entry<'_, '_> {
             self.error(what, set("crash", "it").or(remove("mid_step")));
         }
         if let Some(after) = section(&self.keys.when).and_then(|when| span(&when.after)) {
-            let what = "a crash during the step that triggers it has no `after`";
+            let what = "a crash during its triggering step cannot have `after`";
             self.check.error(&after, what, remove("after").or(remove("mid_step")));
         }
         Blow::CutStep
@@ -69,7 +69,7 @@ impl Entry<'_, '_> {
     /// Records an error if a further key is missing.
     fn needs<T>(&mut self, key: &str, field: &Maybe<T>, help: impl Into<Remedy>) {
         if field.is_none() {
-            self.error(format!("`{}` lacks `{key}`", self.named.kind.key), help);
+            self.error(format!("`{}` is missing `{key}`", self.named.kind.key), help);
         }
     }
 
@@ -103,7 +103,7 @@ impl Entry<'_, '_> {
     pub(super) fn is_true(&mut self) -> bool {
         let Given::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
         if given(truth) == Some(false) {
-            self.error("this does nothing", write("true").or(cut_entry()));
+            self.error("this has no effect", write("true").or(cut_entry()));
         }
         given(truth) == Some(true)
     }
@@ -137,13 +137,15 @@ impl Entry<'_, '_> {
                 if groups.iter().flatten().any(|known| known == end) {
                     let what =
                         format!("`{}` is on two sides of the partition", topology.name(*end));
-                    let rule = "a node on no side reaches all others";
+                    let rule = "a node that is on no side can reach all other nodes";
                     let name = topology.name(*end);
                     match side.split(",").into_iter().find(|word| word.text == name) {
                         Some(word) => check.error(&word.span, what, cut().because(rule)),
-                        None => {
-                            check.error(&side.span, what, format!("name it on one side: {rule}"))
-                        }
+                        None => check.error(
+                            &side.span,
+                            what,
+                            format!("list it on one side only: {rule}"),
+                        ),
                     }
                 }
             }
@@ -167,7 +169,7 @@ impl Entry<'_, '_> {
         let is_all = |arrow| section(arrow).is_some_and(|Arrow(text)| text == "all");
         let ends = if matches!(&named.value, Given::Link(arrow) if is_all(arrow)) {
             if topology.has("all") {
-                let what = "`all` means every link here, not those of the node of that name";
+                let what = "`all` means every link here, not the links of the node named `all`";
                 self.check.warn(&named.span, what, "write a link as A -> B");
             }
             Some((all_endpoints(topology), all_endpoints(topology)))
@@ -179,8 +181,8 @@ impl Entry<'_, '_> {
         let is_open = |end: &Endpoint| matches!(end, Endpoint::Seat(it) if it.0 >= topology.count);
         let differs = !(network.overrides.is_empty() && network.regions.latency.is_empty());
         if differs && change.latency.is_none() && from.iter().chain(&to).any(is_open) {
-            let what = "this link has `network.latency` while the fault lasts";
-            let help = "the run decides which link it is: set its `latency` here";
+            let what = "this link uses `network.latency` while the fault lasts";
+            let help = "the link is only chosen during the run, so set its `latency` here";
             self.check.warn(&named.span, what, help);
         }
         // Regions and single links keep their own settings, except for what the fault changes. Their faults follow the
@@ -215,7 +217,7 @@ impl Entry<'_, '_> {
     /// One fault for each node: its new config depends on its old one.
     pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
         let seats = self.seats().unwrap_or_default();
-        self.needs("config", &self.keys.config, "write the keys that change: config: { … }");
+        self.needs("config", &self.keys.config, "list the keys that change: config: { … }");
         // The plan replaces the 0 by the upgrade's number.
         seats.into_iter().map(|seat| FaultKind::Upgrade { seat, to: 0 }).collect()
     }
@@ -228,7 +230,7 @@ impl Entry<'_, '_> {
         if by_nanos.unsigned_abs() > LONGEST.as_nanos() {
             let sign = if by_nanos < 0 { "-" } else { "+" };
             let help = limit(format!("{sign}{LONGEST_TEXT}"));
-            self.check.error(&by.span, "this clock jumps too far", help);
+            self.check.error(&by.span, "this clock jump is too large", help);
         }
         Some(FaultKind::Jump { seats: seats?, by_nanos })
     }
@@ -249,7 +251,7 @@ impl Entry<'_, '_> {
     }
 
     pub(super) fn rot(&mut self) -> Option<Ailment> {
-        let help = set("place", "100%").because("that is the newest record, and 0% the oldest");
+        let help = set("place", "100%").because("100% is the newest record, and 0% is the oldest");
         self.needs("place", &self.keys.place, help);
         given(&self.keys.place).map(|place| Ailment::Rots { place })
     }
@@ -262,7 +264,11 @@ impl Entry<'_, '_> {
         let how = how?;
         if let (Some(span), How::Twins | How::Amnesia) = (span(&keys.towards), how) {
             let what = format!("`{}` does not support `towards`", how.name());
-            self.check.error(&span, what, remove("towards").because("it affects all nodes alike"));
+            self.check.error(
+                &span,
+                what,
+                remove("towards").because("it affects all nodes in the same way"),
+            );
         }
         Some(FaultKind::Corrupt { seats: seats?, lie: Lie { how, towards } })
     }

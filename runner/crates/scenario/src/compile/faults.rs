@@ -146,12 +146,12 @@ fn only_kind<'k>(
     if kinds.is_empty() && !check.has_error_in(extent) {
         let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
         let help = set("crash", topology.first()).because(format!("the kinds are {known}"));
-        check.error(&at.span, "this entry names no fault", help);
+        check.error(&at.span, "this entry does not name a kind of fault", help);
     }
     let (first, others) = kinds.split_first()?;
     for Named { kind, span, .. } in others {
-        let what = format!("one fault cannot be {} and {}", first.kind.one(), kind.one());
-        let help = format!("begin another entry: `- {}: …`", kind.key);
+        let what = format!("one fault cannot be both {} and {}", first.kind.one(), kind.one());
+        let help = format!("start a separate entry: `- {}: …`", kind.key);
         check.error(span, what, remove(kind.key).or(help));
     }
     Some(first)
@@ -161,21 +161,25 @@ fn only_kind<'k>(
 fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
-            check.error(&span, format!("{} has no `{key}`", kind.one()), remove(key).because(why));
+            check.error(
+                &span,
+                format!("{} does not accept `{key}`", kind.one()),
+                remove(key).because(why),
+            );
         }
     };
     for key in written.entries().iter().filter_map(|(key, _)| key.text()) {
         let owner = KINDS.iter().find(|owner| owner.further.contains(&key));
         if let Some(owner) = owner.filter(|_| !kind.further.contains(&key)) {
-            reject(key, &format!("only {} has it", owner.one()));
+            reject(key, &format!("it only applies to {}", owner.one()));
         }
     }
     if kind.family.outage().is_none() {
-        reject("regardless", "only faults that stop or start a process have it");
+        reject("regardless", "it only applies to faults that stop or start a process");
     }
     // Tampering needs `when`, which rejects `until` itself.
     if !kind.family.has_an_end() && !kind.tampers() {
-        reject("until", "it happens at an instant");
+        reject("until", "this fault is instantaneous");
     }
 }
 
@@ -192,7 +196,7 @@ fn check_is_timed(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, ke
         let end = given(&keys.at).and_then(|at| at.as_nanos().checked_add(length.as_nanos()));
         let end = end.map_or(length, Duration::from_nanos);
         let help = set("until", end.to_string()).and(remove("lasting"));
-        check.error(&span, "only a fault with `when` has `lasting`", help);
+        check.error(&span, "`lasting` is only allowed together with `when`", help);
     }
 }
 
@@ -203,21 +207,21 @@ fn times(
     end: Time,
 ) -> Option<(Time, Option<Time>)> {
     let Some(at_field) = &keys.at else {
-        let help = set("at", "2s").or("let it wait for something, with `when`");
-        check.error(&fault.span, "this fault lacks `at` or `when`", help);
+        let help = set("at", "2s").or("give it a trigger with `when`");
+        check.error(&fault.span, "this fault needs `at` or `when`", help);
         return None;
     };
     let until = check.instant(&keys.until);
     let at = check.instant(&keys.at)?;
     if at >= end {
-        let what = format!("this begins at {at:?}, and the run ends at {end:?}");
-        let help = check.longer(at + Duration::from_secs(10)).or("let it begin earlier");
+        let what = format!("this starts at {at:?}, but the run ends at {end:?}");
+        let help = check.longer(at + Duration::from_secs(10)).or("make it start earlier");
         check.error(&at_field.span, what, help);
     }
     if let (Some(until), Some(field)) = (until, &keys.until)
         && until <= at
     {
-        let what = format!("this ends at {until:?}, and begins at {at:?}");
+        let what = format!("this ends at {until:?}, but only starts at {at:?}");
         let length = until.since(Time::ZERO).max(Duration::from_secs(1));
         let end = (at + length).since(Time::ZERO).to_string();
         check.error(&field.span, what, write(end).because(COUNTS_FROM_THE_BEGINNING));

@@ -58,11 +58,11 @@ pub(crate) static KINDS: &[Kind] = &[
         .ends("the disk of {targets} works again"),
     Kind::new(Family::DiskFull, Nodes, One(|it| it.disks(|_| Some(Ailment::Full))))
         .begins("the disk of {targets} is full")
-        .ends("the disk of {targets} has room again"),
+        .ends("the disk of {targets} has free space again"),
     Kind::new(Family::DiskSlow, Nodes, One(|it| it.disks(Entry::slowness)))
         .with(&["fsync"])
         .begins("the disk of {targets} is slow: an fsync takes {settings}")
-        .ends("the disk of {targets} is as fast as before"),
+        .ends("the disk of {targets} is back to normal speed"),
     Kind::new(Family::DiskRots, Nodes, One(|it| it.disks(Entry::rot)))
         .with(&["place"])
         .begins("{settings} record on the disk of {targets} is corrupted"),
@@ -92,11 +92,11 @@ fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
         // The named node may be the one that the word stands for.
         _ if named < seats.len() => Err((
             "`isolate` cannot mix names with a role or a word such as `it`",
-            "write an entry for each".into(),
+            "write a separate entry for each".into(),
         )),
         [size] => Ok((0..size).map(Seat).collect()),
         _ => Err((
-            "`isolate` cannot name a node where `node_count` draws the others",
+            "`isolate` cannot name a node when `node_count` makes the set of other nodes random",
             "name a role, or write `isolate: it` with `when`".into(),
         )),
     };
@@ -117,6 +117,7 @@ pub struct Kind {
     pub(crate) key: &'static str,
     /// The family of the faults that it builds.
     pub(crate) family: Family,
+    /// The type of the value under its key.
     pub operand: Operand,
     /// The keys that it has besides those of all kinds.
     pub(super) further: &'static [&'static str],
@@ -130,12 +131,19 @@ pub struct Kind {
 /// The type of the value of a kind's key.
 #[derive(Clone, Copy)]
 pub enum Operand {
+    /// The sides of a partition: `A,B | C`.
     Sides,
+    /// A directed link: `A -> B`.
     Link,
+    /// One or more nodes: `B,C`.
     Nodes,
+    /// The names of buggify sites.
     Sites,
+    /// The word `all`.
     All,
+    /// A boolean.
     Truth,
+    /// A duration: `50ms`.
     Length,
 }
 

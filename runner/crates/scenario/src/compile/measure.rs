@@ -59,10 +59,10 @@ fn quantity(
     name: &At<String>,
 ) -> Option<&'static str> {
     let known: Vec<&'static str> = words.quantities.iter().chain(&words.points).copied().collect();
-    let found = find(check, words, name, "point or quantity", &known)?;
+    let found = find(check, words, name, "coverage point or quantity", &known)?;
     let asked = document.clients.is_some() || document.script.is_some();
     if !asked && COMMON.iter().any(|[common, _]| *common == found) {
-        check.error(&name.span, "this quantity needs requests", some_requests());
+        check.error(&name.span, "this quantity needs client requests", some_requests());
     }
     Some(found)
 }
@@ -79,9 +79,9 @@ fn find(
         return Some(found);
     }
     if words.always.contains(&text) || words.eventually.contains(&text) {
-        let help = cut().because("under `expect` the report counts the runs that keep it");
+        let help = cut().because("list it under `expect` to see in how many runs it holds");
         return check.reject(&name.span, format!("`{text}` is a property, not a {sort}"), help);
     }
-    let help = meant(text, known.iter().copied(), "There are");
+    let help = meant(text, known.iter().copied(), "The choices are");
     check.reject(&name.span, format!("there is no {sort} `{text}`"), help)
 }

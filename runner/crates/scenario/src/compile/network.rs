@@ -39,8 +39,8 @@ pub(super) fn network(
             check.error(&at.span, "this link has no settings", link_setting());
         }
         if from.len() * to.len() > MOST_LINKS {
-            let help = "name fewer: the limit is 1_000_000";
-            check.error(&arrow.span, "these are too many links", help);
+            let help = "list fewer links: the limit is 1_000_000";
+            check.error(&arrow.span, "too many links", help);
             continue;
         }
         for from in from {
@@ -49,7 +49,11 @@ pub(super) fn network(
                 if network.overrides.insert((from, to), settings).is_some() {
                     let what =
                         format!("{} -> {} is set twice", topology.name(from), topology.name(to));
-                    check.error(&arrow.span, what, cut().because("each link is set once"));
+                    check.error(
+                        &arrow.span,
+                        what,
+                        cut().because("each link can be configured only once"),
+                    );
                 }
             }
         }
@@ -67,7 +71,8 @@ fn scheduler(
     let at = spec.scheduler.as_ref()?;
     let [(name, late)] = &at.value.as_ref()?.0[..] else {
         let help = match words.schedulers.first() {
-            Some(name) => write(format!("{{ {name}: 10ms }}")).because("its name, and its delay"),
+            Some(name) => write(format!("{{ {name}: 10ms }}"))
+                .because("give the scheduler's name and its delay"),
             None => remove("scheduler").because(format!("{} has none", words.protocol)),
         };
         return check.reject(&at.span, "`scheduler` needs exactly one entry", help);
@@ -138,7 +143,10 @@ fn regions(check: &mut Checker<'_>, topology: &Topology, spec: &NetworkSpec) -> 
             let what = format!("`{text}` is not a pair of regions");
             let [here, there] = [0, 1].map(|place| names.get(place).copied().unwrap_or("eu"));
             let help = write(format!("{here} -> {there}"));
-            let help = help.because("it counts both ways unless the way back has an entry too");
+            let help = help.because(
+                "the latency applies in both directions unless the reverse direction has its own \
+                 entry",
+            );
             check.error(&arrow.span, what, help);
             continue;
         };
@@ -197,5 +205,5 @@ const MOST_LINKS: usize = 1_000_000;
 
 /// A setting for a link that has none.
 pub(super) fn link_setting() -> Remedy {
-    set("loss", "10%").because("a link has a latency, loss, duplicate and reorder")
+    set("loss", "10%").because("a link accepts latency, loss, duplicate and reorder")
 }

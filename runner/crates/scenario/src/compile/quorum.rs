@@ -42,7 +42,10 @@ pub(super) fn quorum(
     let help = || {
         let roles = (words.roles.len() > 1).then(|| roles().told(names)).flatten();
         let roles = roles.map_or_else(String::new, |roles| format!(" ({roles})"));
-        format!("{who} needs {needed} of {nodes} nodes to answer{roles}: let more be up by then")
+        format!(
+            "{who} needs {needed} of {nodes} nodes to answer{roles}: make sure that enough nodes \
+             are up by then"
+        )
     };
     let shown = |group: &[NodeId]| match group {
         [] => String::from("no node is up"),
@@ -58,7 +61,7 @@ pub(super) fn quorum(
     if let Some(span) = reply(document).filter(|_| !is_lesson)
         && let Some(group) = plan.shortfall(calm, world.end, None)
     {
-        let what = format!("no request can be answered: from {calm:?} on {}", shown(&group));
+        let what = format!("no request can be answered: from {calm:?} onwards, {}", shown(&group));
         check.error(&span, what, help());
     }
     for line in section(&document.script).map_or(&[][..], |lines| lines) {
@@ -67,7 +70,8 @@ pub(super) fn quorum(
         let through = line.value.as_ref().and_then(|line| line.through.as_ref()?.value.as_ref());
         let through = through.and_then(|name| names.find(name));
         if let Some(group) = plan.shortfall(at, until, through) {
-            let what = format!("this cannot happen: from {at:?} to {until:?} {}", shown(&group));
+            let what =
+                format!("this result is impossible: from {at:?} to {until:?}, {}", shown(&group));
             check.error(&span, what, help());
         }
     }

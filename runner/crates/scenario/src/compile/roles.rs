@@ -129,7 +129,7 @@ pub(super) fn check(
             let what = format!("no node of {protocol} starts as `{role}`");
             check.error(span, what, meant(role, distinct.iter().copied(), "Nodes start as"));
         } else if *given != Some(role) {
-            let what = format!("too many nodes are to start as `{role}`");
+            let what = format!("too many nodes are set to start as `{role}`");
             let starts = roles.told(names).unwrap_or_default();
             check.error(span, what, remove("role").because(format!("{protocol} has {starts}")));
         }

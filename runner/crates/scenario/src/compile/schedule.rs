@@ -40,7 +40,7 @@ pub(super) fn schedule(
         };
         let Some(chosen) = chosen else { continue };
         if decisions.iter().any(|other| is_about_the_same(&other.chosen, &chosen)) {
-            check.error(at, "this is decided twice", cut_entry());
+            check.error(at, "this decision appears twice in the schedule", cut_entry());
         }
         let line = check.text[..at.start.min(check.text.len())].matches('\n').count() + 1;
         decisions.push(Decision { line, anchor: written(key, text, spec), chosen });
@@ -76,12 +76,12 @@ fn key<'s>(
     given.sort_by_key(|(_, value)| value.span.start);
     let mut given = given.into_iter();
     let Some(first) = given.next() else {
-        let help = cut_entry().or("name its message, choice, sync, left or crash");
-        return check.reject(&at.span, "this entry decides nothing", help);
+        let help = cut_entry().or("add one of the keys message, choice, sync, left or crash");
+        return check.reject(&at.span, "this entry does not name a decision", help);
     };
     for (key, At { span, .. }) in given {
-        let what = format!("one decision cannot be about a {} and a {key}", first.0);
-        check.error(span, what, remove(key).or(format!("begin another entry: `- {key}: …`")));
+        let what = format!("one entry cannot have both `{}` and `{key}`", first.0);
+        check.error(span, what, remove(key).or(format!("start a separate entry: `- {key}: …`")));
     }
     Some(first)
 }
@@ -98,13 +98,17 @@ fn check_extras(check: &mut Checker<'_>, key: &str, spec: &DecisionSpec) {
     ];
     for (extra, span, owner) in extras {
         if let Some(span) = span.filter(|_| owner != key) {
-            let what = format!("a {key} has no `{extra}` here");
-            check.error(&span, what, remove(extra).because(format!("only a {owner} has it")));
+            let what = format!("a `{key}` entry does not accept `{extra}`");
+            check.error(
+                &span,
+                what,
+                remove(extra).because(format!("it only applies to `{owner}` entries")),
+            );
         }
     }
     if let Some(span) = span(&spec.is).filter(|_| !["choice", "sync"].contains(&key)) {
-        let help = remove("is").because("only a choice or a sync has it");
-        check.error(&span, format!("a {key} has no `is` here"), help);
+        let help = remove("is").because("it only applies to `choice` and `sync` entries");
+        check.error(&span, format!("a `{key}` entry does not accept `is`"), help);
     }
 }
 
@@ -131,21 +135,33 @@ fn message(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
         (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => Parcel::Reply,
         (Endpoint::Client(_), Endpoint::Client(_)) => {
             let help = a_message(topology, words);
-            return check.reject(&word.span, "clients send nothing to each other", help);
+            return check.reject(&word.span, "clients cannot send messages to each other", help);
         }
         (Endpoint::Client(_), Endpoint::Seat(_)) => {
-            let what = format!("a client sends no `{}`", kind.text);
-            return check.reject(&kind.span, what, write("request").because("it sends requests"));
+            let what = format!("a client cannot send `{}`", kind.text);
+            return check.reject(
+                &kind.span,
+                what,
+                write("request").because("clients only send requests"),
+            );
         }
         (Endpoint::Seat(_), Endpoint::Client(_)) => {
-            let what = format!("a client receives no `{}`", kind.text);
-            return check.reject(&kind.span, what, write("reply").because("it receives replies"));
+            let what = format!("a client cannot receive `{}`", kind.text);
+            return check.reject(
+                &kind.span,
+                what,
+                write("reply").because("clients only receive replies"),
+            );
         }
     };
     if let Some(copy) = span(&spec.copy).filter(|_| !matches!(what, Parcel::Message(_))) {
         let what = "requests and replies cannot be duplicated";
         let help = set("delay", "5ms").or(set("drop", "true")).and(remove("copy"));
-        check.error(&copy, what, help.because("clients use connections"));
+        check.error(
+            &copy,
+            what,
+            help.because("clients use connections, which never duplicate messages"),
+        );
     }
     Some(Chosen::Message { sent: Sent { from, to, what }, nth, fate: fate? })
 }
@@ -154,10 +170,10 @@ fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Opti
     let (after, copy) = (check.length(&spec.delay), check.length(&spec.copy));
     match &spec.drop {
         Some(drop) if drop.value == Some(false) => {
-            check.reject(&drop.span, "this decides nothing", write("true").or(cut_entry()))
+            check.reject(&drop.span, "this has no effect", write("true").or(cut_entry()))
         }
         Some(drop) if spec.delay.is_some() || spec.copy.is_some() => {
-            let what = "a dropped message has no `delay` or `copy`";
+            let what = "a dropped message cannot have `delay` or `copy`";
             let others = ["delay", "copy"].into_iter();
             let given =
                 others.zip([spec.delay.is_some(), spec.copy.is_some()]).filter(|(_, given)| *given);
@@ -178,15 +194,15 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Some(is) = &spec.is else {
         let is_timer = word.text.contains(' ');
         let help = set("is", if is_timer { "180ms" } else { "0" });
-        return check.reject(at, "`choice` lacks `is`", help);
+        return check.reject(at, "`choice` is missing `is`", help);
     };
     let Some((node, timer)) = word.split_once(" ") else {
         let (node, nth) = numbered(check, &word)?;
         let seat = seat(check, topology, &node)?;
         let Is::Pick(is) = is_a(check, is, "0")? else {
-            let help =
-                write("1").because("options count from 0; of a chance, 1 means that it happens");
-            return check.reject(&is.span, "this choice is a number, not a length", help);
+            let help = write("1")
+                .because("options are numbered from 0; for a yes-or-no choice, 1 means yes");
+            return check.reject(&is.span, "this choice must be a number, not a duration", help);
         };
         return Some(Chosen::Choice { seat, nth, is });
     };
@@ -195,25 +211,29 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     check_timer(check, words, &timer)?;
     match is_a(check, is, "180ms")? {
         Is::Length(is) => Some(Chosen::Timer { seat: seat?, timer: timer.text.into(), nth, is }),
-        Is::Pick(_) => {
-            check.reject(&is.span, "the length of a timer needs a unit", in_milliseconds(check, is))
-        }
+        Is::Pick(_) => check.reject(
+            &is.span,
+            "the duration of a timer needs a unit",
+            in_milliseconds(check, is),
+        ),
     }
 }
 
 fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Entry { topology, spec, at, word, .. } = entry;
     let Some(is) = &spec.is else {
-        let help = set("is", "20ms").because("so long it takes");
-        return check.reject(at, "`sync` lacks `is`", help);
+        let help = set("is", "20ms").because("this is how long the sync takes");
+        return check.reject(at, "`sync` is missing `is`", help);
     };
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
     match is_a(check, is, "20ms")? {
         Is::Length(is) => Some(Chosen::Sync { seat, nth, is }),
-        Is::Pick(_) => {
-            check.reject(&is.span, "the length of a sync needs a unit", in_milliseconds(check, is))
-        }
+        Is::Pick(_) => check.reject(
+            &is.span,
+            "the duration of a sync needs a unit",
+            in_milliseconds(check, is),
+        ),
     }
 }
 
@@ -222,9 +242,11 @@ fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Entry { topology, spec, at, word, .. } = entry;
     let Some(kept) = &spec.kept else {
         let help = set("kept", "0");
-        let help = help
-            .because("so many survive, from the oldest; with `torn: true` half the next one does");
-        return check.reject(at, "`left` lacks `kept`", help);
+        let help = help.because(
+            "this many records survive, oldest first; with `torn: true`, half of the next \
+                 record survives too",
+        );
+        return check.reject(at, "`left` is missing `kept`", help);
     };
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
@@ -239,12 +261,13 @@ fn crash(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Some(when) = &spec.when else {
         let step = words.messages.first().copied().unwrap_or("start");
         let help = set("when", format!("{{ step: {step}#1, after_effect: 1 }}"));
-        return check.reject(at, "`crash` lacks `when`", help);
+        return check.reject(at, "`crash` is missing `when`", help);
     };
     let (step, nth) = step(check, words, when)?;
     let Some(after) = &when.value.as_ref()?.after_effect else {
-        let help = set("after_effect", "1").because("0 crashes before the first effect");
-        return check.reject(&when.span, "`when` lacks `after_effect`", help);
+        let help = set("after_effect", "1")
+            .because("with 0, the node crashes before the step's first effect");
+        return check.reject(&when.span, "`when` is missing `after_effect`", help);
     };
     let after = usize::try_from(after.value?).ok()?;
     Some(Chosen::Crash { seat: seat?, step, nth, crash: MidStepCrash { after, lasting } })
@@ -254,7 +277,11 @@ fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Optio
     let spec = at.value.as_ref()?;
     let Some(step) = &spec.step else {
         let step = words.messages.first().copied().unwrap_or("start");
-        return check.reject(&at.span, "`when` lacks `step`", set("step", format!("{step}#1")));
+        return check.reject(
+            &at.span,
+            "`when` is missing `step`",
+            set("step", format!("{step}#1")),
+        );
     };
     let word = check.word(&step.span, step.value.as_deref()?);
     let (name, nth) = numbered(check, &word)?;
@@ -282,8 +309,8 @@ pub(super) fn step_name(
             let others_too = ["start", "request", "disk"];
             let all = words.messages.iter().chain(words.timers).chain(others).copied();
             let all = all.chain(others_too);
-            let help = meant(unknown, all, "Steps are named");
-            check.reject(&name.span, format!("no step is called `{unknown}`"), help)
+            let help = meant(unknown, all, "The steps are");
+            check.reject(&name.span, format!("there is no step `{unknown}`"), help)
         }
     }
 }
@@ -296,16 +323,17 @@ fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u
         let comment = behind.trim_start_matches(' ').strip_prefix('#').unwrap_or_default();
         let number: String = comment.chars().take_while(char::is_ascii_digit).collect();
         let help = if number.is_empty() {
-            write(format!("{}#1", word.text)).because("numbers count from 1")
+            write(format!("{}#1", word.text)).because("numbering starts at 1")
         } else {
             let end = word.span.end + behind.len() - comment.len() + number.len();
             let whole = format!("{}#{number}", word.text);
-            replace(word.span.start..end, &whole).because("a # behind a blank begins a comment")
+            replace(word.span.start..end, &whole)
+                .because("in YAML, a # after a space starts a comment")
         };
-        return check.reject(&word.span, format!("`{}` lacks a number", word.text), help);
+        return check.reject(&word.span, format!("`{}` is missing its number", word.text), help);
     };
     match number.text.replace('_', "").parse::<u64>() {
-        Ok(0) => check.reject(&number.span, "numbers begin at 1", write("1")),
+        Ok(0) => check.reject(&number.span, "numbering starts at 1", write("1")),
         Ok(nth) => Some((name, nth)),
         Err(_) => {
             let what = format!("`{}` is not a number", number.text);

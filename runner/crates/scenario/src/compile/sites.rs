@@ -29,8 +29,8 @@ pub(super) fn named(
     if let Some(At { span, value: Some(names) }) = field
         && names.0.is_empty()
     {
-        let help = sites.first().map_or_else(|| "leave it out".into(), |site| write(*site));
-        check.error(span, "no site is named here", help);
+        let help = sites.first().map_or_else(|| "remove it".into(), |site| write(*site));
+        check.error(span, "no buggify site is named here", help);
     }
     check.names(field, |check, name| {
         let text = name.value.as_deref()?;
@@ -40,7 +40,7 @@ pub(super) fn named(
                 [] => without.clone().because("this protocol has none"),
                 _ => meant(text, sites.iter().copied(), "The sites are"),
             };
-            check.error(&name.span, format!("there is no site `{text}` to buggify"), help);
+            check.error(&name.span, format!("there is no buggify site `{text}`"), help);
         }
         found
     })

@@ -63,8 +63,8 @@ pub(super) fn swarm(
     };
     if draws_nothing(spec, tree) {
         let help = set("network", "{ loss: 0%..20% }");
-        let help = help.or("name ranges of node_count, disk, clock, clients or faults");
-        check.error(&at.span, "this swarm has nothing to draw", help);
+        let help = help.or("add ranges under node_count, disk, clock, clients or faults");
+        check.error(&at.span, "this swarm has nothing to randomise", help);
     }
     Some(swarm)
 }
@@ -73,8 +73,8 @@ fn keep_each(check: &mut Checker<'_>, at: &At<SwarmSpec>, spec: &SwarmSpec) -> C
     match &spec.keep_each {
         None => {
             let help = set("keep_each", "50%")
-                .because("each setting or fault is active in this share of the seeds");
-            check.error(&at.span, "this swarm lacks `keep_each`", help);
+                .because("each setting or fault is enabled in this share of the seeds");
+            check.error(&at.span, "this swarm is missing `keep_each`", help);
         }
         Some(keep) if keep.value.is_some_and(Chance::is_never) => {
             check.error(&keep.span, "`keep_each` must be more than 0%", write("50%"));
@@ -104,9 +104,9 @@ fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Opt
     let spec = at.value.as_ref()?;
     let rhythm = rhythm(check, "partition", at, (&spec.every, &spec.lasting), chaos);
     if spec.shape.is_none() {
-        check.error(&at.span, "`partition` lacks `shape`", set("shape", listed(&Shape::ALL)));
+        check.error(&at.span, "`partition` is missing `shape`", set("shape", listed(&Shape::ALL)));
     }
-    let unknown = |text: &str| format!("there is no shape `{text}`");
+    let unknown = |text: &str| format!("there is no partition shape `{text}`");
     let shapes = choices(check, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
     let (every, lasting) = rhythm?;
     Some(Partitions { every, lasting, shapes })
@@ -153,7 +153,7 @@ fn crashes(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option
     let at = faults.crash.as_ref()?;
     let spec = at.value.as_ref()?;
     let outages = outages(check, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
-    let unknown = |text: &str| format!("crashes have no aim `{text}`");
+    let unknown = |text: &str| format!("there is no crash target `{text}`");
     let aims = choices(check, ("aim", &spec.aim), &Aim::ALL, "The choices are", unknown);
     let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
     let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
@@ -179,7 +179,7 @@ fn disks(
         let rhythm = (&spec.every, &spec.lasting);
         disks.slow = outages(check, "disk_slow", at, rhythm, &spec.at_most, chaos);
         if spec.fsync.is_none() {
-            check.error(&at.span, "`disk_slow` lacks `fsync`", set("fsync", "20ms..200ms"));
+            check.error(&at.span, "`disk_slow` is missing `fsync`", set("fsync", "20ms..200ms"));
         }
         disks.slow_fsync = span(&spec.fsync).unwrap_or(disks.slow_fsync);
     }
@@ -214,16 +214,18 @@ fn priorities(
     let at = spec.priorities.as_ref()?;
     let SwarmPriorities { latency, changes } = priorities;
     if latency.is_none() {
-        let help = set("latency", "1ms..400ms").because("of the highest and the lowest priority");
-        check.error(&at.span, "`priorities` lacks `latency`", help);
+        let help = set("latency", "1ms..400ms")
+            .because("these are the latencies of the highest and the lowest priority");
+        check.error(&at.span, "`priorities` is missing `latency`", help);
     }
     let Some(changes) = changes else {
-        let help = set("changes", "2").because("so often a priority changes");
-        check.error(&at.span, "`priorities` lacks `changes`", help);
+        let help = set("changes", "2").because("this is how many times a priority changes");
+        check.error(&at.span, "`priorities` is missing `changes`", help);
         return None;
     };
     if changes.value.is_some_and(|changes| changes > MOST_CHANGES) {
-        let help = write("10").because(format!("the limit is {MOST_CHANGES}, and a few suffice"));
+        let help = write("10")
+            .because(format!("the limit is {MOST_CHANGES}, and a small number is usually enough"));
         check.error(&changes.span, "too many changes", help);
         return None;
     }
@@ -257,7 +259,7 @@ fn keys(check: &mut Checker<'_>, spec: &SwarmClients) -> Vec<u32> {
 
 /// Whether a seed's clients use only some of their operations.
 fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
-    let unknown = |text: &str| format!("a swarm has no mix `{text}`");
+    let unknown = |text: &str| format!("`{text}` is not a valid mix for a swarm");
     let mix = spec.mix.as_ref();
     mix.and_then(|mix| named(check, mix, &[("some", true)], "The only choice is", unknown))
         .unwrap_or(false)
@@ -291,10 +293,14 @@ fn outages<T>(
 fn at_most<T>(check: &mut Checker<'_>, at: &At<T>, field: &Maybe<String>) -> Option<AtMost> {
     let Some(given) = field else {
         let help = set("at_most", "minority").or(set("at_most", "any"));
-        check.error(&at.span, "this fault lacks `at_most`, the number of nodes at a time", help);
+        check.error(
+            &at.span,
+            "this fault is missing `at_most`, the maximum number of nodes affected at once",
+            help,
+        );
         return None;
     };
-    let unknown = |text: &str| format!("`{text}` is not a choice here");
+    let unknown = |text: &str| format!("`{text}` is not a valid value here");
     named(check, given, &AtMost::ALL, "The choices are", unknown)
 }
 
@@ -310,7 +316,7 @@ fn rhythm<T>(
 ) -> Option<(Span<Duration>, Span<Duration>)> {
     let every = how_often(check, what, at, every, chaos);
     if lasting.is_none() {
-        check.error(&at.span, format!("`{what}` lacks `lasting`"), set("lasting", "50ms..5s"));
+        check.error(&at.span, format!("`{what}` is missing `lasting`"), set("lasting", "50ms..5s"));
     }
     Some((every?, span(lasting)?))
 }
@@ -324,7 +330,7 @@ fn how_often<T>(
     chaos: Time,
 ) -> Option<Span<Duration>> {
     let Some(field) = every else {
-        check.error(&at.span, format!("`{what}` lacks `every`"), set("every", "1s..10s"));
+        check.error(&at.span, format!("`{what}` is missing `every`"), set("every", "1s..10s"));
         return None;
     };
     let range = field.value?;
@@ -334,7 +340,7 @@ fn how_often<T>(
         check.error(
             &field.span,
             what,
-            write("1s..10s").because("the limit is 100_000 faults of a kind"),
+            write("1s..10s").because("the limit is 100_000 faults of each kind"),
         );
         return None;
     }

@@ -79,7 +79,7 @@ pub(super) fn timeline(
     };
     for &late in topology.late.iter().filter(|late| !started(**late)) {
         let name = topology.names.node(late);
-        let what = format!("`{name}` has `start: later`, and is never started");
+        let what = format!("`{name}` has `start: later`, but is never started");
         let start = format!("{{ start: {name}, at: 1s }}");
         let help =
             set_at(["faults", APPENDED], &*start).in_words(format!("add the fault `{start}`"));
@@ -90,45 +90,48 @@ pub(super) fn timeline(
 /// The state of a node after a fault has begun, or why it cannot begin.
 fn begin(state: State, fault: &Fault, unplanned: bool) -> Result<State, (String, Remedy)> {
     let wrong = |what: &str, or: &str| Err((what.to_owned(), cut_entry().because(or)));
-    let overlap = || set("regardless", "true").because("outages of a node overlap only with it");
+    let overlap =
+        || set("regardless", "true").because("this allows outages of the same node to overlap");
     match (state, fault.kind.family()) {
         (State::Gone(when), _) => Err((
-            format!("is gone: it left at {when:?}"),
-            cut_entry().because("a node that left does not come back"),
+            format!("is no longer in the cluster: it left at {when:?}"),
+            cut_entry().because("a node that has left cannot come back"),
         )),
         (State::NotStarted, Family::Start) => Ok(State::Up),
-        (State::NotStarted, _) => wrong("has not started yet", "or let its `start` come first"),
+        (State::NotStarted, _) => {
+            wrong("has not started yet", "alternatively, move its `start` earlier")
+        }
         (_, Family::Start) => {
-            wrong("is up already", "only a node of `nodes` with `start: later` can be started")
+            wrong("is already up", "only a node with `start: later` in `nodes` can be started")
         }
         // A node that is down has its new config when it restarts.
         (State::Down(_), Family::Upgrade) if fault.until.is_none() => Ok(state),
         (_, Family::Upgrade) if fault.until.is_none() => Ok(State::Up),
         (State::Down(until), Family::Crash | Family::Upgrade | Family::Pause) => {
-            Err((format!("is down already{}", until_when(until)), overlap()))
+            Err((format!("is already down{}", until_when(until)), overlap()))
         }
         (State::Paused(until), Family::Pause) => {
-            Err((format!("is paused already{}", until_when(until)), overlap()))
+            Err((format!("is already paused{}", until_when(until)), overlap()))
         }
         (_, Family::Crash | Family::Upgrade) => Ok(State::Down(fault.until)),
         (_, Family::Pause) => Ok(State::Paused(fault.until)),
         (State::Down(Some(until)), Family::Restart) => Err((
-            format!("restarts twice: it is down until {until:?}"),
+            format!("would restart twice: it is already due to restart at {until:?}"),
             cut_entry().or("remove that `until`"),
         )),
         (State::Down(None), Family::Restart) => Ok(State::Up),
         (_, Family::Restart) if !unplanned => wrong(
-            "is not down, and cannot restart",
-            "or let its `crash` come first, without `until`",
+            "is not down, so it cannot restart",
+            "alternatively, add an earlier `crash` without `until`",
         ),
         (State::Paused(Some(until)), Family::Resume) => Err((
-            format!("resumes twice: its pause lasts until {until:?}"),
+            format!("would resume twice: it is already due to resume at {until:?}"),
             cut_entry().or("remove that `until`"),
         )),
         (State::Paused(None), Family::Resume) => Ok(State::Up),
         (_, Family::Resume) if !unplanned => wrong(
-            "is not paused, and cannot resume",
-            "or let its `pause` come first, without `until`",
+            "is not paused, so it cannot resume",
+            "alternatively, add an earlier `pause` without `until`",
         ),
         (_, Family::Leave) => Ok(State::Gone(fault.at)),
         (state, _) => Ok(state),

@@ -91,7 +91,7 @@ impl Topology {
                 check.error(&nodes.span, "there are no nodes", write("3"));
             }
             Some(Nodes::Count(count)) if *count > MOST_NODES => {
-                check.error(&nodes.span, format!("{count} nodes are too many"), most_nodes());
+                check.error(&nodes.span, format!("too many nodes: {count}"), most_nodes());
             }
             Some(Nodes::Count(count)) => {
                 self.count = *count;
@@ -139,8 +139,8 @@ impl Topology {
         }
         check_name(check, name, span);
         if before.contains(name) {
-            let help = write(unused(before)).because("each node has its own");
-            return check.reject(span, format!("a second node is called `{name}`"), help);
+            let help = write(unused(before)).because("node names must be unique");
+            return check.reject(span, format!("there is already a node named `{name}`"), help);
         }
         Some(name)
     }
@@ -150,8 +150,8 @@ impl Topology {
             if text == "later" {
                 self.late.push(node);
             } else {
-                let what = format!("a node cannot start `{text}`");
-                let help = write("later").because("a `start` fault starts it");
+                let what = format!("`{text}` is not a valid value for `start`");
+                let help = write("later").because("the node then waits for a `start` fault");
                 check.error(span, what, help);
             }
         }
@@ -175,8 +175,9 @@ impl Topology {
             let Some(text) = name.value.as_deref() else { continue };
             check_name(check, text, &name.span);
             if self.names.find(text).is_some() {
-                let what = format!("`{text}` is a node");
-                let help = write(format!("group_{text}")).because("a group has its own name");
+                let what = format!("`{text}` is already the name of a node");
+                let help =
+                    write(format!("group_{text}")).because("a group needs a name of its own");
                 check.error(&name.span, what, help);
             }
             let nodes = members.value.as_ref().map(|list| self.nodes(check, list));
@@ -241,7 +242,7 @@ impl Topology {
                         }
                         Endpoint::Seat(seat) if nodes.contains(&NodeId(seat.0)) => {
                             let name = self.name(end);
-                            let what = format!("`{name}` is named twice");
+                            let what = format!("`{name}` is listed twice");
                             check.error(&word.span, what, cut());
                         }
                         Endpoint::Seat(seat) => nodes.push(NodeId(seat.0)),
@@ -289,7 +290,7 @@ impl Topology {
         for word in list.split(",") {
             for end in self.ends(check, &word).unwrap_or_default() {
                 if all.contains(&end) {
-                    let what = format!("`{}` is named twice", self.name(end));
+                    let what = format!("`{}` is listed twice", self.name(end));
                     check.error(&word.span, what, cut());
                 } else {
                     all.push(end);
@@ -317,14 +318,18 @@ impl Topology {
             return check.reject(&word.span, what, help);
         };
         if from.text.ends_with('<') {
-            let what = "a link has one direction";
+            let what = "a link has only one direction";
             let help = write(word.text.replace("<->", "->"));
-            return check.reject(&word.span, what, help.because("the other one is another entry"));
+            return check.reject(
+                &word.span,
+                what,
+                help.because("use a separate entry for the reverse direction"),
+            );
         }
         let (from, to) = (self.endpoints(check, from), self.endpoints(check, to));
         if let Some(both) = from.iter().find(|end| to.contains(end)) {
             let what = format!("`{}` is on both sides", self.name(*both));
-            return check.reject(&word.span, what, "the ends of a link differ: name another node");
+            return check.reject(&word.span, what, "a link must connect two different nodes");
         }
         (!from.is_empty() && !to.is_empty()).then_some((from, to))
     }
@@ -340,8 +345,9 @@ impl Topology {
             && self.roles.contains(&word.text)
             && !self.has(word.text)
         {
-            let what = format!("a fault names one role, and this one names `{first}` already");
-            let help = write("rest").or(format!("begin another fault for the {}", word.text));
+            let what =
+                format!("a fault can name only one role, and this one already names `{first}`");
+            let help = write("rest").or(format!("add a separate fault for the {}", word.text));
             return check.reject(&word.span, what, help);
         }
         if let Some(group) = self.groups.get(word.text) {
@@ -378,7 +384,8 @@ impl Topology {
         if !exists {
             let name = self.names.node(node);
             let what = format!("`{name}` does not exist in every seed");
-            let fewest = format!("`node_count` draws clusters of as few as {} nodes", self.fewest);
+            let fewest =
+                format!("`node_count` can produce clusters with as few as {} nodes", self.fewest);
             let help = write(self.first()).because(fewest);
             check.error(&word.span, what, help);
         }
@@ -422,15 +429,16 @@ impl Topology {
         let words = ["it", "another", "rest", "receiver"];
         if self.roles.contains(&word) && self.placeholders.is_some() {
             let help = format!(
-                "`{word}` is a role, and a fault with `when` names nodes by what they do: `it` triggers it, \
-                 `receiver` receives the message, `another` and `rest` are others"
+                "`{word}` is a role, but a fault with `when` refers to nodes by their part in \
+                 the trigger: `it` triggers the fault, `receiver` receives the message, and \
+                 `another` and `rest` are other nodes"
             );
             return choose(words, help);
         }
         if self.roles.contains(&word) {
             let help = format!(
-                "`{word}` is a role: name a node here. Partitions, links, crashes, pauses, clock and disk faults accept \
-                 roles"
+                "`{word}` is a role, but a node name is needed here. Roles are accepted by \
+                 partitions, links, crashes, pauses, and clock and disk faults"
             );
             return choose(self.named(), help);
         }
@@ -438,11 +446,16 @@ impl Topology {
             return match self.placeholders {
                 None => {
                     let help = format!(
-                        "name a node, or write `when` instead of `at`: there `{word}` is one"
+                        "name a node, or use `when` instead of `at`: `{word}` only has a meaning \
+                         with `when`"
                     );
                     choose(self.named(), help)
                 }
-                Some(_) => choose(words, "only a message has one: `when: { message: … }`".into()),
+                Some(_) => choose(
+                    words,
+                    "there is only a receiver if the trigger is a message: `when: { message: … }`"
+                        .into(),
+                ),
             };
         }
         let groups = self.groups.keys().map(String::as_str);
@@ -462,7 +475,7 @@ fn drawn_counts(check: &mut Checker<'_>, document: &Document) -> Vec<u32> {
         match count.value {
             Some(0) => check.error(&count.span, "a cluster needs at least one node", write("3")),
             Some(many) if many > MOST_NODES => {
-                check.error(&count.span, format!("{many} nodes are too many"), most_nodes());
+                check.error(&count.span, format!("too many nodes: {many}"), most_nodes());
             }
             Some(number) => drawn.push(number),
             None => {}
@@ -496,14 +509,14 @@ fn check_name(check: &mut Checker<'_>, name: &str, span: &Range<usize>) {
         let near = parts.join("_");
         let near = near.trim_start_matches('-');
         let near = if near.is_empty() { "A" } else { near };
-        let help = write(near).because("a name is one word of letters, digits, _ and -");
-        check.error(span, format!("`{name}` cannot be a name"), help);
+        let help = write(near).because("a name may contain only letters, digits, _ and -");
+        check.error(span, format!("`{name}` is not a valid name"), help);
     } else if client_number(name).is_some() {
         let help = write(format!("node{}", &name[1..]));
         check.error(span, format!("`{name}` is the name of a client"), help);
     } else if name.chars().count() > LONGEST_NAME {
         let help = write(name.chars().take(LONGEST_NAME).collect::<String>());
-        let help = help.because("traces are printed in columns");
+        let help = help.because("names must fit the columns of a trace");
         check.error(span, "this name is too long", help);
     }
 }

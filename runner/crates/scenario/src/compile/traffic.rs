@@ -20,12 +20,18 @@ pub(super) fn traffic(check: &mut Checker<'_>, document: &Document, world: &Worl
     if let (Some(at), Some(_)) = (span(&spec.bursts), traffic.bursts)
         && !may_lose(document, world)
     {
-        let help = set("loss", "5%").because("that many messages are lost");
+        let help =
+            set("loss", "5%").because("`bursts` only controls how lost messages are grouped");
         check.error(&at, "`bursts` has no effect, because no message is lost", help);
     }
     if let (Some(at), Some(_)) = (span(&spec.processing), &world.network.scheduler) {
         let help = remove("processing").or(remove("scheduler"));
-        check.error(&at, "`scheduler` decides already when a node gets a message", help);
+        check.error(
+            &at,
+            "`processing` cannot be combined with `scheduler`, which already decides when a node \
+             receives a message",
+            help,
+        );
     }
     traffic
 }

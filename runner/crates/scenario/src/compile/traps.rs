@@ -29,14 +29,15 @@ pub(super) fn trap(
 ) -> Option<Trap> {
     if let Some(span) = span(&keys.regardless) {
         let help = remove("regardless").because("a fault with `when` may always overlap others");
-        check.warn(&span, "`regardless` has no effect beside `when`", help);
+        check.warn(&span, "`regardless` has no effect together with `when`", help);
     }
     let (kind, at) = (named.kind, keys.when.as_ref()?);
     let when = at.value.as_ref()?;
     for (key, span) in [("at", span(&keys.at)), ("until", span(&keys.until))] {
         if let Some(span) = span {
-            let what = format!("a fault with `when` has no `{key}`");
-            let help = "its trigger begins it, and `lasting: 50ms..400ms` ends it";
+            let what = format!("a fault with `when` does not accept `{key}`");
+            let help =
+                "it starts when it is triggered, and `lasting: 50ms..400ms` sets its duration";
             check.error(&span, what, remove(key).because(help));
         }
     }
@@ -45,8 +46,8 @@ pub(super) fn trap(
         check.error(&named.span, what, at_a_time("2s"));
     }
     if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
-        let what = format!("{} has no `lasting`", kind.one());
-        check.error(&span, what, remove("lasting").because("it happens at an instant"));
+        let what = format!("{} does not accept `lasting`", kind.one());
+        check.error(&span, what, remove("lasting").because("this fault is instantaneous"));
     }
     let trigger = trigger(check, words, at, when);
     if kind.tampers() {
@@ -77,14 +78,19 @@ pub(super) fn drawn(
     let at = faults.traps.as_ref()?;
     let SwarmTraps { at: moments, count, after, lasting } = at.value.as_ref()?;
     let missing = [
-        (moments.is_none(), "at", MESSAGES, "roles and coverage points are others"),
-        (count.is_none(), "count", "3", "a run has so many at most"),
-        (after.is_none(), "after", "0ms..150ms", "so long after its trigger a fault begins"),
-        (lasting.is_none(), "lasting", "50ms..400ms", "so long a fault lasts"),
+        (moments.is_none(), "at", MESSAGES, "roles and coverage points can be triggers too"),
+        (count.is_none(), "count", "3", "this is the maximum number of traps in a run"),
+        (
+            after.is_none(),
+            "after",
+            "0ms..150ms",
+            "this is the delay between the trigger and the fault",
+        ),
+        (lasting.is_none(), "lasting", "50ms..400ms", "this is how long each fault lasts"),
     ];
     for (_, key, example, why) in missing.into_iter().filter(|(is_missing, ..)| *is_missing) {
         let help = set(key, example).because(why);
-        check.error(&at.span, format!("these traps lack `{key}`"), help);
+        check.error(&at.span, format!("`traps` is missing `{key}`"), help);
     }
     if let Some(At { value: Some(number), span }) = count {
         match *number {
@@ -92,7 +98,7 @@ pub(super) fn drawn(
             1..=MOST => {}
             many => {
                 let help = limit(MOST.to_string());
-                check.error(span, format!("{many} traps are too many"), help);
+                check.error(span, format!("too many traps: {many}"), help);
             }
         }
     }
@@ -123,8 +129,8 @@ fn moments_of(check: &mut Checker<'_>, words: &Vocabulary, name: &At<String>) ->
     let known = role.or_else(|| point.map(|point| Trigger::Reached(point)));
     if known.is_none() {
         let all = words.roles.iter().chain(&words.points).copied().chain([MESSAGES]);
-        let help = meant(text, all, "A trap waits at");
-        check.error(&name.span, format!("there is no role or point `{text}`"), help);
+        let help = meant(text, all, "The possible triggers are");
+        check.error(&name.span, format!("there is no role or coverage point `{text}`"), help);
     }
     known.into_iter().collect()
 }
@@ -158,8 +164,12 @@ fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, w
         check.error(&named.span, format!("`{}` needs a message", named.kind.key), a_message(words));
     }
     if let Some(span) = span(&when.after) {
-        let what = format!("{} has no `after`", named.kind.one());
-        check.error(&span, what, remove("after").because("it changes the message itself"));
+        let what = format!("{} does not accept `after`", named.kind.one());
+        check.error(
+            &span,
+            what,
+            remove("after").because("it modifies the triggering message itself"),
+        );
     }
 }
 
@@ -179,14 +189,14 @@ fn trigger(
     let Some((key, field)) = said.next() else {
         if !check.has_error_in(&at.span) {
             let role = words.roles.first().copied().unwrap_or("…");
-            let help = set("role", role).or("name a `reached`, `message` or `step`");
+            let help = set("role", role).or("add `reached`, `message` or `step`");
             check.error(&at.span, "`when` has no trigger", help);
         }
         return None;
     };
     if let Some((second, field)) = said.next() {
-        let what = format!("one fault cannot wait for a {key} and a {second}");
-        check.error(&field.span, what, remove(second).or("begin another entry"));
+        let what = format!("one fault cannot be triggered by both `{key}` and `{second}`");
+        check.error(&field.span, what, remove(second).or("start a separate entry"));
     }
     let text = field.value.as_deref()?;
     let word = check.word(&field.span, text);
@@ -221,7 +231,7 @@ fn named(
 fn nth(check: &mut Checker<'_>, when: &TriggerSpec) -> Option<u64> {
     let at = when.nth.as_ref()?;
     if at.value == Some(0) {
-        check.error(&at.span, "numbers begin at 1", write("1"));
+        check.error(&at.span, "numbering starts at 1", write("1"));
     }
     if let Some(span) = span(&when.times) {
         let help = remove("times").or(remove("nth")).because("`nth` triggers the fault only once");
@@ -261,7 +271,7 @@ fn window(
     let until = check.instant(&when.until).unwrap_or(end);
     if from >= until {
         let at = when.from.as_ref().or(when.until.as_ref()).map_or(&fault.span, |at| &at.span);
-        let what = format!("this fault would wait from {from:?} until {until:?}");
+        let what = format!("the trigger window from {from:?} until {until:?} is empty");
         let length = given(&when.until).unwrap_or(Duration::ZERO).max(Duration::from_secs(1));
         let later = (from + length).since(Time::ZERO).to_string();
         let help = match when.until {
@@ -285,10 +295,10 @@ fn warn_if_cut_short(
     let (Some(at), Some(lasting), Some(_)) = (field, lasting, &when.until) else { return };
     let ends = from + after.shortest() + lasting.shortest();
     if ends > until {
-        let what = format!("this fault ends at {until:?}, before `lasting` is over");
+        let what = format!("this fault ends at {until:?}, before `lasting` has elapsed");
         let help = set("until", (ends + Duration::from_millis(1)).since(Time::ZERO).to_string());
-        let help =
-            help.because("it ends the fault too; with `times: 1` the fault begins only once");
+        let help = help
+            .because("`until` also ends the fault; use `times: 1` if it should trigger only once");
         check.warn(&at.span, what, help);
     }
 }
@@ -296,7 +306,7 @@ fn warn_if_cut_short(
 pub(super) fn within_reach(check: &mut Checker<'_>, field: &Maybe<Delay>) -> Option<Delay> {
     let delay = given(field)?;
     if let Some(at) = field.as_ref().filter(|_| delay.longest() > LONGEST) {
-        check.error(&at.span, "this takes too long", limit(LONGEST_TEXT));
+        check.error(&at.span, "this duration is too long", limit(LONGEST_TEXT));
     }
     Some(delay)
 }

@@ -41,7 +41,7 @@ impl de::Error for ReadError {
     fn unknown_variant(variant: &str, expected: &'static [&'static str]) -> Self {
         let known = expected.iter().copied();
         let help = meant(variant, known, "The choices are");
-        Self(Box::new(Problem::new(format!("`{variant}` is not a choice here")).help(help)))
+        Self(Box::new(Problem::new(format!("`{variant}` is not a valid value here")).help(help)))
     }
 
     fn unknown_field(field: &str, expected: &'static [&'static str]) -> Self {
@@ -65,12 +65,12 @@ fn in_words(expected: &dyn Expected) -> String {
         "u8" => "a whole number from `0` to `255`".into(),
         "u16" => "a whole number from `0` to `65_535`".into(),
         "u32" => "a whole number from `0` to `4_294_967_295`".into(),
-        "u64" | "usize" | "u128" => "a whole number, not negative: `1`".into(),
-        "i8" | "i16" | "i32" | "i64" | "isize" | "i128" => "a whole number: `1`".into(),
-        "f32" | "f64" => "a number: `1`".into(),
+        "u64" | "usize" | "u128" => "a non-negative whole number, such as `1`".into(),
+        "i8" | "i16" | "i32" | "i64" | "isize" | "i128" => "a whole number, such as `1`".into(),
+        "f32" | "f64" => "a number, such as `1`".into(),
         "a boolean" => "`true` or `false`".into(),
         "a string" => "text".into(),
-        "a sequence" => "a list; each entry begins with `- `".into(),
+        "a sequence" => "a list, with each entry starting with `- `".into(),
         text if text.starts_with("struct ") => "a map of keys and values".into(),
         _ => text,
     }

@@ -22,20 +22,25 @@ pub(super) fn misplaced(
     match above[..] {
         [] if key == "flaw" => {
             let name = value.text().unwrap_or("NAME");
-            Some(("a flaw belongs to `config`".into(), set_at(["config", "flaw"], name).and(cut())))
+            Some((
+                "a flaw must be set under `config`".into(),
+                set_at(["config", "flaw"], name).and(cut()),
+            ))
         }
         ["network", "links"] => {
             let rest = text.get(span.start..)?.split_once(':')?.0;
             let is_cut = rest[key.len()..].starts_with(',') && rest.contains("->");
             let quoted = replace(span.start..span.start + rest.len(), &format!("\"{rest}\""));
-            is_cut.then(|| ("a comma ends a key inside { }".into(), quoted))
+            is_cut.then(|| ("inside { }, a comma ends the key".into(), quoted))
         }
         ["faults", _] => of_a_fault(map, key, value),
         ["faults", _, "when"] if key == "receiver" => {
             let node = value.text().unwrap_or("B");
-            let link = format!("`link: SENDER -> {node}` changes all messages between two nodes");
-            let help = format!("in `crash: receiver` it is the receiver of the message; {link}");
-            Some((String::from("`when` has no `receiver`"), help.into()))
+            let link = format!("`link: SENDER -> {node}` affects all messages between two nodes");
+            let help = format!(
+                "use `crash: receiver` to crash the node that receives the message; {link}"
+            );
+            Some((String::from("`when` has no key `receiver`"), help.into()))
         }
         _ => {
             let names =
@@ -68,11 +73,11 @@ const FAULTS: [(&str, &str); 5] = [
 ];
 
 fn called(name: &str) -> Remedy {
-    write(name).in_words(format!("the key is `{name}`"))
+    write(name).in_words(format!("the key is called `{name}`"))
 }
 
 fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Remedy)> {
-    let what = format!("a fault has no `{key}`");
+    let what = format!("a fault has no key `{key}`");
     if let Some((_, here)) = FAULTS.iter().find(|(theirs, _)| *theirs == key) {
         return Some((what, called(here)));
     }
@@ -85,7 +90,7 @@ fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Remedy)>
     let time = |node: &Node| node.text()?.parse::<Duration>().ok();
     let end = time(fault.get("at")?)?.as_nanos().checked_add(time(value)?.as_nanos())?;
     let until = set("until", Duration::from_nanos(end).to_string());
-    let words = format!("{until}, the time of its end");
+    let words = format!("{until}, which is the time at which the fault ends");
     Some((what, until.and(cut()).in_words(words)))
 }
 
@@ -107,8 +112,8 @@ fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String,
     if is_known {
         return None;
     }
-    let what = format!("`{key}` is a key of `{section}`");
-    let Some(written) = written else { return Some((what, "write it there".into())) };
+    let what = format!("`{key}` belongs under `{section}`");
+    let Some(written) = written else { return Some((what, "move it there".into())) };
     let there = set_at([section, key], written);
     let words = there.to_string();
     Some((what, there.and(cut()).in_words(words)))

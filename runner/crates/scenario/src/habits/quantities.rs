@@ -32,7 +32,7 @@ pub(super) fn seeds(items: &[Node]) -> Option<Remedy> {
     let seeds = items.iter().map(|item| item.text()?.replace('_', "").parse::<u64>().ok());
     let seeds = seeds.collect::<Option<Vec<u64>>>()?;
     let (first, last) = (seeds.iter().min()?, seeds.iter().max()?.checked_add(1)?);
-    let one = format!("run a single one with `--seed {first}`");
+    let one = format!("to run a single seed, use `--seed {first}`");
     Some(write(format!("{first}..{last}")).or(one))
 }
 
