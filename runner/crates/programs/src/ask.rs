@@ -239,10 +239,11 @@ fn parse(text: &str) -> Result<Ask, String> {
         _ => None,
     };
     parsed.ok_or_else(|| {
-        "write `echo 7`, `generate`, `broadcast 7`, `messages`, `insert 7`, `elements`, `add 3`, `count`, `send 0 7`, \
-         `poll 2`, `drain 2`, `commit`, `assign 2`, `read 0`, `write 0 7`, `cas 0 7 8`, `txn [[\"r\", 0, null], [\"append\", 0, 7]]`, \
-         `acquire`, `release`, `get 0`, `put 0 7` or `propose 0 7`; \
-         the last reads are `messages finally`, `elements finally`, `count finally` and `get 0 finally`"
+        "write `echo 7`, `generate`, `broadcast 7`, `messages`, `insert 7`, `elements`, `add 3`, \
+         `count`, `send 0 7`, `poll 2`, `drain 2`, `commit`, `assign 2`, `read 0`, `write 0 7`, \
+         `cas 0 7 8`, `txn [[\"r\", 0, null], [\"append\", 0, 7]]`, `acquire`, `release`, `get \
+         0`, `put 0 7` or `propose 0 7`; the final reads are `messages finally`, `elements \
+         finally`, `count finally` and `get 0 finally`"
             .into()
     })
 }

@@ -11,39 +11,42 @@ use crate::service::Kind;
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Config {
-    /// The file of the program, built for WASI.
+    /// The path of the program, which must be built for WASI.
     pub program: Option<Program>,
-    /// Its arguments.
+    /// The program's command-line arguments.
     pub args: Vec<String>,
-    /// The runtime that executes it: the compiler, if this build has it.
+    /// The runtime that executes the program. Defaults to the compiler if this build includes it.
     pub runtime: Runtime,
-    /// The fields of its published state that properties judge.
+    /// The fields of the program's published state that properties check.
     pub state: Judged,
-    /// The service that this node is, in place of a program.
+    /// Makes this node a built-in service instead of a program.
     pub service: Option<Kind>,
-    /// The workload, which the reference solution must know: nodes run it that have no program.
+    /// The workload for the reference solution, which runs on nodes that have no program.
     pub workload: Option<Workload>,
-    /// A mistake of the reference solution.
+    /// A known bug to switch on in the reference solution.
     pub flaw: Option<Flaw>,
-    /// The neighbours of each node in the message `topology`. Without it, no such message is sent.
+    /// The neighbours that each node is given in the `topology` message. If unset, that message is
+    /// not sent.
     pub topology: Option<Topology>,
 }
 
-/// The fields that each property judges in the states that programs publish. Of a list or an object, an invariant judges
-/// each entry by itself.
+/// The fields of the published state that each property checks. If a field is a list or an object,
+/// invariants check each entry separately.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Judged {
-    /// Whole numbers that never fall on a node, not even across a crash: a term, a counter, a vector clock.
+    /// Integers that never decrease on a node, even across a crash, such as a term, a counter or a
+    /// vector clock.
     pub never_falls: Vec<String>,
-    /// Values that are the same on all nodes and at all times, once they are there: a decision, a committed log.
+    /// Values that, once set, are the same on all nodes at all times, such as a decision or a
+    /// committed log.
     pub agreement: Vec<String>,
-    /// Values that are the same on all nodes in the end: the contents of a replica.
+    /// Values that are eventually the same on all nodes, such as the contents of a replica.
     pub converged: Vec<String>,
 }
 
-/// A workload of Maelstrom.
+/// A Maelstrom workload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[expect(missing_docs, reason = "Maelstrom describes them")]
@@ -60,15 +63,15 @@ pub enum Workload {
     TxnRwRegister,
 }
 
-/// A topology of the workload `broadcast`. Nodes may ignore it.
+/// A topology for the `broadcast` workload. Nodes may ignore it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Topology {
-    /// Rows of nodes, each beside those to its left and right, above and below.
+    /// A grid: each node's neighbours are those to its left and right, above and below.
     Grid,
-    /// Each beside the one before and the one after.
+    /// A line: each node's neighbours are the previous and the next node.
     Line,
-    /// All beside each other.
+    /// Every node is a neighbour of every other node.
     Total,
     /// A tree in which each node has up to four children.
     Tree4,

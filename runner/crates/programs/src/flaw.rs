@@ -8,39 +8,39 @@ use sim_core::subject::Flaws;
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A node echoes the request before.
+    /// A node echoes the previous request instead of the current one.
     #[breaks(echoes)]
     #[flaw(trigger = "answered", scenario = "maelstrom/echo")]
     EchoesTheLast,
-    /// A reply lacks a field that its workload asks for.
+    /// A reply omits a field that the workload requires.
     #[breaks(well_formed)]
     #[flaw(trigger = "answered", scenario = "maelstrom/echo")]
     LeavesOutAField,
-    /// Identifiers are counted in memory, and after a crash from the beginning.
+    /// The ID counter is kept only in memory, so it starts again after a crash.
     #[breaks(unique_ids)]
     #[flaw(trigger = "answered", scenario = "maelstrom/unique-ids")]
     CountsInMemory,
-    /// A message is sent to the other nodes once, and not again if it is lost.
+    /// A message is sent to the other nodes only once, and is not resent if it is lost.
     #[breaks(all_delivered)]
     #[flaw(trigger = "told_again", scenario = "maelstrom/broadcast")]
     TellsOnce,
-    /// An element is acknowledged before it is on the disk.
+    /// An element is acknowledged before it is written to disk.
     #[breaks(all_elements)]
     #[flaw(trigger = "restarted", scenario = "maelstrom/crashes/g-set")]
     KeepsElementsInMemory,
-    /// An addition that arrives again counts again.
+    /// An addition that is delivered twice is counted twice.
     #[breaks(right_sum)]
     #[flaw(trigger = "told_again", scenario = "maelstrom/pn-counter")]
     CountsAgain,
-    /// A log begins after a crash with the offsets of those messages that it lost.
+    /// After a crash, a log reuses the offsets of the messages that it lost.
     #[breaks(logs_keep_order)]
     #[flaw(trigger = "restarted", scenario = "maelstrom/crashes/kafka")]
     KeepsLogsInMemory,
-    /// A node replies to a read with the last value that it forwarded.
+    /// A node answers a read with the last value that it forwarded.
     #[breaks(linearizable)]
     #[flaw(trigger = "forwarded", scenario = "maelstrom/lin-kv")]
     ReadsItsOwnCopy,
-    /// A transaction reads what was there before the latest other one.
+    /// A transaction reads the state from before the most recent transaction.
     #[breaks(strict_serializable)]
     #[flaw(trigger = "forwarded", scenario = "maelstrom/txn-list-append")]
     ReadsAnOldState,

@@ -22,16 +22,17 @@ pub(crate) const MOST_MEMORY: usize = 1 << 30;
 /// The bytes that the calls of a program may take on the stack.
 const MOST_STACK: usize = 8 << 20;
 
-/// The runtime that executes a program. Both give the same run, except for the instruction at which they end an endless
-/// loop or recursion.
+/// The runtime that executes a program. Both runtimes produce the same run, except that they stop
+/// an infinite loop or recursion at different instructions.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug, Deserialize)]
 #[serde(try_from = "String")]
 #[non_exhaustive]
 pub enum Runtime {
-    /// Begins at once.
+    /// Interprets the program, and so starts immediately.
     #[cfg_attr(not(feature = "compiler"), default)]
     Interpreter,
-    /// Compiles the program to machine code, which takes seconds, and then runs it several times as fast.
+    /// Compiles the program to machine code, which takes a few seconds, and then runs it several
+    /// times faster.
     #[cfg(feature = "compiler")]
     #[default]
     Compiler,
@@ -116,13 +117,16 @@ impl From<Trap> for End {
     fn from(trap: Trap) -> Self {
         Self::Failed(match trap {
             Trap::Unreachable => "it aborted: it executed the instruction `unreachable`".into(),
-            Trap::Memory => "it accessed an address outside of its memory".into(),
+            Trap::Memory => "it accessed an address outside its memory".into(),
             Trap::Call => "it called through an invalid function pointer".into(),
             Trap::DivisionByZero => "it divided an integer by zero".into(),
-            Trap::Overflow => "the result of a division or conversion fits no integer".into(),
+            Trap::Overflow => {
+                "the result of a division or conversion does not fit in an integer".into()
+            }
             Trap::Stack => "its stack overflowed".into(),
             Trap::Fuel => {
-                "it computes for ever: it took billions of instructions without waiting".into()
+                "it appears to loop forever: it executed billions of instructions without waiting"
+                    .into()
             }
         })
     }

@@ -49,7 +49,8 @@ impl Fields {
         }
         let property = self.property;
         Err(format!(
-            "the scenario names no field for it; write `config: {{ state: {{ {property}: [FIELD] }} }}`"
+            "the scenario names no field for this property to check; write `config: {{ state: {{ \
+             {property}: [FIELD] }} }}`"
         ))
     }
 
@@ -100,12 +101,12 @@ impl Invariant<Node> for NeverFalls {
         for (path, value) in self.fields.entries(node, state)? {
             let Some(now) = value.as_number().and_then(serde_json::Number::as_i128) else {
                 return Err(format!(
-                    "{node} published {value} as `{path}`; publish a whole number"
+                    "{node} published {value} as `{path}`, which must be a whole number"
                 ));
             };
             match self.highest.insert((step.node, path.clone()), now) {
                 Some(was) if now < was => {
-                    return Err(format!("`{path}` of {node} fell from {was} to {now}"));
+                    return Err(format!("`{path}` on {node} decreased from {was} to {now}"));
                 }
                 _ => {}
             }
@@ -141,7 +142,7 @@ impl Invariant<Node> for Agreement {
                 Entry::Occupied(place) if place.get().0 == *value => {}
                 Entry::Occupied(place) => {
                     let (path, (was, first)) = (place.key(), place.get());
-                    return Err(format!("`{path}` is {value} on {node}, and was {was} on {first}"));
+                    return Err(format!("`{path}` is {value} on {node}, but was {was} on {first}"));
                 }
             }
         }
@@ -165,7 +166,7 @@ impl Invariant<Node> for OneLeaderPerTerm {
         if first == node {
             return Ok(());
         }
-        Err(format!("{first} and {node} both were the leader of term {term}"))
+        Err(format!("{first} and {node} were both leader in term {term}"))
     }
 }
 
@@ -207,9 +208,11 @@ impl Goal<Node> for StableLeader {
     fn waiting_for(&self) -> String {
         let names: Vec<&str> = self.leaders.values().map(|(name, _)| name.as_str()).collect();
         match names[..] {
-            [] => "no program leads".into(),
-            [name] => format!("{name} leads, and another leader lost its role at {}", self.deposed),
-            _ => format!("{} lead", names.join(" and ")),
+            [] => "no node is the leader".into(),
+            [name] => {
+                format!("{name} is the leader, but another leader stepped down at {}", self.deposed)
+            }
+            _ => format!("{} each claim to be the leader", names.join(" and ")),
         }
     }
 }

@@ -23,10 +23,10 @@ use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm, Stab
 pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property::of_the_history(
         "well_formed",
-        "each reply has the form that its request asks for",
+        "every reply has the format that its request requires",
         || by(well_formed),
     ),
-    Property::of_the_history("echoes", "`echo`: each reply repeats its request", || {
+    Property::of_the_history("echoes", "`echo`: every reply echoes its request", || {
         workload("echo", |ask| matches!(ask, Ask::Echo(_)))
     }),
     Property::of_the_history(
@@ -36,22 +36,22 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     ),
     Property::of_the_history(
         "all_delivered",
-        "`broadcast`: each message is on every node in the end",
+        "`broadcast`: every message eventually reaches every node",
         || workload("broadcast", |ask| matches!(ask, Ask::Broadcast(_) | Ask::Messages(_))),
     ),
     Property::of_the_history(
         "all_elements",
-        "`g-set`: each element is on every node in the end",
+        "`g-set`: every element eventually reaches every node",
         || workload("g-set", |ask| matches!(ask, Ask::Insert(_) | Ask::Elements(_))),
     ),
     Property::of_the_history(
         "right_sum",
-        "`g-counter`, `pn-counter`: the counter is the sum of all additions in the end",
+        "`g-counter`, `pn-counter`: the counter eventually equals the sum of all additions",
         || workload("pn-counter", |ask| matches!(ask, Ask::Add(_) | Ask::Count(_))),
     ),
     Property::of_the_history(
         "logs_keep_order",
-        "`kafka`: logs lose, repeat and reorder nothing",
+        "`kafka`: logs never lose, duplicate or reorder messages",
         || {
             workload("kafka", |ask| {
                 matches!(ask, Ask::Send(..) | Ask::Poll(_) | Ask::Drain(_) | Ask::Assign(_))
@@ -60,7 +60,7 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     ),
     Property::of_the_history(
         "linearizable",
-        "`lin-kv`: each operation takes effect at one instant while it runs",
+        "`lin-kv`: every operation takes effect atomically between its request and its reply",
         || {
             let is_about = |ask: &Ask| matches!(ask, Ask::Read(_) | Ask::Write(..) | Ask::Cas(..));
             promise(Some(Model::CasRegister), None, is_about)
@@ -68,28 +68,28 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     ),
     Property::of_the_history(
         "strict_serializable",
-        "transactions run as if one after another, in real time",
+        "transactions appear to run one at a time, in real-time order",
         || transactions(Consistency::StrictSerializable),
     ),
-    Property::of_the_history("serializable", "transactions run as if one after another", || {
+    Property::of_the_history("serializable", "transactions appear to run one at a time", || {
         transactions(Consistency::Serializable)
     }),
     Property::of_the_history(
         "snapshot_isolation",
-        "transactions read a snapshot, and no two that overlap write to one key",
+        "transactions read from a snapshot, and concurrent ones never write the same key",
         || transactions(Consistency::SnapshotIsolation),
     ),
-    Property::of_the_history("read_committed", "transactions read what others committed", || {
+    Property::of_the_history("read_committed", "transactions read only committed data", || {
         transactions(Consistency::ReadCommitted)
     }),
     Property::of_the_history(
         "one_holder",
-        "`acquire`: no two clients hold the lock at one time",
+        "`acquire`: no two clients hold the lock at the same time",
         || by(leases::one_holder),
     ),
     Property::of_the_history(
         "tokens_rise",
-        "`acquire`: each grant has a higher token than all grants before it",
+        "`acquire`: every grant has a higher token than all earlier grants",
         || by(leases::tokens_rise),
     ),
     Property::of_the_history(
@@ -99,32 +99,32 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     ),
     Property::of_the_history(
         "no_lost_write",
-        "`put`: a value stays until a client that has read it puts another one",
+        "`put`: a value is kept until a client that has read it overwrites it",
         || by(siblings::no_lost_write),
     ),
     Property::of_the_history(
         "no_stale_sibling",
-        "`get`: no value is returned beside one that supersedes it",
+        "`get`: no value is returned together with one that supersedes it",
         || by(siblings::no_stale_sibling),
     ),
     Property::of_the_history(
         "same_siblings",
-        "`get`: all nodes have the same values in the end",
+        "`get`: all nodes eventually have the same values",
         || by(siblings::same_siblings),
     ),
     Property::of_the_history(
         "one_value_chosen",
-        "`propose`: all replies about a slot name the same one of its proposals",
+        "`propose`: all replies for a slot return the same proposed value",
         || by(slots::one_value_chosen),
     ),
     Property {
         name: NeverFalls::NAME,
-        about: "the published numbers that `config.state` names never fall on a node",
+        about: "the published numbers listed in `config.state` never decrease on a node",
         check: Check::Invariant(|cluster| Box::new(NeverFalls::new(cluster))),
     },
     Property {
         name: Agreement::NAME,
-        about: "the published values that `config.state` names never differ, once they are there",
+        about: "the published values listed in `config.state` never differ once they are set",
         check: Check::Invariant(|cluster| Box::new(Agreement::new(cluster))),
     },
     Property::always::<OneLeaderPerTerm>(
@@ -133,11 +133,11 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     ),
     Property::eventually::<StableLeader>(
         "stable_leader",
-        "one program publishes the `role` leader, and stays the only one",
+        "one program publishes the `role` leader, and remains the only leader",
     ),
     Property {
         name: Converged::NAME,
-        about: "the published values that `config.state` names are the same on all nodes, and stay so",
+        about: "the published values listed in `config.state` converge on all nodes and stay equal",
         check: Check::Goal(|cluster| Box::new(Converged::new(cluster))),
     },
 ];
@@ -209,7 +209,9 @@ fn promise(
         let Some(first) = operations.next() else {
             return match history {
                 [] => Judgement::Holds,
-                _ => Judgement::Unknown("no client sent a request of this workload".into()),
+                _ => Judgement::Unknown(
+                    "no client sent a request that belongs to this workload".into(),
+                ),
             };
         };
         let events = Events::of([first].into_iter().chain(operations));
@@ -226,9 +228,9 @@ fn promise(
         match judged {
             Ok(Verdict::Holds) => Judgement::Holds,
             Ok(Verdict::Violated(why)) => Judgement::Violated(events.explained(&why)),
-            Ok(Verdict::Exhausted) => {
-                Judgement::Unknown("the search for an order takes too long".into())
-            }
+            Ok(Verdict::Exhausted) => Judgement::Unknown(
+                "the search for a valid order of operations took too long".into(),
+            ),
             Ok(Verdict::Unknown(why)) => Judgement::Unknown(why),
             Err(wrong) => Judgement::Violated(format!("the replies fit no history: {wrong:?}")),
         }

@@ -56,8 +56,7 @@ impl Subject for Maelstrom {
     type Client = Caller;
 
     const NAME: &'static str = "maelstrom";
-    const PROMISE: &'static str =
-        "your own program, in any language, under the workloads of Maelstrom";
+    const PROMISE: &'static str = "your own program, in any language, under Maelstrom's workloads";
     const TIMERS: &'static [&'static str] = &["Wake"];
     const OPERATIONS: OperationsOf<Self> = Ask::OPERATIONS;
     const ROLES: &'static [&'static str] = published::ROLES;

@@ -308,7 +308,11 @@ impl Node {
 
     /// Ends the process: the engine reports a panic of a node as a violation of `no_panic`.
     fn fail(&self, why: &str) -> ! {
-        panic!("the program of {} {why}; its last log line: {:?}", self.name(), self.last_words);
+        panic!(
+            "the program on {} {why}; its last log line was: {:?}",
+            self.name(),
+            self.last_words
+        );
     }
 
     /// Sends a line of the program to the node or client that it names.
@@ -316,7 +320,8 @@ impl Node {
         let me = self.name();
         let said: Line<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
             panic!(
-                "{me} wrote a line to standard output that is no message ({error}); logs belong on standard error: {line}"
+                "{me} wrote a line to standard output that is not a valid message ({error}); \
+                 write logs to standard error instead: {line}"
             )
         });
         let body = said.body.get();
@@ -334,7 +339,7 @@ impl Node {
             return self.setup.replied(body).unwrap_or_else(|why| self.fail(&why));
         }
         let Some(client) = client(&said.dest) else {
-            panic!("{me} sent a message to {:?}, and there is no such node: {line}", said.dest)
+            panic!("{me} sent a message to {:?}, but there is no such node: {line}", said.dest)
         };
         let reply = serde_json::from_str::<Reply>(body).ok().and_then(|reply| reply.in_reply_to);
         let Some(number) = reply else {

@@ -33,8 +33,8 @@ impl Packed {
                 (_, Some(path)) if is_path(path) => drop(files.insert(path.into(), data.into())),
                 _ => {
                     return Err(format!(
-                        "has a wrong section `{name}`; write `sim:arg`, `sim:env` with `NAME=value` in it, or \
-                         `sim:file:lib/os.py` with a relative path"
+                        "has an invalid section `{name}`; use `sim:arg`, `sim:env` containing \
+                         `NAME=value`, or `sim:file:lib/os.py` with a relative path"
                     ));
                 }
             }

@@ -49,8 +49,9 @@ impl Program {
         let found = format!("{:016x}", content(&bytes));
         if let Some(hash) = hash.filter(|hash| *hash != found) {
             return Err(format!(
-                "{path} is another program than the one that ran here: its hash was {hash}, and is {found}; build that one \
-                 again, or take this one with --program {path}"
+                "{path} is not the program that was used in this run: the hash was {hash}, but \
+                 is now {found}; rebuild the original program, or use the current one with \
+                 --program {path}"
             ));
         }
         let mut read = READ.lock().unwrap_or_else(PoisonError::into_inner);
@@ -72,7 +73,10 @@ impl Loaded {
         refuse_others(path, bytes)?;
         // The interpreter judges the file for both runtimes, so that they take the same programs.
         let interpreted = interpreter::Code::new(bytes).map_err(|error| {
-            format!("{path} is no WebAssembly that nodes can run: {error}; build it again for wasm32-wasip1")
+            format!(
+                "{path} is not a WebAssembly module that nodes can run: {error}; rebuild it for \
+                 wasm32-wasip1"
+            )
         })?;
         let module = &interpreted.0;
         let sections = module.custom_sections().map(|section| (section.name(), section.data()));
@@ -101,7 +105,7 @@ fn check_interface(module: &Module) -> Result<(), String> {
     const PAGE: u64 = 1 << 16;
     let main = module.get_export("_start");
     if main.as_ref().and_then(ExternType::func) != Some(&FuncType::new([], [])) {
-        return Err("has no `main`: it is a library; build it as a program".into());
+        return Err("has no `main` because it is a library; build it as an executable".into());
     }
     for import in module.imports() {
         let (from, name) = (import.module(), import.name());
@@ -118,27 +122,29 @@ fn check_interface(module: &Module) -> Result<(), String> {
     match module.get_export("memory") {
         Some(ExternType::Memory(memory)) if memory.minimum() * PAGE <= MOST_MEMORY as u64 => Ok(()),
         Some(ExternType::Memory(_)) => {
-            Err("begins with more than one gigabyte of memory; link it with less".into())
+            Err("starts with more than one gigabyte of memory; link it with a smaller initial \
+                 memory"
+                .into())
         }
-        _ => Err("exports no `memory`; build it for wasm32-wasip1".into()),
+        _ => Err("does not export `memory`; build it for wasm32-wasip1".into()),
     }
 }
 
 /// Names the kind of a file that is no WebAssembly module, and how to get one.
 fn refuse_others(path: &str, bytes: &[u8]) -> Result<(), String> {
-    let build = "build it for WASI, such as `GOOS=wasip1 GOARCH=wasm go build`";
+    let build = "build it for WASI, for example with `GOOS=wasip1 GOARCH=wasm go build`";
     match bytes {
         [b'\0', b'a', b's', b'm', 1, 0, 0, 0, ..] => Ok(()),
         [b'\0', b'a', b's', b'm', ..] => {
-            Err(format!("{path} is a component of WASI 0.2 or later; build it for wasm32-wasip1"))
+            Err(format!("{path} is a component for WASI 0.2 or later; build it for wasm32-wasip1"))
         }
         [b'\x7f', b'E', b'L', b'F', ..] | [b'M', b'Z', ..] | [0xcf | 0xca, 0xfa | 0xfe, ..] => {
-            Err(format!("{path} is a program for this machine; {build}"))
+            Err(format!("{path} is a native executable; {build}"))
         }
         [b'#', b'!', ..] => Err(format!(
             "{path} is a script; pack it with its interpreter, as `runner/crates/programs/examples/python/pack.py` does"
         )),
-        _ => Err(format!("{path} is no WebAssembly; {build}")),
+        _ => Err(format!("{path} is not a WebAssembly module; {build}")),
     }
 }
 

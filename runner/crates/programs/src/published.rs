@@ -23,20 +23,20 @@ pub(crate) const POINTS: &[Point] = &[
     Point { name: "answered", about: "a node replied to a client" },
     Point {
         name: "restarted",
-        about: "a node found on its disk what it had acknowledged before a crash",
+        about: "after a crash, a node recovered acknowledged data from its disk",
     },
-    Point { name: "told_again", about: "a node sent others again what they had not acknowledged" },
-    Point { name: "forwarded", about: "a node forwarded a request to another one" },
-    Point { name: PUBLISHED, about: "a program sent its state to `sim`" },
+    Point { name: "told_again", about: "a node resent data that other nodes had not acknowledged" },
+    Point { name: "forwarded", about: "a node forwarded a request to another node" },
+    Point { name: PUBLISHED, about: "a program published its state to `sim`" },
     Point { name: "elected", about: "a program won an election" },
     Point { name: "voted", about: "a program granted a vote" },
     Point { name: "wrote", about: "a program wrote to its disk" },
     Point { name: "committed", about: "a program committed an entry or a transaction" },
-    Point { name: "conflict", about: "a program met a concurrent change" },
-    Point { name: "timed_out", about: "a program gave up waiting" },
-    Point { name: "point_1", about: "a program reached a place of its own choice" },
-    Point { name: "point_2", about: "a program reached a second such place" },
-    Point { name: "point_3", about: "a program reached a third such place" },
+    Point { name: "conflict", about: "a program detected a concurrent change" },
+    Point { name: "timed_out", about: "a program timed out" },
+    Point { name: "point_1", about: "a program reached its first custom coverage point" },
+    Point { name: "point_2", about: "a program reached its second custom coverage point" },
+    Point { name: "point_3", about: "a program reached its third custom coverage point" },
 ];
 
 /// A message to `sim`.
@@ -101,7 +101,8 @@ impl State {
         self.fields.get(name).ok_or_else(|| {
             let fields: Vec<&str> = self.fields.keys().map(String::as_str).collect();
             format!(
-                "a state without `{name}`, only with [{}]; publish the field each time, as null while it has no value",
+                "a state without `{name}` (its fields are [{}]); always publish the field, using \
+                 null until it has a value",
                 fields.join(", ")
             )
         })

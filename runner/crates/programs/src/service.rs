@@ -6,15 +6,15 @@ use std::collections::{BTreeMap, VecDeque};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-/// A service, which is a node of its own.
+/// A built-in service, which runs as a separate node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
     /// A linearizable key-value store.
     LinKv,
-    /// A sequentially consistent one: a read may be of an earlier state.
+    /// A sequentially consistent key-value store: a read may return an earlier state.
     SeqKv,
-    /// One in which the last write wins, with replicas that learn late of each other.
+    /// A last-write-wins key-value store whose replicas synchronise with a delay.
     LwwKv,
     /// A linearizable source of timestamps.
     LinTso,
@@ -180,7 +180,7 @@ fn access(store: &mut Store, request: &Value) -> Value {
 }
 
 fn unknown(request: &Value) -> Value {
-    let text = format!("this service has no request of the type {}", request["type"]);
+    let text = format!("this service does not support requests of type {}", request["type"]);
     json!({ "type": "error", "code": 10, "text": text })
 }
 

@@ -66,7 +66,7 @@ impl Setup {
         let Some(request) = self.open.front().filter(is_due) else { return Ok(()) };
         let kind = request["type"].as_str().unwrap_or_default();
         if reply["type"] != format!("{kind}_ok") {
-            return Err(format!("replied to `{kind}` with another type than `{kind}_ok`: {body}"));
+            return Err(format!("replied to `{kind}` with a type other than `{kind}_ok`: {body}"));
         }
         self.open.pop_front();
         self.sent = None;

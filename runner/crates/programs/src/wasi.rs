@@ -49,7 +49,7 @@ pub(crate) enum End {
 impl fmt::Display for End {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Exited(code) => write!(f, "ended with exit code {code}"),
+            Self::Exited(code) => write!(f, "exited with code {code}"),
             Self::Failed(why) => write!(f, "failed: {why}"),
         }
     }
@@ -215,8 +215,8 @@ impl System {
         if self.yields < MOST_YIELDS {
             return Ok(OK);
         }
-        let why = "it yields for ever, as Go's `os/signal` does under WASI; leave out `signal.Notify` and \
-                   `signal.NotifyContext`";
+        let why = "it yields forever, as Go's `os/signal` does under WASI; remove `signal.Notify` and \
+             `signal.NotifyContext`";
         Err(Stop::Fails(why.into()))
     }
 
@@ -306,7 +306,8 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
 ];
 
 fn no_socket(_: &mut System, _: &mut Memory<'_>, _: &[u64]) -> Returned {
-    let why = "it uses a socket; a simulated program speaks lines of JSON on its standard input and output";
+    let why = "it uses a socket; a simulated program must exchange lines of JSON on standard input and \
+         output";
     Err(Stop::Fails(why.into()))
 }
 

@@ -190,6 +190,6 @@ impl HostError for Stopped {}
 
 impl fmt::Display for Stopped {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a call of the system waits, or ended the program")
+        f.write_str("a system call is blocked or has ended the program")
     }
 }

@@ -189,10 +189,10 @@ fn a_packed_file_can_be_read_and_not_written() {
 #[test]
 fn what_no_simulated_program_can_do_is_named() {
     for (main, why) in [
-        ("(loop $forever (br $forever))", "it computes for ever"),
+        ("(loop $forever (br $forever))", "it appears to loop forever"),
         ("(drop (call $accept (i32.const 3) (i32.const 0) (i32.const 0)))", "it uses a socket"),
         ("unreachable", "it aborted"),
-        ("(drop (i32.load (i32.const 70000)))", "it accessed an address outside of its memory"),
+        ("(drop (i32.load (i32.const 70000)))", "it accessed an address outside its memory"),
         ("(call_indirect (i32.const 0))", "it called through an invalid function pointer"),
         (
             "(drop (i32.div_u (i32.const 1) (i32.load (i32.const 900))))",
@@ -201,7 +201,7 @@ fn what_no_simulated_program_can_do_is_named() {
         ("(drop (i32.trunc_f32_s (f32.const nan)))", "the result of a division or conversion"),
         (
             "(drop (call $write (i32.const 1) (i32.const 70000) (i32.const 1) (i32.const 0)))",
-            "it gave an address outside of its memory",
+            "it passed an address outside its memory",
         ),
     ] {
         for (_, end) in started(main) {
@@ -216,7 +216,7 @@ fn what_no_simulated_program_can_do_is_named() {
 #[test]
 fn a_file_that_is_no_program_for_wasi_says_what_it_is() {
     let refused = |bytes: &[u8]| read(bytes).expect_err("it is none");
-    assert!(refused(b"\x7fELF").contains("a program for this machine"));
+    assert!(refused(b"\x7fELF").contains("a native executable"));
     assert!(refused(b"#!/usr/bin/python3").contains("a script"));
     assert!(refused(b"\0asm\x0d\0\x01\0").contains("a component"));
     let (main, memory) = (r#"(func (export "_start"))"#, r#"(memory (export "memory") 1)"#);
@@ -228,13 +228,13 @@ fn a_file_that_is_no_program_for_wasi_says_what_it_is() {
             format!(r#"(import "wasi_snapshot_preview1" "fd_read" (func)) {main}"#),
             "needs more than WASI",
         ),
-        (main.into(), "exports no `memory`"),
+        (main.into(), "does not export `memory`"),
         (format!(r#"{main} (memory (export "memory") 20000)"#), "more than one gigabyte"),
         (
             format!(r#"{main} {memory} (@custom "sim:file:../a" "")"#),
-            "a wrong section `sim:file:../a`",
+            "an invalid section `sim:file:../a`",
         ),
-        (format!(r#"{main} {memory} (@custom "sim:env" "A")"#), "a wrong section `sim:env`"),
+        (format!(r#"{main} {memory} (@custom "sim:env" "A")"#), "an invalid section `sim:env`"),
     ] {
         let refused = refused(&wat::parse_str(format!("(module {fields})")).expect("WebAssembly"));
         assert!(refused.contains(why), "{refused}");

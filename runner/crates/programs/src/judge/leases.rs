@@ -82,7 +82,7 @@ pub(super) fn one_holder(history: &[Done]) -> Result<(), String> {
         if let Some(old) = old.filter(|old| old.id.client != new.id.client && arrived.time < until)
         {
             return Err(format!(
-                "two holders: {} got the lock at {}, while {} held it until {until}{}",
+                "two holders: {} acquired the lock at {}, while {} held it until {until}{}",
                 new.id.client,
                 arrived.time,
                 old.id.client,
@@ -106,7 +106,7 @@ pub(super) fn tokens_rise(history: &[Done]) -> Result<(), String> {
         let before = grants.partition_point(|(.., arrived)| arrived.order < new.invoked.order);
         if let Some((old, was)) = highest[..before].last().filter(|(_, was)| was >= token) {
             return Err(format!(
-                "old token: {} got the token {token} after {} had got {was}{}",
+                "old token: {} received token {token} after {} had received {was}{}",
                 new.id,
                 old.id,
                 shown([*old, new])
@@ -134,7 +134,8 @@ pub(super) fn refused_only_if_held(history: &[Done]) -> Result<(), String> {
         };
         if !claims.iter().any(|(client, own)| *client != refused.id.client && may_hold(own)) {
             return Err(format!(
-                "needless refusal: {} did not get the lock at {}, and no other client held it{}",
+                "needless refusal: {} was refused the lock at {}, although no other client held \
+                 it{}",
                 refused.id,
                 refused.invoked.time,
                 shown([refused])

@@ -72,7 +72,7 @@ pub(super) fn no_lost_write(history: &[Done]) -> Result<(), String> {
         let is_lost = |value: &u64| !values.contains(value) && !superseded.contains(value);
         if let Some((put, value)) = due.iter().find(|(_, value)| is_lost(value)) {
             return Err(format!(
-                "lost write: {} returns neither {value} nor a value whose client had read {value}{}",
+                "lost write: {} returns neither {value} nor a value that supersedes it{}",
                 done.id,
                 shown([*put, done])
             ));
@@ -99,7 +99,8 @@ pub(super) fn no_stale_sibling(history: &[Done]) -> Result<(), String> {
             let superseded = puts.superseded(key, &[*value], since);
             if let Some((stale, older)) = siblings.iter().find(|(it, _)| superseded.contains(it)) {
                 return Err(format!(
-                    "stale sibling: {} returns {stale} beside {value}, which supersedes it{}",
+                    "stale sibling: {} returns {stale} together with {value}, which supersedes \
+                     it{}",
                     get.id,
                     shown([*older, *newer, get])
                 ));
@@ -118,7 +119,7 @@ pub(super) fn same_siblings(history: &[Done]) -> Result<(), String> {
         let (other, expected) = first.entry(key).or_insert_with(|| (get, values.clone()));
         if *expected != values {
             return Err(format!(
-                "replicas differ: {} and {} return other values of key {key}{}",
+                "replicas differ: {} and {} return different values for key {key}{}",
                 other.id,
                 get.id,
                 shown([*other, get])

@@ -71,5 +71,5 @@ fn range(at: u64, length: u64) -> std::ops::Range<usize> {
 }
 
 fn outside() -> Stop {
-    Stop::Fails("it gave an address outside of its memory to a system call".into())
+    Stop::Fails("it passed an address outside its memory to a system call".into())
 }

@@ -32,10 +32,10 @@ fn a_request_waits_for_the_replies_to_init_and_topology() {
 #[test]
 fn a_missing_or_wrong_reply_to_init_is_named() {
     let silent = violation(&sweep(&[player(&[])], ONE_REQUEST));
-    assert!(silent.contains("the program of n0 did not reply to `init` within 5s"), "{silent}");
+    assert!(silent.contains("the program on n0 did not reply to `init` within 5s"), "{silent}");
     let error = to("c0", json!({ "type": "error", "in_reply_to": 1 }));
     let wrong = violation(&sweep(&[player(&[vec![error]])], ONE_REQUEST));
-    assert!(wrong.contains("replied to `init` with another type than `init_ok`"), "{wrong}");
+    assert!(wrong.contains("replied to `init` with a type other than `init_ok`"), "{wrong}");
 }
 
 #[test]

@@ -35,11 +35,11 @@ fn a_number_must_not_fall_even_across_a_crash() {
     let rising = || [[json!(1), json!(2)], [json!(null), json!(1)]];
     assert_eq!(judged(rising(), scenario), "");
     let crash = format!("{scenario}\nfaults: [{{ crash: n0, at: 100ms, until: 200ms }}]");
-    assert_eq!(judged(rising(), &crash), "never_falls: `x` of n0 fell from 2 to 1");
+    assert_eq!(judged(rising(), &crash), "never_falls: `x` on n0 decreased from 2 to 1");
     let clocks = [[json!({ "a": 1 }), json!({ "a": 2 })], [json!([3, 3]), json!([4, 2])]];
-    assert_eq!(judged(clocks, scenario), "never_falls: `x[1]` of n1 fell from 3 to 2");
+    assert_eq!(judged(clocks, scenario), "never_falls: `x[1]` on n1 decreased from 3 to 2");
     let text = judged([[json!(1), json!("2")], [json!(1), json!(1)]], scenario);
-    assert_eq!(text, "never_falls: n0 published \"2\" as `x`; publish a whole number");
+    assert_eq!(text, "never_falls: n0 published \"2\" as `x`, which must be a whole number");
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn logs_must_agree_as_far_as_they_reach() {
     assert_eq!(judged(logs(json!([null, 6, 7])), scenario), "");
     assert_eq!(
         judged(logs(json!([5, 7])), scenario),
-        "agreement: `x[1]` is 7 on n1, and was 6 on n0"
+        "agreement: `x[1]` is 7 on n1, but was 6 on n0"
     );
 }
 
@@ -73,7 +73,7 @@ fn a_term_has_one_leader_and_a_fault_can_strike_it() {
     };
     let scenario = format!("{REQUESTS}expect: {{ always: [one_leader_per_term] }}");
     let told = violation(&sweep(&[leads(1), leads(1)], &scenario));
-    assert_eq!(told, "one_leader_per_term: n0 and n1 both were the leader of term 1");
+    assert_eq!(told, "one_leader_per_term: n0 and n1 were both leader in term 1");
     let hunted = format!("{scenario}\nfaults: [{{ crash: it, when: {{ role: leader }} }}]");
     let summary = sweep(&[leads(1), leads(2)], &hunted);
     assert_eq!((violation(&summary), faults(&summary)), (String::new(), 2));
@@ -100,10 +100,14 @@ fn a_property_does_not_pass_for_lack_of_its_field() {
         ["always: [never_falls]", "always: [agreement]", "eventually: { converged: 500ms }"]
     {
         let unnamed = judged(ones(), &format!("expect: {{ {expect} }}"));
-        assert!(unnamed.contains("names no field for it; write `config: { state: {"), "{unnamed}");
+        assert!(
+            unnamed
+                .contains("names no field for this property to check; write `config: { state: {"),
+            "{unnamed}"
+        );
         let config = "config: { state: { never_falls: [y], agreement: [y], converged: [y] } }";
         let other = judged(ones(), &format!("{config}\nexpect: {{ {expect} }}"));
-        assert!(other.contains("n0 published a state without `y`, only with [x]"), "{other}");
+        assert!(other.contains("n0 published a state without `y` (its fields are [x])"), "{other}");
     }
 }
 

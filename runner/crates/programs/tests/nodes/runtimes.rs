@@ -82,7 +82,7 @@ fn an_endless_recursion_ends_the_program_and_not_the_simulator() {
     let program =
         r#"(module (memory (export "memory") 1) (func $main (export "_start") (call $main)))"#;
     let told = violation(&sweep(&[program.into()], IDLE));
-    assert!(told.contains("the program of n0 failed: its stack overflowed"), "{told}");
+    assert!(told.contains("the program on n0 failed: its stack overflowed"), "{told}");
 }
 
 #[test]
