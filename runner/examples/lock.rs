@@ -1,12 +1,13 @@
-//! A protocol of your own: a state machine, its property, a flaw, and `main`.
+//! A complete custom protocol: a state machine, a property, a flaw, and `main`.
 //!
 //! ```text
 //! cargo run --release --example lock -- run runner/examples/lock.yaml
 //! cargo run --release --example lock -- run runner/examples/lock.yaml --set config.flaw=lease
 //! ```
 //!
-//! Node 0 grants a lock to the other nodes, one after another. With the flaw it grants a lease: when that expires, the
-//! next node gets the lock, although the holder may only be slow.
+//! Node 0 grants a lock to the other nodes, one after another. With the flaw, it grants a lease
+//! instead: when the lease expires, the next node gets the lock, although the holder may only be
+//! slow.
 
 use std::collections::VecDeque;
 use std::process::ExitCode;
@@ -121,7 +122,7 @@ impl Lock {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct Config {
-    /// How long a node works with the lock.
+    /// How long a node holds the lock.
     work: Duration,
     flaw: Option<Flaw>,
 }
@@ -163,7 +164,7 @@ impl Invariant<Lock> for OneHolder {
     }
 }
 
-/// The protocol with everything that a scenario can name.
+/// Describes the protocol to `sim`, including every name that a scenario can use.
 struct LockService;
 
 impl Subject for LockService {

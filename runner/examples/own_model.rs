@@ -1,10 +1,11 @@
-//! Objects of your own for `sim check`: a counter, which no built-in model describes.
+//! A custom model for `sim check`: a counter, which none of the built-in models describes.
 //!
 //! ```text
 //! cargo run --release --example own_model -- check history.edn
 //! ```
 //!
-//! A history whose operations are `add` and `read` is judged by this counter, without `--model counter`.
+//! A history whose operations are `add` and `read` is checked against this model automatically,
+//! without `--model counter`.
 
 use std::process::ExitCode;
 

@@ -1,11 +1,17 @@
-//! A protocol of your own: one file, and it has every command of `sim`.
+//! A custom protocol in a single file, with all of `sim`'s commands.
 //!
 //! ```text
 //! cargo run --release --example own_protocol -- run scenarios/my_ring.yaml
 //! ```
 //!
-//! A token goes round a ring of nodes, and its holder may work. The smallest scenario is
-//! `{ protocol: token_ring, nodes: [A, B, C], run: { for: 10s, seeds: 0..100 }, expect: { always: [one_holder] } }`.
+//! A token is passed around a ring of nodes, and only its holder may work. The smallest scenario is:
+//!
+//! ```yaml
+//! protocol: token_ring
+//! nodes: [A, B, C]
+//! run: { for: 10s, seeds: 0..100 }
+//! expect: { always: [one_holder] }
+//! ```
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -44,7 +50,7 @@ struct Config {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 enum Flaw {
-    /// A node keeps the token that it passes on for the twentieth time.
+    /// A node keeps a copy of the token when it passes it on for the twentieth time.
     #[breaks(one_holder)]
     #[flaw(trigger = "went_round", scenario = "my_ring")]
     KeepsACopy,
@@ -52,7 +58,8 @@ enum Flaw {
     #[breaks(no_panic)]
     #[flaw(trigger = "went_round", scenario = "my_ring")]
     CountsToTen,
-    /// The working time of a node does not depend on the seed alone: sim run --verify-determinism.
+    /// A node's working time depends on something other than the seed.
+    /// `sim run --verify-determinism` detects this.
     #[breaks(determinism)]
     #[flaw(trigger = "went_round", scenario = "my_ring")]
     LooksOutside,
@@ -113,7 +120,8 @@ impl Node {
         self.has_token = true;
         let mut work = self.config.work;
         if self.config.flaw == Some(Flaw::LooksOutside) {
-            // A protocol must never do this: the length differs between two runs of one seed.
+            // A protocol must never do this: the duration differs between two runs of the same
+            // seed.
             work = work + Duration::from_micros(CALLS.fetch_add(1, Ordering::Relaxed));
         }
         cx.set_timer(WorkDone, work);
@@ -122,7 +130,7 @@ impl Node {
 
 static CALLS: AtomicU64 = AtomicU64::new(0);
 
-/// The last holder of the token, unless it has passed it on.
+/// Tracks which node holds the token, if any.
 #[derive(Clone, Default, Hash)]
 struct OneHolder {
     holder: Option<NodeId>,
@@ -148,7 +156,7 @@ impl Invariant<Node> for OneHolder {
     }
 }
 
-/// The protocol with everything that a scenario can name.
+/// Describes the protocol to `sim`, including every name that a scenario can use.
 struct TokenRing;
 
 impl Subject for TokenRing {
@@ -160,7 +168,7 @@ impl Subject for TokenRing {
     const MESSAGES: &'static [&'static str] = Token::NAMES;
     const ROLES: &'static [&'static str] = &["node", "holder"];
     const POINTS: &'static [Point] =
-        &[Point { name: "went_round", about: "the token came back to where it began" }];
+        &[Point { name: "went_round", about: "the token returned to the first node" }];
     const PROPERTIES: &'static [Property<Self>] = &[Property {
         name: "one_holder",
         about: "at most one node has the token",

@@ -1,7 +1,8 @@
-//! The protocol: the sender accepts payments from clients, and the receiver credits each exactly once.
+//! The protocol: the sender accepts payments from clients, and the receiver credits each exactly
+//! once.
 //!
-//! The sender keeps a payment on its disk and repeats it until the receiver confirms it. The receiver credits the first
-//! copy and confirms every copy.
+//! The sender stores each payment on disk and resends it until the receiver confirms it. The
+//! receiver credits the first copy and confirms every copy.
 
 use std::cell::{Ref, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,22 +33,22 @@ pub(crate) enum Message {
 pub(crate) enum Record {
     /// A new payment: accepted by the sender, or credited by the receiver.
     Entry(Payment),
-    /// The receiver has confirmed it.
+    /// The receiver has confirmed this payment.
     Settled(RequestId),
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Accepted;
 
-/// The payments in the books of a bank, in order.
+/// The payments that a bank has recorded, in order.
 pub(crate) type Books = Vec<RequestId>;
 
 pub(crate) struct Teller;
 
-/// A node: a crash drops its future, and the next process starts at the top of `run`.
+/// A node. A crash drops its future, and after a restart it begins again at the top of `run`.
 pub(crate) type Bank = Process<Teller>;
 
-/// The payments that a bank has accepted or credited, for the properties.
+/// The payments that a bank has accepted or credited. The properties inspect this list.
 pub(crate) fn books(bank: &Bank) -> Ref<'_, Books> {
     bank.state()
 }
@@ -105,7 +106,7 @@ async fn send_payments(node: Node<Teller>) {
     }
 }
 
-/// Sends a payment until the task is cancelled.
+/// Resends a payment until the task is cancelled.
 async fn repeat(node: Node<Teller>, payment: Payment) {
     loop {
         node.send(RECEIVER, Message::Pay(payment));
@@ -148,13 +149,13 @@ async fn credit(node: Node<Teller>, known: Rc<RefCell<BTreeSet<RequestId>>>, pay
         node.persist(Record::Entry(payment)).await;
         node.update(|books| books.push(id));
     } else if node.sync().await.is_err() {
-        // The first copy may still be on its way to the disk.
+        // The first copy may not be durable yet.
         return;
     }
     node.send(SENDER, Message::Confirm(id));
 }
 
-/// For how long the flawed receiver looks up the account.
+/// How long the flawed receiver takes to look up the account.
 const LOOKUP: Duration = Duration::from_millis(2);
 
 /// The keys that a scenario can set under `config:`.
@@ -166,12 +167,13 @@ pub(crate) struct Config {
     flaw: Option<Flaw>,
 }
 
-/// A flaw to switch on, `--set config.flaw=early_ack`. `sim zoo` checks that sweeps find each.
+/// A known bug that can be switched on with `--set config.flaw=early_ack`. `sim zoo` checks that
+/// sweeps find every flaw.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "swarm")]
 pub(crate) enum Flaw {
-    /// The receiver waits between the check whether a payment is new and its entry.
+    /// The receiver awaits between checking that a payment is new and recording it.
     #[breaks(credited_once)]
     #[flaw(trigger = "sent_again", scenario = "lossy")]
     AwaitAfterCheck,

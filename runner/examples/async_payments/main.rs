@@ -1,4 +1,5 @@
-//! The [payments](../payments/main.rs) with nodes that are async code. `sim new DIR --async` writes them as a crate.
+//! The [payments example](../payments/main.rs), with nodes written as async code. `sim new DIR
+//! --async` creates a crate from it.
 
 mod bank;
 #[path = "../payments/properties.rs"]

@@ -1,7 +1,8 @@
-//! The protocol: the sender accepts payments from clients, and the receiver credits each exactly once.
+//! The protocol: the sender accepts payments from clients, and the receiver credits each exactly
+//! once.
 //!
-//! The sender keeps a payment on its disk and repeats it until the receiver confirms it. The receiver credits the first
-//! copy and confirms every copy.
+//! The sender stores each payment on disk and resends it until the receiver confirms it. The
+//! receiver credits the first copy and confirms every copy.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +14,8 @@ use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 pub(crate) const SENDER: NodeId = NodeId(0);
 pub(crate) const RECEIVER: NodeId = NodeId(1);
 
-/// A node. A crash drops it, and its next process starts from the records on its disk.
+/// A node. A crash drops this state, and after a restart the node recovers from the records on its
+/// disk.
 #[derive(Debug)]
 pub(crate) struct Bank {
     config: Config,
@@ -24,7 +26,7 @@ pub(crate) struct Bank {
     outbox: BTreeMap<RequestId, Payment>,
 }
 
-/// The payments that a bank has accepted or credited, for the properties.
+/// The payments that a bank has accepted or credited. The properties inspect this list.
 pub(crate) fn books(bank: &Bank) -> &[RequestId] {
     &bank.books
 }
@@ -49,14 +51,14 @@ pub(crate) enum Timer {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Accepted;
 
-/// A record on the disk of a bank.
+/// A record on a bank's disk.
 #[derive(Clone, Hash, Debug)]
 pub(crate) enum Record {
     /// The sender has accepted this payment from a client.
     Accepted(Payment),
-    /// The receiver has confirmed it to the sender.
+    /// The receiver has confirmed this payment to the sender.
     Settled(RequestId),
-    /// The receiver has credited it.
+    /// The receiver has credited this payment.
     Credited(RequestId),
 }
 
@@ -167,7 +169,8 @@ impl Default for Config {
     }
 }
 
-/// A flaw to switch on, `--set config.flaw=early_ack`. `sim zoo` checks that sweeps find each.
+/// A known bug that can be switched on with `--set config.flaw=early_ack`. `sim zoo` checks that
+/// sweeps find every flaw.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "swarm")]

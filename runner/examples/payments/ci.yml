@@ -8,9 +8,9 @@ jobs:
       - uses: actions/checkout@v4
       - uses: Swatinem/rust-cache@v2
       - run: cargo test
-      - name: Ten thousand seeds, others in each run
+      - name: Run 10,000 new seeds
         run: cargo run --release -- run swarm --seeds ${{ github.run_number }}0000..${{ github.run_number }}9999
-      - name: Every known flaw is still found
+      - name: Check that every known flaw is still found
         run: cargo run --release -- zoo --fast
       - uses: actions/upload-artifact@v4
         if: failure()

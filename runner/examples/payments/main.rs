@@ -1,7 +1,7 @@
-//! Payments from one bank to another, each credited exactly once, through lost messages and crashes.
+//! Payments from one bank to another, each credited exactly once despite lost messages and crashes.
 //!
-//! `bank.rs` is the protocol, `properties.rs` says what must hold, and the files in `scenarios` have the faults. This
-//! program has the commands of `sim`:
+//! `bank.rs` is the protocol, `properties.rs` says what must hold, and the files in `scenarios`
+//! describe the faults. This program has the same commands as `sim`:
 //!
 //! ```text
 //! cargo run -- run lossy

@@ -9,7 +9,7 @@ use sim_core::{RequestId, Time};
 
 use super::bank::{Bank, Flaw, Message, RECEIVER, SENDER, books};
 
-/// The protocol, as scenarios know it.
+/// Describes the protocol to `sim`.
 pub(crate) struct Payments;
 
 impl Subject for Payments {
@@ -22,7 +22,7 @@ impl Subject for Payments {
     const OPERATIONS: OperationsOf<Self> = Operations {
         names: &["pay"],
         draw: |_, _, _, draw| 1 + draw.below(100),
-        // `sim shrink` writes a request as it prints: `7`.
+        // Also accept the printed form of a request, `7`, because that is what `sim shrink` writes.
         parse: |text, _| {
             let amount = text.strip_prefix("pay ").unwrap_or(text);
             amount.parse().map_err(|_| "write `pay 7`".into())
@@ -38,10 +38,11 @@ impl Subject for Payments {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 
-/// An invariant, which observes every step: the books of the receiver have no payment twice.
+/// An invariant, checked after every step: the receiver never credits a payment twice.
 #[derive(Clone, Default, Hash)]
 struct CreditedOnce {
-    /// The process whose books these are: the next one reads them from its disk.
+    /// The process that these books belong to. After a restart, the new process reloads them from
+    /// disk.
     incarnation: u32,
     seen: BTreeSet<RequestId>,
 }
@@ -59,8 +60,8 @@ impl Invariant<Bank> for CreditedOnce {
     }
 }
 
-/// A goal, which must be reached once the faults are over: the receiver has credited every payment that the sender
-/// accepted.
+/// A liveness property, which must hold once the faults have ended: the receiver has credited every
+/// payment that the sender accepted.
 #[derive(Default)]
 struct AllCredited {
     accepted: usize,

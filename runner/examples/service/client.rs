@@ -1,9 +1,10 @@
-//! The requests of the scenario's clients, as the service gets them.
+//! Turns the operations of the scenario's clients into requests to the service.
 
 use reqwest::{Client, Method, StatusCode};
 use sim_protocol_parts::kv::{Command, Output};
 
-/// Sends a command. `None` if its fate is unknown: it may have had an effect, or may still have one.
+/// Sends a command. Returns `None` if the outcome is unknown: the command may have taken effect, or
+/// may still do so.
 pub(crate) async fn send(http: Client, command: Command) -> Option<Output> {
     let request = |method| http.request(method, format!("http://service/{:?}", command.key()));
     let request = match command {

@@ -1,5 +1,6 @@
-//! A stand-in for your service, to see the simulation work: a key-value store over HTTP, with its values in a file. Nothing
-//! here knows of the simulation. Delete it when `main.rs` starts your own.
+//! A placeholder for your service, so that you can see the simulation work: an HTTP key-value store
+//! that keeps its values in a file. Nothing here is aware of the simulation. Delete this file once
+//! `main.rs` starts your own service.
 
 use std::collections::HashMap;
 use std::io;
@@ -16,11 +17,11 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 
-/// A mistake to switch on, `--set config.flaw=races`, to see how a sweep finds it.
+/// A known bug. Switch it on with `--set config.flaw=races` to see how a sweep finds it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Flaw {
-    /// The lock is given away while the disk syncs.
+    /// The lock is released while the disk syncs.
     #[breaks(linearizable)]
     #[flaw(trigger = "Data", scenario = "faults")]
     Races,
@@ -66,7 +67,8 @@ async fn delete(State(store): State<Store>, Path(key): Path<String>) -> StatusCo
 }
 
 impl Store {
-    /// Changes a value in a task of its own, because a client that disconnects drops its handler.
+    /// Changes a value in a separate task, because the handler is dropped if the client
+    /// disconnects.
     async fn change(self, key: String, value: Option<u64>, expected: Option<u64>) -> StatusCode {
         let changed = tokio::spawn(async move {
             let mut values = self.values.lock().await;
@@ -92,7 +94,7 @@ impl Store {
     }
 }
 
-/// Replaces the file by a new one that is already durable.
+/// Replaces the file with a new one that is already durable.
 async fn save(values: &Values) -> io::Result<()> {
     let mut new = File::create("values.new").await?;
     new.write_all(&serde_json::to_vec(values)?).await?;

@@ -1,4 +1,5 @@
-//! A service in a simulation: its nodes, its clients, and the promise of its replies.
+//! Simulates a service: defines its nodes, its clients, and the consistency model that its replies
+//! must satisfy.
 //!
 //! ```text
 //! cargo run -- run faults
@@ -27,7 +28,7 @@ use crate::service::Flaw;
 const HOSTS: [&str; 2] = ["service", "client"];
 const CLIENT: NodeId = NodeId(1);
 
-/// The program of every node.
+/// The program that every node runs.
 struct Simulated;
 
 impl Program for Simulated {
@@ -50,11 +51,13 @@ impl Program for Simulated {
             if node.me() == CLIENT {
                 std::future::pending().await
             } else {
-                // Start your own service here, for instance by `my_service::run().await`.
+                // Start your own service here, for example with `my_service::run().await`.
                 service::serve(node.config().flaw).await
             }
         };
-        sim_tokio::run(node.clone(), &HOSTS, program).await.expect("it runs until a crash");
+        sim_tokio::run(node.clone(), &HOSTS, program)
+            .await
+            .expect("the service runs until it crashes");
     }
 
     fn kind(packet: &Packet) -> Kind {
@@ -74,7 +77,8 @@ impl Subject for Simulated {
     type Client = OneReply<Process<Self>>;
 
     const NAME: &'static str = "service";
-    const PROMISE: &'static str = "every operation takes effect at one instant while it runs";
+    const PROMISE: &'static str =
+        "every operation takes effect atomically between its request and its reply";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;

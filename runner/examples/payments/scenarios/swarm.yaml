@@ -1,6 +1,7 @@
-about: >
-  Each seed draws the network, the load, and which faults there are, how often and for how long. In the calm at the
-  end every accepted payment is credited.
+about: >-
+  Each seed randomly chooses the network, the load, and the kinds, frequency and
+  duration of faults. Every accepted payment must be credited during the final calm
+  phase.
 protocol: payments
 nodes: [sender, receiver]
 network: { latency: 1ms..10ms }

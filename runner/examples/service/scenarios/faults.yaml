@@ -1,5 +1,6 @@
-about: >
-  Clients read and write while the link to the service is slow and cut, and the service crashes.
+about: >-
+  Clients read and write while the link to the service is slowed down and cut, and while
+  the service crashes.
 protocol: service
 nodes: [service, client]
 network: { latency: 1ms..20ms, loss: 1% }

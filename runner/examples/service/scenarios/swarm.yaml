@@ -1,5 +1,6 @@
-about: >
-  Each seed draws the network, the disk, the load, and which faults there are, how often and for how long.
+about: >-
+  Each seed randomly chooses the network, the disk, the load, and the kinds, frequency
+  and duration of faults.
 protocol: service
 nodes: [service, client]
 network: { latency: 1ms..10ms }
