@@ -1,8 +1,9 @@
-// The library of the exercises. You write solution.go: the types Request and Message, the function Start, and the
-// handlers of a Node, which act through a Context.
+// The support library for the exercises. In solution.go, you write the types Request
+// and Message, the function Start, and the handlers of a Node, which act through a
+// Context.
 //
-// Below, the node speaks Maelstrom's protocol: lines of JSON on standard input and output. Write your own logs with
-// println; they appear in the story of a run.
+// Internally, the node speaks Maelstrom's protocol: lines of JSON on standard input and
+// output. Write your own logs with println; they appear in the trace of a run.
 package main
 
 import (
@@ -19,32 +20,35 @@ import (
 	"time"
 )
 
-// Node is a state machine, which Start returns: at the first start, and after each crash. A crash drops it, with its
-// timers; only what it has saved survives.
+// Node is a state machine. Start creates it when the process first starts and after
+// each crash. A crash discards the node and its timers; only saved state survives.
 //
-// It may also have a method State(cx *Context) any, whose fields properties judge and stories show.
+// It may also have a method State(cx *Context) any, whose result is checked by
+// properties and shown in traces.
 type Node interface {
-	// OnRequest gets a request. Any node may reply to it, at any time.
+	// OnRequest handles a client request. Any node may reply to it, at any time.
 	OnRequest(cx *Context, client Client, request Request)
-	// OnMessage gets a message. The nodes are numbered from 0.
+	// OnMessage handles a message from a node. Nodes are numbered from 0.
 	OnMessage(cx *Context, from int, message Message)
-	// OnTimer gets a timer that has fired, and is no longer set.
+	// OnTimer handles a timer that has fired. Timers do not repeat.
 	OnTimer(cx *Context, timer string)
 }
 
-// Fields are an object of JSON.
+// Fields is a JSON object.
 type Fields = map[string]any
 
-// Client waits for the reply to one request. Each request has another one.
+// Client identifies one request that is waiting for a reply. It is different for every
+// request.
 type Client string
 
-// Name is the same in all requests of a client: c1.
+// Name returns the client's name, such as c1, which is the same for all its requests.
 func (client Client) Name() string {
 	name, _, _ := strings.Cut(string(client), "#")
 	return name
 }
 
-// Context is the world, as a node sees it. Each effect takes place at once, so their order matters.
+// Context is a node's interface to its environment. Effects happen immediately, so
+// their order matters.
 type Context struct {
 	Me      int // this node
 	Nodes   int // the number of nodes
@@ -53,10 +57,10 @@ type Context struct {
 	journal *os.File
 }
 
-// The file with a line for each Save.
+// The file to which each Save appends a line.
 const journal = "journal"
 
-// Peers are all other nodes.
+// Peers returns all other nodes.
 func (cx *Context) Peers() (peers []int) {
 	for node := range cx.Nodes {
 		if node != cx.Me {
@@ -66,19 +70,21 @@ func (cx *Context) Peers() (peers []int) {
 	return peers
 }
 
-// Majority is the least number of nodes that is more than half.
+// Majority returns the smallest number of nodes that is more than half.
 func (cx *Context) Majority() int { return cx.Nodes/2 + 1 }
 
-// Now is the milliseconds since this process started. They never go back.
+// Now returns the milliseconds since this process started. It never goes backwards.
 func (cx *Context) Now() int { return int(time.Since(cx.started).Milliseconds()) }
 
-// Wall is the milliseconds since 1970 by this node's clock, which may be wrong and may jump.
+// Wall returns the milliseconds since 1970 on this node's clock, which may be wrong and
+// may jump.
 func (cx *Context) Wall() int { return int(time.Now().UnixMilli()) }
 
-// Random is at least from, and less than to. The same seed draws the same numbers.
+// Random returns a number in [from, to). The same seed produces the same numbers.
 func (cx *Context) Random(from, to int) int { return from + rand.Intn(to-from) }
 
-// Send sends a message. It may be lost, late or duplicated, also if the receiver is this node.
+// Send sends a message. It may be lost, delayed or duplicated, even if a node sends it
+// to itself.
 func (cx *Context) Send(to int, message Message) { cx.write("n"+strconv.Itoa(to), encode(message)) }
 
 // Reply replies with these fields: Fields{"value": 7}, or Fields{}.
@@ -88,26 +94,28 @@ func (cx *Context) Reply(client Client, fields Fields) {
 	cx.answer(client, fields)
 }
 
-// Refuse replies that the request has had no effect, and never will.
+// Refuse replies that the request has not taken effect and never will.
 func (cx *Context) Refuse(client Client) { cx.answer(client, Fields{"type": "error", "code": 11}) }
 
-// SetTimer sets a timer, in place of an earlier one of this name.
+// SetTimer sets a timer, replacing any earlier timer with the same name.
 func (cx *Context) SetTimer(name string, milliseconds int) { cx.timers[name] = cx.Now() + milliseconds }
 
 func (cx *Context) CancelTimer(name string) { delete(cx.timers, name) }
 
-// Save writes the exported fields of a value to the disk, in place of the last one, and waits until they are durable. A
-// crash meanwhile leaves the old value or the new one.
+// Save writes the exported fields of a value to disk, replacing the previous value, and
+// waits until they are durable. A crash during the write leaves either the old value or
+// the new one.
 func (cx *Context) Save(value any) {
 	if cx.journal == nil {
 		cx.journal = must(os.OpenFile(journal, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644))
 	}
-	// The line break comes first, and so ends a line that a crash has torn.
+	// The leading newline terminates any line that a crash left incomplete.
 	must(cx.journal.WriteString("\n[" + encode(value) + "]"))
 	must(0, cx.journal.Sync())
 }
 
-// Load reads the value that was saved last, by this process or an earlier one. It reports whether there is one.
+// Load reads the most recently saved value, which may be from before a crash. It
+// reports whether there is one.
 func (cx *Context) Load(into any) bool {
 	text, _ := os.ReadFile(journal)
 	lines := bytes.Split(text, []byte("\n"))
@@ -177,7 +185,8 @@ func read(inputs chan<- envelope) {
 	}
 }
 
-// explain ends a panic with one line, because sim shows the last line of the log.
+// explain prints a one-line summary of a panic, because sim shows the last line of the
+// log.
 func explain() {
 	why := recover()
 	for depth := 0; ; depth++ {
@@ -190,7 +199,7 @@ func explain() {
 
 func main() {
 	defer explain()
-	// A run is short, and a collection takes as long as many messages.
+	// Runs are short, and one garbage collection costs as much as many messages.
 	debug.SetGCPercent(800)
 	inputs := make(chan envelope)
 	go read(inputs)

@@ -1,8 +1,8 @@
-"""The library of the exercises. You write the class `Solution` in solution.py: a `Node`, whose handlers act through a
-`Context`.
+"""The support library for the exercises. In solution.py, you write the class `Solution`: a `Node`
+whose handlers act through a `Context`.
 
-Below, the node speaks Maelstrom's protocol: lines of JSON on standard input and output. Write your own logs with
-`print`; they appear in the story of a run. Each module that you import is loaded at each start of each node, in an
+Internally, the node speaks Maelstrom's protocol: lines of JSON on standard input and output. Write your own logs with
+`print`; they appear in the trace of a run. Each module that you import is loaded at each start of each node, in an
 interpreter that is itself interpreted: with few imports, your solution is judged sooner.
 """
 
@@ -14,37 +14,37 @@ import time
 
 
 class Node:
-    """A state machine. A crash drops it, with its timers; only what it has saved survives."""
+    """A state machine. A crash discards it and its timers; only saved state survives."""
 
     def __init__(self, cx):
-        """The process starts: for the first time, or after a crash."""
+        """Called when the process first starts, and after each crash."""
 
     def on_request(self, cx, client, request):
-        """A request has arrived, as a dict. Any node may reply to it, at any time.
+        """Handles a client request, given as a dict. Any node may reply to it, at any time.
 
-        `client` is a string, and another one for each request.
+        `client` is a string that is different for every request.
         """
 
     def on_message(self, cx, sender, message):
-        """A message has arrived, as a dict. The nodes are numbered from 0."""
+        """Handles a message, given as a dict. Nodes are numbered from 0."""
 
     def on_timer(self, cx, timer):
-        """A timer has fired, and is no longer set."""
+        """Handles a timer that has fired. Timers do not repeat."""
 
     def state(self, cx):
-        """A dict that properties judge and stories show, after each handler."""
+        """A dict to publish after each handler. It is checked by properties and shown in traces."""
 
 
 class Context:
-    """The world, as a node sees it. Each effect takes place at once, so their order matters.
+    """A node's interface to its environment. Effects happen immediately, so their order matters.
 
-    Messages and saved values travel as JSON: a tuple arrives as a list, the keys of a dict as strings, and a set not
-    at all.
+    Messages and saved values are encoded as JSON: tuples become lists, dict keys become strings,
+    and sets are not supported.
     """
 
     def __init__(self, me, nodes):
         self.me = me
-        self.nodes = nodes  # their number
+        self.nodes = nodes  # the number of nodes
         self.peers = [node for node in range(nodes) if node != me]
         self.majority = nodes // 2 + 1
         self._started, self._timers, self._journal = time.monotonic_ns(), {}, None
@@ -54,19 +54,19 @@ class Context:
         return client.partition("#")[0]
 
     def now(self):
-        """The milliseconds since this process started. They never go back."""
+        """The milliseconds since this process started. This clock never goes backwards."""
         return (time.monotonic_ns() - self._started) // 1_000_000
 
     def wall(self):
-        """The milliseconds since 1970 by this node's clock, which may be wrong and may jump."""
+        """The milliseconds since 1970 on this node's wall clock, which may be wrong and may jump."""
         return time.time_ns() // 1_000_000
 
     def random(self, start, stop):
-        """A number of `range(start, stop)`. The same seed draws the same numbers."""
+        """A random number in `range(start, stop)`. The same seed produces the same numbers."""
         return start + int.from_bytes(posix.urandom(8), "big") % (stop - start)
 
     def send(self, to, **message):
-        """Sends a message. It may be lost, late or duplicated, also if the receiver is this node."""
+        """Sends a message. It may be lost, delayed or duplicated, even if a node sends it to itself."""
         self._write(f"n{to}", message)
 
     def reply(self, client, **fields):
@@ -74,26 +74,26 @@ class Context:
         self._answer(client, type=client.split()[1] + "_ok", **fields)
 
     def refuse(self, client):
-        """Replies that the request has had no effect, and never will."""
+        """Replies that the request has not taken effect and never will."""
         self._answer(client, type="error", code=11)
 
     def set_timer(self, name, milliseconds):
-        """Sets a timer, in place of an earlier one of this name."""
+        """Sets a timer, replacing any earlier timer with the same name."""
         self._timers[name] = self.now() + milliseconds
 
     def cancel_timer(self, name):
         self._timers.pop(name, None)
 
     def save(self, value):
-        """Writes a value to the disk, in place of the last one, and waits until it is durable. A crash meanwhile leaves
-        the old value or the new one."""
+        """Writes a value to disk, replacing the previous one, and waits until it is durable. A crash
+        during the write leaves either the old value or the new one."""
         self._journal = self._journal or open("/journal", "ab", buffering=0)
-        # The line break comes first, and so ends a line that a crash has torn.
+        # The leading newline terminates any line that a crash left incomplete.
         self._journal.write(b"\n" + _encode([value]))
         posix.fsync(self._journal.fileno())
 
     def load(self):
-        """The value that was saved last, by this process or an earlier one; or None."""
+        """The most recently saved value, which may be from before a crash, or None."""
         try:
             with open("/journal", "rb", buffering=0) as journal:
                 lines = journal.read().split(b"\n")
@@ -102,7 +102,7 @@ class Context:
         for line in reversed(lines):
             try:
                 return _decode(line)[0]
-            # Without the package `json`, its scanner fails with errors of several kinds.
+            # Without the `json` package, its scanner raises several kinds of error.
             except Exception:
                 continue
 
@@ -142,7 +142,7 @@ class _Input:
     unread = b""
 
     def line(self, seconds=None):
-        """The next one; None if none arrives in time. WASI has no threads, so one call waits for both."""
+        """The next line, or None if none arrives in time. WASI has no threads, so one call waits for both."""
         while b"\n" not in self.unread:
             if not select.select([0], [], [], seconds)[0]:
                 return None
@@ -152,7 +152,7 @@ class _Input:
 
 
 def _explain(kind, error, trace):
-    """Ends an exception with one line, because `sim` shows the last line of the log."""
+    """Prints a one-line summary of an exception, because `sim` shows the last line of the log."""
     place = ""
     while trace:
         if trace.tb_frame.f_code.co_filename.endswith("solution.py"):

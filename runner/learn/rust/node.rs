@@ -1,7 +1,8 @@
-//! The library of the exercises. You write a [`Node`] in `solution.rs`; its handlers act through a [`Context`].
+//! The support library for the exercises. You implement [`Node`] in `solution.rs`; its handlers act
+//! through a [`Context`].
 //!
-//! Below, the node speaks Maelstrom's protocol: lines of JSON on standard input and output. Write your own logs with
-//! `eprintln!`; they appear in the story of a run.
+//! Internally, the node speaks Maelstrom's protocol: lines of JSON on standard input and output.
+//! Write your own logs with `eprintln!`; they appear in the trace of a run.
 
 #![allow(
     dead_code,
@@ -30,43 +31,43 @@ use serde_json::{Value, json};
 /// The nodes are numbered from 0.
 pub type NodeId = usize;
 
-/// A state machine. A crash drops it, with its timers; only what it has [saved](Context::save) survives.
+/// A state machine. A crash discards it and its timers; only [saved](Context::save) state survives.
 pub trait Node: Sized {
-    /// A request of a client.
+    /// A request from a client.
     type Request: DeserializeOwned;
     /// A message between nodes.
     type Message: Serialize + DeserializeOwned;
 
-    /// The process starts: for the first time, or after a crash.
+    /// Called when the process first starts, and after each crash.
     fn start(cx: &mut Context) -> Self;
 
-    /// A request has arrived. Any node may reply to it, at any time.
+    /// Handles a client request. Any node may reply to it, at any time.
     fn on_request(&mut self, cx: &mut Context, client: Client, request: Self::Request) {}
 
-    /// A message has arrived.
+    /// Handles a message from a node.
     fn on_message(&mut self, cx: &mut Context, from: NodeId, message: Self::Message) {}
 
-    /// A timer has fired, and is no longer set.
+    /// Handles a timer that has fired. Timers do not repeat.
     fn on_timer(&mut self, cx: &mut Context, timer: &str) {}
 
-    /// An object that properties judge and stories show, after each handler.
+    /// The state to publish after each handler. It is checked by properties and shown in traces.
     fn state(&self, cx: &Context) -> Value {
         Value::Null
     }
 }
 
-/// A client that waits for the reply to one request. Each request has another one.
+/// Identifies one request that is waiting for a reply. It is different for every request.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct Client(String);
 
 impl Client {
-    /// Its name, which is the same in all its requests: `c1`.
+    /// The client's name, such as `c1`, which is the same for all its requests.
     pub fn name(&self) -> &str {
         self.0.split(['#', ' ']).next().unwrap()
     }
 }
 
-/// The world, as a node sees it. Each effect takes place at once, so their order matters.
+/// A node's interface to its environment. Effects happen immediately, so their order matters.
 pub struct Context {
     /// This node.
     pub me: NodeId,
@@ -77,7 +78,7 @@ pub struct Context {
     journal: Option<File>,
 }
 
-/// The file with a line for each `save`.
+/// The file to which each `save` appends a line.
 const JOURNAL: &str = "journal";
 
 impl Context {
@@ -86,27 +87,27 @@ impl Context {
         (0..self.nodes).filter(|node| *node != self.me).collect()
     }
 
-    /// The least number of nodes that is more than half.
+    /// The smallest number of nodes that is more than half.
     pub fn majority(&self) -> usize {
         self.nodes / 2 + 1
     }
 
-    /// The milliseconds since this process started. They never go back.
+    /// The milliseconds since this process started. This clock never goes backwards.
     pub fn now(&self) -> u64 {
         self.started.elapsed().as_millis() as u64
     }
 
-    /// The milliseconds since 1970 by this node's clock, which may be wrong and may jump.
+    /// The milliseconds since 1970 on this node's wall clock, which may be wrong and may jump.
     pub fn wall(&self) -> u64 {
         SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() as u64
     }
 
-    /// A number of this range. The same seed draws the same numbers.
+    /// A random number in this range. The same seed produces the same numbers.
     pub fn random(&self, range: Range<u64>) -> u64 {
         range.start + RandomState::new().hash_one(()) % (range.end - range.start)
     }
 
-    /// Sends a message. It may be lost, late or duplicated, also if the receiver is this node.
+    /// Sends a message. It may be lost, delayed or duplicated, even if a node sends it to itself.
     pub fn send(&mut self, to: NodeId, message: &<solution::Solution as Node>::Message) {
         self.write(&format!("n{to}"), message);
     }
@@ -118,12 +119,12 @@ impl Context {
         self.answer(client, fields);
     }
 
-    /// Replies that the request has had no effect, and never will.
+    /// Replies that the request has not taken effect and never will.
     pub fn refuse(&mut self, client: &Client) {
         self.answer(client, json!({ "type": "error", "code": 11 }));
     }
 
-    /// Sets a timer, in place of an earlier one of this name.
+    /// Sets a timer, replacing any earlier timer with the same name.
     pub fn set_timer(&mut self, name: &'static str, milliseconds: u64) {
         self.timers.insert(name, self.now() + milliseconds);
     }
@@ -132,8 +133,8 @@ impl Context {
         self.timers.remove(name);
     }
 
-    /// Writes a value to the disk, in place of the last one, and waits until it is durable. A crash meanwhile leaves
-    /// the old value or the new one.
+    /// Writes a value to disk, replacing the previous one, and waits until it is durable. A crash
+    /// during the write leaves either the old value or the new one.
     pub fn save(&mut self, value: &impl Serialize) {
         let open = || {
             File::options()
@@ -143,7 +144,7 @@ impl Context {
                 .unwrap()
         };
         let journal = self.journal.get_or_insert_with(open);
-        // The line break comes first, and so ends a line that a crash has torn.
+        // The leading newline terminates any line that a crash left incomplete.
         let line = format!("\n[{}]", serde_json::to_string(value).unwrap());
         journal
             .write_all(line.as_bytes())
@@ -151,12 +152,12 @@ impl Context {
             .unwrap();
     }
 
-    /// The value that was saved last, by this process or an earlier one.
+    /// The most recently saved value, which may be from before a crash.
     pub fn load<T: DeserializeOwned>(&self) -> Option<T> {
         let journal = fs::read(JOURNAL).ok()?;
         let whole = |line| serde_json::from_slice::<[&RawValue; 1]>(line).ok();
         let [last] = journal.rsplit(|byte| *byte == b'\n').find_map(whole)?;
-        Some(serde_json::from_str(last.get()).expect("`load` needs the type that `save` got"))
+        Some(serde_json::from_str(last.get()).expect("`load` must use the same type as `save`"))
     }
 
     fn answer(&self, client: &Client, mut body: Value) {

@@ -7,14 +7,14 @@ type Request struct {
 
 type Message struct {
 	Type string `json:"type"`
-	// BEGIN SOLUTION: the further fields of messages between nodes
+	// BEGIN SOLUTION: the other fields of messages between nodes
 	Totals [][2]int
 	// END SOLUTION
 }
 
 type Solution struct {
-	// BEGIN SOLUTION: the state of a node; Save writes the fields that begin with a capital
-	// For each node, all that was added there and all that was subtracted. Both only grow.
+	// BEGIN SOLUTION: the state of a node; Save writes only exported fields
+	// For each node, the total added and the total subtracted there. Both only grow.
 	Totals [][2]int
 	// END SOLUTION
 }
@@ -51,7 +51,8 @@ func (s *Solution) OnRequest(cx *Context, client Client, request Request) {
 
 func (s *Solution) OnMessage(cx *Context, from int, message Message) {
 	// BEGIN SOLUTION
-	// The larger total is the newer one, so copies and late messages change nothing.
+	// The larger total is the newer one, so duplicated and delayed messages change
+	// nothing.
 	for node, other := range message.Totals {
 		own := s.Totals[node]
 		s.Totals[node] = [2]int{max(own[0], other[0]), max(own[1], other[1])}

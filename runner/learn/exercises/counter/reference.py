@@ -5,7 +5,7 @@ class Solution(Node):
     def __init__(self, cx):
         """Sets up the state of a node."""
         # BEGIN SOLUTION
-        # For each node, all that was added there and all that was subtracted. Both only grow.
+        # For each node, the total added and the total subtracted there. Both only grow.
         self.totals = cx.load() or [[0, 0] for _ in range(cx.nodes)]
         cx.set_timer("gossip", 250)
         # END SOLUTION
@@ -26,14 +26,15 @@ class Solution(Node):
             cx.reply(client, value=value)
 
     def on_message(self, cx, sender, message):
-        """Handles what another node sent with `cx.send(node, type=…, …)`."""
+        """Handles a message sent with `cx.send(node, type=…, …)`."""
         # BEGIN SOLUTION
-        # The larger total is the newer one, so copies and late messages change nothing.
+        # The larger total is the newer one, so duplicated and delayed messages change
+        # nothing.
         self.totals = [list(map(max, own, other)) for own, other in zip(self.totals, message["totals"])]
         # END SOLUTION
 
     def on_timer(self, cx, timer):
-        """Handles a timer of `cx.set_timer(name, milliseconds)`."""
+        """Handles a timer set with `cx.set_timer(name, milliseconds)`."""
         # BEGIN SOLUTION
         for peer in cx.peers:
             cx.send(peer, type="gossip", totals=self.totals)

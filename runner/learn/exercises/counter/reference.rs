@@ -20,7 +20,7 @@ pub enum Message {
 #[derive(Default)]
 pub struct Solution {
     // BEGIN SOLUTION: the state of a node
-    /// For each node, all that was added there and all that was subtracted. Both only grow.
+    /// For each node, the total added and the total subtracted there. Both only grow.
     totals: Vec<(i64, i64)>,
     // END SOLUTION
 }
@@ -63,7 +63,7 @@ impl Node for Solution {
     fn on_message(&mut self, cx: &mut Context, from: NodeId, message: Message) {
         // BEGIN SOLUTION
         let Message::Gossip(totals) = message;
-        // The larger total is the newer one, so copies and late messages change nothing.
+        // The larger total is the newer one, so duplicated and delayed messages change nothing.
         for (own, other) in self.totals.iter_mut().zip(totals) {
             *own = (own.0.max(other.0), own.1.max(other.1));
         }

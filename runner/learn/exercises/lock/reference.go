@@ -6,23 +6,23 @@ type Request struct {
 	Token   int
 }
 
-// Message is empty: there is one node.
+// Message is empty because there is only one node.
 type Message struct{}
 
 type Solution struct {
-	// BEGIN SOLUTION: the state of the server; Save writes the fields that begin with a capital
+	// BEGIN SOLUTION: the state of the server; Save writes only exported fields
 	Holder  string
 	Token   int
 	LeaseMs int
-	expiry  int // the end of the lease, by the clock of this process
+	expiry  int // when the lease ends, on this process's monotonic clock
 	// END SOLUTION
 }
 
 func Start(cx *Context) *Solution {
 	s := &Solution{}
-	// BEGIN SOLUTION: read what an earlier process has saved
+	// BEGIN SOLUTION: load the state that was saved before a crash
 	cx.Load(s)
-	// The length of the outage is unknown, so the whole lease may be left.
+	// We cannot know how long we were down, so assume that the whole lease remains.
 	s.expiry = cx.Now() + s.LeaseMs
 	// END SOLUTION
 	return s
@@ -42,7 +42,7 @@ func (s *Solution) OnRequest(cx *Context, client Client, request Request) {
 		cx.Refuse(client)
 	case "release":
 		// BEGIN SOLUTION
-		// A late release is about an earlier grant, even if it comes from the holder.
+		// A delayed release refers to an earlier grant, even if it comes from the holder.
 		if request.Token == s.Token {
 			s.Holder = ""
 		}

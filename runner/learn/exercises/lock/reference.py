@@ -3,10 +3,10 @@ from node import Node
 
 class Solution(Node):
     def __init__(self, cx):
-        """Sets up the state of the server, with what an earlier process has saved."""
+        """Sets up the state of the server, loading anything that was saved before a crash."""
         # BEGIN SOLUTION
         self.holder, self.token, lease_ms = cx.load() or (None, 0, 0)
-        # The length of the outage is unknown, so the whole lease may be left.
+        # We cannot know how long we were down, so assume that the whole lease remains.
         self.expiry = cx.now() + lease_ms
         # END SOLUTION
 
@@ -22,7 +22,8 @@ class Solution(Node):
             cx.refuse(client)
         elif request["type"] == "release":
             # BEGIN SOLUTION
-            # A late release is about an earlier grant, even if it comes from the holder.
+            # A delayed release refers to an earlier grant, even if it comes from the
+            # holder.
             if request["token"] == self.token:
                 self.holder = None
             # END SOLUTION

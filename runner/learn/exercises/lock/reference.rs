@@ -13,7 +13,7 @@ pub enum Request {
 pub struct Solution {
     // BEGIN SOLUTION: the state of the server
     grant: Grant,
-    /// The end of the lease, by the clock of this process.
+    /// When the lease ends, on this process's monotonic clock.
     expiry: u64,
 }
 
@@ -30,9 +30,9 @@ impl Node for Solution {
     type Message = ();
 
     fn start(cx: &mut Context) -> Self {
-        // BEGIN SOLUTION: read what an earlier process has saved
+        // BEGIN SOLUTION: load the state that was saved before a crash
         let grant: Grant = cx.load().unwrap_or_default();
-        // The length of the outage is unknown, so the whole lease may be left.
+        // We cannot know how long we were down, so assume that the whole lease remains.
         let expiry = cx.now() + grant.lease_ms;
         // END SOLUTION
         Self {
@@ -61,7 +61,7 @@ impl Node for Solution {
             }
             Request::Release { token } => {
                 // BEGIN SOLUTION
-                // A late release is about an earlier grant, even if it comes from the holder.
+                // A delayed release refers to an earlier grant, even if it comes from the holder.
                 if token == self.grant.token {
                     self.grant.holder = None;
                 }

@@ -3,8 +3,9 @@ begins_with: acknowledges_a_gap
 mistakes:
   - name: acknowledges_a_gap
     about: >
-      The receiver acknowledges the highest number that it has seen, though a lower one is missing. The sender takes
-      that for all lower numbers, and never repeats the lost message.
+      The receiver acknowledges the highest number that it has seen, even if a lower one is missing.
+      The sender treats that as an acknowledgement of all lower numbers, and never resends the lost
+      message.
     fails: [2-lost-messages]
     breaks: [all_delivered]
     edits:

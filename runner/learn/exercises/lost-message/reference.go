@@ -15,9 +15,10 @@ type Message struct {
 
 type Solution struct {
 	messages []int
-	// The messages of this node's clients. The first has the number 1.
+	// The messages from this node's clients, numbered from 1.
 	own []int
-	// For each node, the number that it has acknowledged, and the number that this node acknowledges to it.
+	// For each peer, the highest number that it has acknowledged to us, and the highest
+	// that we have acknowledged to it.
 	acknowledged, received []int
 }
 

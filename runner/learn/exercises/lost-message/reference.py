@@ -4,9 +4,10 @@ from node import Node
 class Solution(Node):
     def __init__(self, cx):
         self.messages = []
-        # The messages of this node's clients. The first has the number 1.
+        # The messages from this node's clients, numbered from 1.
         self.own = []
-        # For each node, the number that it has acknowledged, and the number that this node acknowledges to it.
+        # For each peer, the highest number that it has acknowledged to us, and the
+        # highest that we have acknowledged to it.
         self.acknowledged = [0] * cx.nodes
         self.received = [0] * cx.nodes
         cx.set_timer("repeat", 300)

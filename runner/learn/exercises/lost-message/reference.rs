@@ -18,9 +18,10 @@ pub enum Message {
 
 pub struct Solution {
     messages: Vec<u64>,
-    /// The messages of this node's clients. The first has the number 1.
+    /// The messages from this node's clients, numbered from 1.
     own: Vec<u64>,
-    /// For each node, the number that it has acknowledged, and the number that this node acknowledges to it.
+    /// For each peer, the highest number that it has acknowledged to us, and the highest that we
+    /// have acknowledged to it.
     acknowledged: Vec<usize>,
     received: Vec<usize>,
 }

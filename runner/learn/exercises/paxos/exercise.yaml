@@ -2,8 +2,8 @@ order: 7
 mistakes:
   - name: own_value
     about: >
-      The proposer sends, or replies with, the value of its own client, though an acceptor of its majority has
-      reported an accepted one.
+      The proposer sends or returns its own client's value, even though an acceptor in its majority
+      has reported an accepted value.
     fails: [2-second-proposer]
     breaks: [script]
     says: '8'
@@ -22,8 +22,8 @@ mistakes:
           - 'Message::Outbid { .. } => self.proposals.clear(),'
   - name: no_timeout
     about: >
-      The proposer tries again only after a refusal, or only once. A lost message gives no sign: a ballot needs a
-      timeout, each time.
+      The proposer retries only after a rejection, or only once. A lost message produces no response
+      at all, so every ballot needs a timeout.
     fails: [3-lost-messages]
     breaks: [script]
     edits:
@@ -33,8 +33,8 @@ mistakes:
           - 'Message::Outbid { by } => { self.durable.round = self.durable.round.max(by.0); cx.set_timer("retry", cx.random(200..500)); }'
   - name: breaks_promise
     about: >
-      An acceptor accepts or promises a ballot below one that it has promised, two proposers use the same ballot, or
-      a proposer changes the value of a ballot after it has sent it.
+      An acceptor accepts or promises a ballot lower than one that it has already promised, two
+      proposers use the same ballot, or a proposer changes a ballot's value after sending it.
     fails: [4-competition, 6d-broken-ballots]
     breaks: [one_value_chosen]
     edits:
@@ -42,8 +42,9 @@ mistakes:
         - ['if acceptor.promised > ballot {', 'if false {']
   - name: forgets_client
     about: >
-      A request gets no reply: a second client of the node for the same slot replaces the first, or proposers outbid
-      each other for ever because they try again at once or after equal pauses.
+      A request gets no reply. Either a second client for the same slot on the same node replaces
+      the first, or proposers outbid each other forever because they retry immediately or after
+      equal delays.
     fails: [4-competition]
     breaks: [answered_within]
     edits:
@@ -51,7 +52,8 @@ mistakes:
         - ['for client in &proposal.clients {', 'for client in &proposal.clients[..1] {']
   - name: counts_replies
     about: >
-      The proposer counts replies and not acceptors, so the copy of a message counts twice.
+      The proposer counts replies instead of distinct acceptors, so a duplicated message is counted
+      twice.
     fails: [5-copies]
     breaks: [one_value_chosen]
     edits:
@@ -60,8 +62,9 @@ mistakes:
         - ['proposal.acceptances.insert(from)', 'proposal.acceptances.insert(proposal.acceptances.len())']
   - name: any_reported_value
     about: >
-      Of the reported values, the proposer takes another one than that with the highest accepted ballot: the first,
-      the last or the largest. Or an acceptor reports its value with another ballot than that in which it accepted.
+      The proposer picks the first, last or largest reported value instead of the one with the
+      highest accepted ballot. Alternatively, an acceptor reports its value with a ballot other than
+      the one in which it accepted the value.
     fails: [6a-half-accepted]
     breaks: [one_value_chosen]
     edits:
@@ -69,8 +72,8 @@ mistakes:
         - ['proposal.highest = proposal.highest.max(accepted);', 'proposal.highest = proposal.highest.or(accepted);']
   - name: last_reported_value
     about: >
-      Of the reported values, the proposer takes the last or the smallest, and not that with the highest accepted
-      ballot.
+      The proposer picks the last or smallest reported value instead of the one with the highest
+      accepted ballot.
     fails: [6b-stale-report]
     breaks: [one_value_chosen]
     edits:
@@ -79,8 +82,8 @@ mistakes:
           - 'if from != cx.me || proposal.highest.is_none() { proposal.highest = accepted.or(proposal.highest); }'
   - name: accept_is_no_promise
     about: >
-      An acceptor that accepts a ballot does not raise its promise to it, so a late Accept of a lower ballot
-      overwrites the value.
+      An acceptor does not raise its promised ballot when it accepts a value, so a delayed Accept
+      for a lower ballot overwrites that value.
     fails: [6c-missed-prepare]
     breaks: [one_value_chosen]
     edits:
@@ -89,8 +92,8 @@ mistakes:
           - 'acceptor.accepted = Some((ballot, value));'
   - name: stale_reply
     about: >
-      A promise or an acceptance of an earlier ballot counts for the present one: replies are not compared with the
-      ballot, or are not forgotten when a new one begins.
+      A promise or acceptance for an earlier ballot is counted towards the current one: replies are
+      not matched against the ballot, or are not discarded when a new ballot starts.
     fails: [7a-late-replies]
     breaks: [script]
     edits:
@@ -100,8 +103,8 @@ mistakes:
           - 'Message::Accept { slot, ballot: proposal.ballot, value: proposal.value }'
   - name: stale_acceptance
     about: >
-      An acceptance of an earlier ballot counts for the present one. A value is chosen only if a majority has accepted
-      it in one ballot.
+      An acceptance for an earlier ballot is counted towards the current one. A value is chosen only
+      if a majority has accepted it in the same ballot.
     fails: [7b-late-acceptance]
     breaks: [one_value_chosen]
     edits:
@@ -110,7 +113,7 @@ mistakes:
           - 'self.proposals.get_mut(&slot) else { return }; proposal.acceptances'
   - name: forgets_all
     about: >
-      The accepted value is not on the disk, or is not read back after a crash.
+      The accepted value is not saved to disk, or is not loaded after a crash.
     fails: [8a-crash]
     breaks: [script]
     edits:
@@ -118,7 +121,8 @@ mistakes:
         - ['cx.load().unwrap_or_default()', 'Durable::default()']
   - name: ballot_used_twice
     about: >
-      A proposer does not save its round before it uses it. After a crash it takes the same ballot for another value.
+      A proposer does not save its round before using it. After a crash, it reuses the same ballot
+      for a different value.
     fails: [8b-ballot-used-twice]
     breaks: [one_value_chosen]
     edits:
@@ -126,8 +130,8 @@ mistakes:
         - ['cx.load().unwrap_or_default()', 'Durable { round: 0, ..cx.load().unwrap_or_default() }']
   - name: promise_not_saved
     about: >
-      An acceptor replies before its promise or its accepted value is on the disk, or does not save its promise at
-      all.
+      An acceptor replies before its promise or accepted value is on disk, or does not save its
+      promise at all.
     fails: [9-crashes-in-ballots]
     breaks: [one_value_chosen]
     edits:

@@ -8,7 +8,7 @@ type Request struct {
 
 type Message struct {
 	Type string `json:"type"`
-	// BEGIN SOLUTION: the further fields of messages between nodes
+	// BEGIN SOLUTION: the other fields of messages between nodes
 	Slot   int
 	Ballot int
 	// The value of an accept. In a promise, the accepted value and its ballot.
@@ -31,8 +31,8 @@ func sendToAll(cx *Context, message Message) {
 }
 
 type Solution struct {
-	// BEGIN SOLUTION: the state of a node; Save writes the fields that begin with a capital
-	Round     int // the highest round that this node has used or heard of
+	// BEGIN SOLUTION: the state of a node; Save writes only exported fields
+	Round     int // the highest round that this node has used or seen
 	Acceptors map[int]acceptor
 	proposals map[int]*proposal
 }
@@ -45,7 +45,7 @@ func (s *Solution) prepare(cx *Context, slot int) {
 	p.ballot, p.highest = s.Round*cx.Nodes+cx.Me, 0
 	p.promises, p.acceptances = map[int]bool{}, map[int]bool{}
 	sendToAll(cx, Message{Type: "prepare", Slot: slot, Ballot: p.ballot})
-	// Proposers that try again after equal pauses outbid each other for ever.
+	// Proposers that retry after equal delays can outbid each other forever.
 	cx.SetTimer("retry", cx.Random(200, 500))
 	// END SOLUTION
 }
@@ -60,7 +60,7 @@ func Start(cx *Context) *Solution {
 }
 
 func (s *Solution) OnRequest(cx *Context, client Client, request Request) {
-	// BEGIN SOLUTION: in the end, cx.Reply(client, Fields{"value": …})
+	// BEGIN SOLUTION: finish with cx.Reply(client, Fields{"value": …})
 	if p := s.proposals[request.Slot]; p != nil {
 		p.clients = append(p.clients, client)
 		return
@@ -87,7 +87,7 @@ func (s *Solution) OnMessage(cx *Context, from int, message Message) {
 		cx.Save(s)
 		cx.Send(from, Message{Type: "accepted", Slot: slot, Ballot: ballot})
 	case p == nil || p.ballot != ballot:
-		// A reply about an earlier ballot counts for nothing.
+		// Ignore replies to an earlier ballot.
 	case kind == "promise" && len(p.promises) < cx.Majority():
 		p.promises[from] = true
 		if message.Accepted > p.highest {

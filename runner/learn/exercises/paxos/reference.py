@@ -5,8 +5,9 @@ class Solution(Node):
     def __init__(self, cx):
         """Sets up the state of the acceptor, and of the proposer, for each slot."""
         # BEGIN SOLUTION
-        # The highest round that this node has used or heard of. Of each slot the promised ballot, and the accepted
-        # ballot with its value. A ballot is a round, and the node that owns it.
+        # The highest round that this node has used or seen. For each slot, the promised
+        # ballot, and the accepted ballot with its value. A ballot is a round and the
+        # node that owns it.
         self.round, self.acceptors = cx.load() or (0, {})
         self.proposals = {}
 
@@ -23,12 +24,12 @@ class Solution(Node):
         ballot = [self.round, cx.me]
         self.proposals[slot].update(ballot=ballot, promises={}, acceptances=set())
         self.send_to_all(cx, type="prepare", slot=slot, ballot=ballot)
-        # Proposers that try again after equal pauses outbid each other for ever.
+        # Proposers that retry after equal delays can outbid each other forever.
         cx.set_timer("retry", cx.random(200, 500))
         # END SOLUTION
 
     def on_request(self, cx, client, request):
-        """Proposes request["value"] for request["slot"]. It ends with `cx.reply(client, value=…)`."""
+        """Proposes request["value"] for request["slot"]. Finish with `cx.reply(client, value=…)`."""
         # BEGIN SOLUTION
         slot = str(request["slot"])
         proposal = self.proposals.setdefault(slot, {"clients": [], "value": request["value"]})
@@ -38,7 +39,7 @@ class Solution(Node):
         # END SOLUTION
 
     def on_message(self, cx, sender, message):
-        """Handles what a node sent with `cx.send(node, type=…, …)`."""
+        """Handles a message sent with `cx.send(node, type=…, …)`."""
         # BEGIN SOLUTION
         kind, slot, ballot = message["type"], message["slot"], message["ballot"]
         promised, accepted = self.acceptors.get(slot, ([], []))
@@ -55,7 +56,7 @@ class Solution(Node):
             self.save(cx)
             cx.send(sender, type="accepted", slot=slot, ballot=ballot)
         elif not proposal or proposal["ballot"] != ballot:
-            pass  # A reply about an earlier ballot counts for nothing.
+            pass  # Ignore replies to an earlier ballot.
         elif kind == "promise" and len(proposal["promises"]) < cx.majority:
             proposal["promises"][sender] = message["accepted"]
             if len(proposal["promises"]) == cx.majority:
@@ -69,7 +70,7 @@ class Solution(Node):
         # END SOLUTION
 
     def on_timer(self, cx, timer):
-        """Handles a timer of `cx.set_timer(name, milliseconds)`."""
+        """Handles a timer set with `cx.set_timer(name, milliseconds)`."""
         # BEGIN SOLUTION
         for slot in self.proposals:
             self.prepare(cx, slot)

@@ -26,7 +26,7 @@ type Ballot = (u64, NodeId);
 
 #[derive(Default, Serialize, Deserialize)]
 struct Durable {
-    /// The highest round that this node has used or heard of.
+    /// The highest round that this node has used or seen.
     round: u64,
     acceptors: BTreeMap<u32, Acceptor>,
 }
@@ -71,11 +71,11 @@ impl Solution {
         proposal.promises.clear();
         proposal.acceptances.clear();
         send_to_all(cx, Message::Prepare { slot, ballot });
-        // Proposers that try again after equal pauses outbid each other for ever.
+        // Proposers that retry after equal delays can outbid each other forever.
         cx.set_timer("retry", cx.random(200..500));
     }
 
-    /// The proposal that a reply is about, unless it has another ballot by now.
+    /// The proposal that a reply belongs to, unless it has since moved to another ballot.
     fn current(&mut self, slot: u32, ballot: Ballot) -> Option<&mut Proposal> {
         self.proposals.get_mut(&slot).filter(|proposal| proposal.ballot == ballot)
     }
@@ -96,7 +96,7 @@ impl Node for Solution {
 
     fn on_request(&mut self, cx: &mut Context, client: Client, request: Request) {
         let Request::Propose { slot, value } = request;
-        // BEGIN SOLUTION: in the end, `cx.reply(&client, json!({ "value": … }))`
+        // BEGIN SOLUTION: finish with `cx.reply(&client, json!({ "value": … }))`
         let proposal = self.proposals.entry(slot).or_default();
         proposal.clients.push(client);
         if proposal.clients.len() == 1 {

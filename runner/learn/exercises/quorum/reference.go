@@ -8,13 +8,15 @@ type Request struct {
 
 type Message struct {
 	Type string `json:"type"`
-	// BEGIN SOLUTION: the further fields of messages between nodes; a Client can travel in one
+	// BEGIN SOLUTION: the other fields of messages between nodes; they may include a
+	// Client
 	Client Client
 	Key    int
 	Copy   Stamped
 }
 
-// Stamped is a count and a value. Concurrent writes may choose the same count: then the values decide.
+// Stamped is a counter and a value. If concurrent writes choose the same counter, the
+// values break the tie.
 type Stamped [2]int
 
 func (one Stamped) isNewerThan(other Stamped) bool {
@@ -37,7 +39,7 @@ func sendToAll(cx *Context, message Message) {
 }
 
 type Solution struct {
-	// BEGIN SOLUTION: the state of a node; Save writes the fields that begin with a capital
+	// BEGIN SOLUTION: the state of a node; Save writes only exported fields
 	Copies map[int]Stamped
 	open   map[Client]*operation
 	// END SOLUTION
@@ -53,7 +55,7 @@ func Start(cx *Context) *Solution {
 }
 
 func (s *Solution) OnRequest(cx *Context, client Client, request Request) {
-	// BEGIN SOLUTION: in the end, cx.Reply(client, Fields{"value": …}), or Fields{}
+	// BEGIN SOLUTION: finish with cx.Reply(client, Fields{"value": …}) or Fields{}
 	s.open[client] = &operation{request: request, replied: map[int]bool{}}
 	sendToAll(cx, Message{Type: "query", Client: client, Key: request.Key})
 	// END SOLUTION
@@ -74,7 +76,7 @@ func (s *Solution) OnMessage(cx *Context, from int, message Message) {
 			if open.request.Type == "write" {
 				open.newest = Stamped{open.newest[0] + 1, open.request.Value}
 			}
-			// A read stores its result too: only then does each later read meet it.
+			// A read also writes its result back, so that every later read sees it.
 			open.isStoring, open.replied = true, map[int]bool{}
 			sendToAll(cx, Message{"store", client, key, open.newest})
 		}

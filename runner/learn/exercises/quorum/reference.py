@@ -5,7 +5,8 @@ class Solution(Node):
     def __init__(self, cx):
         """Sets up the state of a replica, and of the requests that it coordinates."""
         # BEGIN SOLUTION
-        # Of each key a count and a value. Concurrent writes may choose the same count: then the values decide.
+        # For each key, a counter and a value. If concurrent writes choose the same
+        # counter, the values break the tie.
         self.copies = cx.load() or {}
         self.open = {}
 
@@ -15,14 +16,14 @@ class Solution(Node):
         # END SOLUTION
 
     def on_request(self, cx, client, request):
-        """Begins a "read" or a "write". It ends with `cx.reply(client, value=…)`, or `cx.reply(client)`."""
+        """Starts a "read" or a "write". Finish with `cx.reply(client, value=…)`, or `cx.reply(client)`."""
         # BEGIN SOLUTION
         self.open[client] = {"request": request, "awaits": "found", "newest": [0, 0], "replied": set()}
         self.send_to_all(cx, type="query", client=client, key=str(request["key"]))
         # END SOLUTION
 
     def on_message(self, cx, sender, message):
-        """Handles what a node sent with `cx.send(node, type=…, …)`. A client can travel in a message."""
+        """Handles a message sent with `cx.send(node, type=…, …)`. A message may include a client."""
         # BEGIN SOLUTION
         kind, client, key = message["type"], message["client"], message["key"]
         own, operation = self.copies.get(key, [0, 0]), self.open.get(client)
@@ -44,7 +45,7 @@ class Solution(Node):
         request, (count, value) = operation["request"], operation["newest"]
         is_read = request["type"] == "read"
         if operation["awaits"] == "found":
-            # A read stores its result too: only then does each later read meet it.
+            # A read also writes its result back, so that every later read sees it.
             copy = [count, value] if is_read else [count + 1, request["value"]]
             operation.update(awaits="stored", replied=set())
             self.send_to_all(cx, type="store", client=client, key=key, copy=copy)

@@ -14,20 +14,20 @@ pub enum Request {
 
 #[derive(Serialize, Deserialize)]
 pub enum Message {
-    // BEGIN SOLUTION: the messages between nodes; a `Client` can travel in one
+    // BEGIN SOLUTION: the messages between nodes; they may include a `Client`
     Query { client: Client, key: u32 },
     Found { client: Client, copy: Stamped },
     Store { client: Client, key: u32, copy: Stamped },
     Stored { client: Client },
 }
 
-/// A count and a value. Concurrent writes may choose the same count: then the values decide.
+/// A counter and a value. If concurrent writes choose the same counter, the values break the tie.
 type Stamped = (u64, u64);
 
 /// A request that this node coordinates.
 struct Operation {
     key: u32,
-    /// The value, of a write.
+    /// The value to write, if this is a write.
     writes: Option<u64>,
     newest: Stamped,
     is_storing: bool,
@@ -63,7 +63,7 @@ impl Node for Solution {
     }
 
     fn on_request(&mut self, cx: &mut Context, client: Client, request: Request) {
-        // BEGIN SOLUTION: in the end, `cx.reply(&client, json!({ "value": … }))`, or `json!({})`
+        // BEGIN SOLUTION: finish with `cx.reply(&client, json!({ "value": … }))` or `json!({})`
         let (key, writes) = match request {
             Request::Read { key } => (key, None),
             Request::Write { key, value } => (key, Some(value)),
@@ -93,7 +93,7 @@ impl Node for Solution {
                     if let Some(value) = open.writes {
                         open.newest = (open.newest.0 + 1, value);
                     }
-                    // A read stores its result too: only then does each later read meet it.
+                    // A read also writes its result back, so that every later read sees it.
                     (open.is_storing, open.replied) = (true, BTreeSet::new());
                     send_to_all(cx, Message::Store { client, key: open.key, copy: open.newest });
                 }

@@ -1,14 +1,14 @@
 order: 8
 promises:
-  agreement: a node has one vote in a term, and an index has one committed entry, on all nodes and for ever
-  never_falls: the term of a node never falls, not even in a crash
-  converged: all nodes have the same commit index in the end
-  stable_leader: one node becomes the leader, and stays the only one
+  agreement: a node votes at most once per term, and all nodes always agree on the committed entry at each index
+  never_falls: a node's term never decreases, even across a crash
+  converged: all nodes eventually have the same commit index
+  stable_leader: one node becomes the leader and remains the only leader
 mistakes:
   - name: timer_not_reset
     about: >
-      No leader stays: it does not repeat its heartbeat, a follower does not reset its timer on one, or all nodes
-      have the same timeout.
+      No leader lasts: the leader does not keep sending heartbeats, followers do not reset their
+      election timers on a heartbeat, or all nodes use the same timeout.
     fails: [1a-first-leader]
     breaks: [stable_leader]
     edits:
@@ -16,8 +16,8 @@ mistakes:
         - ["(Role::Follower, Some(from));\n                self.wait_for_leader(cx);", '(Role::Follower, Some(from));']
   - name: vote_kept
     about: >
-      No second leader is elected: a node keeps its vote when the term rises, a candidate does not try again, or it
-      needs more votes than a majority.
+      No new leader is elected: a node keeps its vote when the term increases, a candidate does not
+      retry, or a candidate waits for more than a majority of votes.
     fails: [1b-leader-dies]
     breaks: [stable_leader]
     edits:
@@ -25,7 +25,7 @@ mistakes:
         - ['(self.term, self.voted_for) = (term, None);', 'self.term = term;']
   - name: never_steps_down
     about: >
-      A leader that sees a higher term takes that term, but does not become a follower.
+      A leader that sees a higher term adopts that term, but does not become a follower.
     fails: [1c-leader-returns]
     breaks: [one_leader_per_term]
     edits:
@@ -34,7 +34,8 @@ mistakes:
           - 'if self.role != Role::Leader { (self.role, self.leader) = (Role::Follower, None); }'
   - name: votes_twice
     about: >
-      A node votes twice in one term: it does not check its earlier vote, or forgets it without a new term.
+      A node votes twice in one term: it does not check its earlier vote, or it clears the vote
+      although the term has not changed.
     fails: [1b-leader-dies, 1d-close-elections]
     breaks: [agreement]
     says: '`vote['
@@ -43,8 +44,8 @@ mistakes:
         - ['term == self.term && is_free &&', 'term == self.term &&']
   - name: stale_vote
     about: >
-      A vote of an earlier term counts: the candidate does not compare the term of a reply, or keeps the votes of
-      its last election.
+      A vote from an earlier term is counted: the candidate does not check the term of a reply, or
+      keeps the votes from its previous election.
     fails: [1d-close-elections, 3e-late-vote]
     breaks: [one_leader_per_term, agreement]
     edits:
@@ -52,8 +53,8 @@ mistakes:
         - ['granted && term == self.term && self.role', 'granted && self.role']
   - name: counts_replies
     about: >
-      The candidate counts votes and not voters, so the copy of a message counts twice; or it needs fewer than a
-      majority.
+      The candidate counts votes instead of distinct voters, so a duplicated message is counted
+      twice. Alternatively, it wins with less than a majority.
     fails: [1e-copies]
     breaks: [one_leader_per_term]
     edits:
@@ -78,8 +79,8 @@ mistakes:
         - ['self.next_index[from] = self.match_index[from].max(index) + 1;', '']
   - name: truncates_always
     about: >
-      A follower cuts its log behind each AppendEntries, so a late one removes entries that it has acknowledged. It
-      may cut only at a conflict.
+      A follower truncates its log on every AppendEntries, so a delayed message removes entries that
+      the follower has already acknowledged. It may truncate only when entries conflict.
     fails: [2a-first-entries, 2b-follower-behind, 2c-late-messages]
     breaks: [converged]
     edits:
@@ -87,8 +88,9 @@ mistakes:
         - ['if known < entries.len() {', 'if true {']
   - name: match_is_log_length
     about: >
-      The leader takes a reply to be about its whole log, though it has appended entries since it sent the request;
-      or a follower acknowledges its whole log, and not only up to the last entry of the request.
+      The leader assumes that a reply covers its whole log, although it has appended entries since
+      sending the request. Alternatively, a follower acknowledges its whole log instead of only the
+      entries up to the end of the request.
     fails: [2b-follower-behind, 2c-late-messages, 3f-hunted-leaders]
     breaks: [converged, no_panic]
     edits:
@@ -106,7 +108,7 @@ mistakes:
         - ['self.term_at(at + 1) == new.term', '*at < self.log.len()']
   - name: commits_alone
     about: >
-      The leader commits an entry that no majority has.
+      The leader commits an entry that has not been replicated to a majority.
     fails: [3a-leader-cut-off]
     breaks: [agreement]
     says: '`committed['
@@ -117,8 +119,8 @@ mistakes:
           - "self.save(cx);\n        self.advance_commit(cx);\n        self.replicate(cx);"
   - name: reads_locally
     about: >
-      A leader answers reads from its store, without the log. A deposed leader does not know that it is one, and
-      returns stale values.
+      A leader answers reads directly from its store, bypassing the log. A leader that does not know
+      that it has been deposed then returns stale values.
     fails: [3a-leader-cut-off]
     breaks: [linearizable]
     edits:
@@ -137,7 +139,8 @@ mistakes:
         - ['(last_term, last_index) >= own', 'true']
   - name: longer_log_wins
     about: >
-      Voters compare the lengths of logs, though the terms of the last entries come first.
+      Voters compare only the lengths of the logs. They must compare the terms of the last entries
+      first.
     fails: [3c-longer-log]
     breaks: [script, agreement]
     edits:
@@ -145,7 +148,8 @@ mistakes:
         - ['(last_term, last_index) >= own', 'last_index >= own.1']
   - name: any_previous_entry
     about: >
-      A follower accepts entries if it has any entry before them, without comparing its term with `prev_term`.
+      A follower accepts entries as long as it has some entry at the previous index, without
+      comparing that entry's term with `prev_term`.
     fails: [3c-longer-log]
     breaks: [agreement]
     says: '`committed['
@@ -154,8 +158,9 @@ mistakes:
         - [' || self.term_at(prev_index) != prev_term', '']
   - name: commits_own_entries
     about: >
-      A follower commits up to the leader's commit index, though the entries behind those of this message may be its
-      own, which the leader lacks; or it does so before it has checked the previous entry.
+      A follower commits up to the leader's commit index, although its entries after those in the
+      message may be leftovers that the leader does not have. Alternatively, it commits before
+      checking the previous entry.
     fails: [3c-longer-log, 3f-hunted-leaders]
     breaks: [agreement]
     says: '`committed['
@@ -165,8 +170,8 @@ mistakes:
           - 'self.commit_index = self.commit_index.max(commit.min(self.log.len())); if prev_index > self.log.len() ||'
   - name: commits_old_term
     about: >
-      The leader commits an entry of an earlier term because a majority has it. It may count copies only for entries
-      of its own term (Figure 8).
+      The leader commits an entry from an earlier term because a majority has it. It may commit by
+      counting replicas only for entries from its own term (Figure 8).
     fails: [3d-figure-8]
     breaks: [script, agreement]
     edits:
@@ -174,8 +179,8 @@ mistakes:
         - [' && self.term_at(index) == self.term {', ' {']
   - name: match_index_kept
     about: >
-      A new leader keeps `match_index` from an earlier term in which it led, and so counts a follower for entries that
-      this follower never had.
+      A new leader keeps `match_index` from an earlier term in which it was leader, and so counts a
+      follower as having entries that it never had.
     fails: [3g-second-reign]
     breaks: [agreement]
     edits:
@@ -183,7 +188,8 @@ mistakes:
         - ['self.match_index = vec![0; cx.nodes];', 'self.match_index.resize(cx.nodes, 0);']
   - name: stale_acknowledgement
     about: >
-      A leader counts a reply to an `AppendEntries` of an earlier term, when its log was another.
+      A leader counts a reply to an `AppendEntries` from an earlier term, when its log was
+      different.
     fails: [3g-second-reign]
     breaks: [agreement, no_panic]
     edits:
@@ -191,7 +197,7 @@ mistakes:
         - ['if term != self.term || self.role != Role::Leader {', 'if self.role != Role::Leader {']
   - name: forgets_term
     about: >
-      The term is not saved each time that it changes, or is not read back after a crash.
+      The term is not saved every time it changes, or is not loaded after a crash.
     fails: [4a-all-crash]
     breaks: [never_falls]
     edits:
@@ -199,7 +205,7 @@ mistakes:
         - ['(node.term, node.voted_for, node.log) = cx.load().unwrap_or_default();', '']
   - name: forgets_log
     about: >
-      The log is not saved each time that it changes, or is not read back after a crash.
+      The log is not saved every time it changes, or is not loaded after a crash.
     fails: [4a-all-crash]
     breaks: [agreement]
     says: '`committed['
@@ -208,7 +214,8 @@ mistakes:
         - ['cx.save(&(self.term, self.voted_for, &self.log))', 'cx.save(&(self.term, self.voted_for, &self.log[..0]))']
   - name: no_timer_after_restart
     about: >
-      A node that finds a saved state sets no election timer, so no leader is elected after all have crashed.
+      A node that recovers saved state does not set its election timer, so no leader is elected
+      after all nodes have crashed.
     fails: [4a-all-crash]
     breaks: [script]
     edits:
@@ -216,7 +223,7 @@ mistakes:
         - ['node.wait_for_leader(cx);', 'if node.term == 0 { node.wait_for_leader(cx); }']
   - name: vote_not_saved
     about: >
-      A vote is not on the disk before the reply leaves, so the node votes again after a crash.
+      A vote is not on disk before the reply is sent, so the node can vote again after a crash.
     fails: [4b-crash-in-election]
     breaks: [agreement]
     says: '`vote['
@@ -225,7 +232,8 @@ mistakes:
         - ["self.voted_for = Some(from);\n                    self.save(cx);", 'self.voted_for = Some(from);']
   - name: saves_only_growth
     about: >
-      A follower does not save its log when it replaces conflicting entries, but only when the length changes.
+      A follower saves its log only when the length changes, and not when it replaces conflicting
+      entries.
     fails: [4d-replaced-entries]
     breaks: [agreement]
     says: '`committed['
@@ -237,8 +245,8 @@ mistakes:
           - '&entries[known..]); if self.log.len() > length { self.save(cx); }'
   - name: any_candidate_resets_timer
     about: >
-      A node restarts its election timer for a candidate that it refuses, so a node with an old log keeps the others from
-      an election that they could win.
+      A node resets its election timer even when it rejects a candidate, so a node with a stale log
+      keeps the others from starting an election that they could win.
     fails: [4d-replaced-entries]
     breaks: [script]
     edits:
@@ -246,7 +254,8 @@ mistakes:
         - ['let is_up_to_date =', 'self.wait_for_leader(cx); let is_up_to_date =']
   - name: acknowledges_first
     about: >
-      A follower acknowledges entries, or a leader counts its own copy, before they are on the disk.
+      A follower acknowledges entries, or a leader counts its own copy, before the entries are on
+      disk.
     fails: [4c-slow-disks]
     breaks: [agreement]
     says: '`committed['

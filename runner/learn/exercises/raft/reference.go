@@ -8,7 +8,7 @@ type Request struct {
 	Value int `json:",omitempty"`
 }
 
-// Entry belongs to a log, whose first entry has the index 1.
+// Entry is a log entry. Log indexes start at 1.
 type Entry struct {
 	Term    int
 	Client  Client
@@ -31,12 +31,12 @@ type Message struct {
 
 const none = -1
 
-// Solution is a node. Save writes the fields that begin with a capital.
+// Solution is a node. Save writes only its exported fields.
 type Solution struct {
 	Term, VotedFor           int
 	Log                      []Entry
 	role                     string // "follower", "candidate" or "leader"
-	leader                   int    // of this term, if it is known
+	leader                   int    // the leader of this term, if known
 	votes                    map[int]bool
 	commitIndex, lastApplied int
 	nextIndex, matchIndex    []int
@@ -133,7 +133,8 @@ func (s *Solution) OnTimer(cx *Context, timer string) {
 	// END SOLUTION
 }
 
-// State has the fields that the scenarios judge. Of the committed entries, the last eight are enough.
+// State returns the fields that the scenarios check. The last eight committed entries
+// are enough.
 func (s *Solution) State(cx *Context) any {
 	vote, committed := map[string]int{}, map[int]Client{}
 	if s.VotedFor != none {
@@ -142,7 +143,7 @@ func (s *Solution) State(cx *Context) any {
 	for index := max(s.commitIndex-7, 1); index <= min(s.commitIndex, len(s.Log)); index++ {
 		committed[index] = s.Log[index-1].Client
 	}
-	// It is encoded after each step, and a struct much sooner than Fields.
+	// This is encoded after every step, and a struct encodes much faster than Fields.
 	return struct {
 		Role        string         `json:"role"`
 		Term        int            `json:"term"`
@@ -175,7 +176,7 @@ func (s *Solution) apply(cx *Context) {
 	}
 }
 
-// append is called when the leader has got a request.
+// append is called when the leader receives a request.
 func (s *Solution) append(cx *Context, client Client, request Request) {
 	// BEGIN SOLUTION: step 2
 	s.Log = append(s.Log, Entry{s.Term, client, request})
@@ -213,10 +214,10 @@ func (s *Solution) appendEntries(cx *Context, from int, m Message) (success bool
 	s.role, s.leader = "follower", from
 	s.waitForLeader(cx)
 	if m.PrevIndex > len(s.Log) || s.termAt(m.PrevIndex) != m.PrevTerm {
-		// The committed entries are those of every leader.
+		// Committed entries are in every leader's log.
 		return false, s.commitIndex
 	}
-	// A late message must not cut off entries that a newer one has brought.
+	// A delayed message must not truncate entries that a newer message appended.
 	for at, entry := range m.Entries {
 		if s.termAt(m.PrevIndex+at+1) != entry.Term {
 			s.Log = append(s.Log[:m.PrevIndex+at], m.Entries[at:]...)
@@ -230,7 +231,8 @@ func (s *Solution) appendEntries(cx *Context, from int, m Message) (success bool
 }
 
 func (s *Solution) advanceCommit(cx *Context) {
-	// An entry of an earlier term may be on a majority, and yet be overwritten (Figure 8).
+	// An entry from an earlier term can be overwritten even if a majority has it (Figure
+	// 8).
 	for index := len(s.Log); index > s.commitIndex && s.termAt(index) == s.Term; index-- {
 		copies := 1
 		for _, peer := range cx.Peers() {
@@ -244,7 +246,7 @@ func (s *Solution) advanceCommit(cx *Context) {
 	}
 }
 
-// One timer serves both: a leader sets it for its next heartbeat.
+// The election timer doubles as the leader's heartbeat timer.
 func (s *Solution) waitForLeader(cx *Context) {
 	cx.SetTimer("timeout", cx.Random(300, 600))
 	// END SOLUTION

@@ -16,7 +16,7 @@ class Solution(Node):
     def __init__(self, cx):
         self.term, self.voted_for, self.log = 0, None, []
         self.role = "follower"  # or "candidate", or "leader"
-        self.leader = None  # of this term, if it is known
+        self.leader = None  # the leader of this term, if known
         self.votes = set()
         self.commit_index = self.last_applied = 0
         self.next_index, self.match_index = [], []
@@ -72,9 +72,9 @@ class Solution(Node):
         self.role, self.leader = "follower", sender
         self.wait_for_leader(cx)
         if prev_index > len(self.log) or self.term_at(prev_index) != prev_term:
-            # The committed entries are those of every leader.
+            # Committed entries are in every leader's log.
             return cx.send(sender, type="appended", term=term, success=False, index=self.commit_index)
-        # A late message must not cut off entries that a newer one has brought.
+        # A delayed message must not truncate entries that a newer message appended.
         for at, entry in enumerate(entries):
             if self.term_at(prev_index + at + 1) != entry[0]:
                 self.log[prev_index + at :] = entries[at:]
@@ -95,7 +95,8 @@ class Solution(Node):
             self.match_index[sender] = max(self.match_index[sender], index)
             self.match_index[cx.me] = len(self.log)
             index = sorted(self.match_index)[-cx.majority]
-            # An entry of an earlier term may be on a majority, and yet be overwritten (Figure 8).
+            # An entry from an earlier term can be overwritten even if a majority has it
+            # (Figure 8).
             if index > self.commit_index and self.term_at(index) == self.term:
                 self.commit_index = index
         # END SOLUTION
@@ -107,7 +108,7 @@ class Solution(Node):
             cx.refuse(client)
 
     def on_timer(self, cx, timer):
-        """Handles a timer of `cx.set_timer(name, milliseconds)`."""
+        """Handles a timer set with `cx.set_timer(name, milliseconds)`."""
         # BEGIN SOLUTION: step 1
         if self.role == "leader":
             return self.replicate(cx)
@@ -122,7 +123,7 @@ class Solution(Node):
         # END SOLUTION
 
     def state(self, cx):
-        """The scenarios judge these fields. Of the committed entries, the last eight are enough."""
+        """The fields that the scenarios check. The last eight committed entries are enough."""
         indexes = range(max(self.commit_index - 7, 1), min(self.commit_index, len(self.log)) + 1)
         return {
             "role": self.role,
@@ -150,7 +151,7 @@ class Solution(Node):
                 cx.reply(client, **reply)
 
     def append(self, cx, client, request):
-        """The leader has got a request."""
+        """Called when the leader receives a request."""
         # BEGIN SOLUTION: step 2
         self.log.append([self.term, client, request])
         self.save(cx)
@@ -174,6 +175,6 @@ class Solution(Node):
         cx.set_timer("timeout", 100)
 
     def wait_for_leader(self, cx):
-        """One timer serves both: a leader sets it for its next heartbeat."""
+        """The election timer doubles as the leader's heartbeat timer."""
         cx.set_timer("timeout", cx.random(300, 600))
         # END SOLUTION

@@ -12,7 +12,7 @@ pub enum Request {
     Write { key: u32, value: u64 },
 }
 
-/// The first entry of a log has the index 1.
+/// A log entry. Log indexes start at 1.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Entry {
     term: u64,
@@ -38,7 +38,8 @@ pub enum Message {
         entries: Vec<Entry>,
         commit: usize,
     },
-    /// With `success`, the follower's log matches up to `index`. Without, the leader should send the entries above it.
+    /// If `success` is true, the follower's log matches up to `index`. Otherwise, the leader should
+    /// send the entries after `index`.
     Appended {
         term: u64,
         success: bool,
@@ -119,7 +120,7 @@ impl Node for Solution {
         // END SOLUTION
     }
 
-    /// The scenarios judge these fields. Of the committed entries, the last eight are enough.
+    /// The fields that the scenarios check. The last eight committed entries are enough.
     fn state(&self, cx: &Context) -> Value {
         let vote = BTreeMap::from([(format!("n{} in term {}", cx.me, self.term), self.voted_for)]);
         let indexes = self.commit_index.saturating_sub(8) + 1..=self.commit_index;
@@ -175,11 +176,11 @@ impl Solution {
                 (self.role, self.leader) = (Role::Follower, Some(from));
                 self.wait_for_leader(cx);
                 if prev_index > self.log.len() || self.term_at(prev_index) != prev_term {
-                    // The committed entries are those of every leader.
+                    // Committed entries are in every leader's log.
                     return self.reject(cx, from, self.commit_index);
                 }
                 let index = prev_index + entries.len();
-                // A late message must not cut off entries that a newer one has brought.
+                // A delayed message must not truncate entries that a newer message appended.
                 let known = (prev_index..).zip(&entries);
                 let known = known.take_while(|(at, new)| self.term_at(at + 1) == new.term).count();
                 if known < entries.len() {
@@ -235,7 +236,7 @@ impl Solution {
         }
     }
 
-    /// The leader has got a request.
+    /// Called when the leader receives a request.
     fn append(&mut self, cx: &mut Context, client: Client, request: Request) {
         // BEGIN SOLUTION: step 2
         self.log.push(Entry { term: self.term, client, request });
@@ -287,13 +288,13 @@ impl Solution {
         matched[cx.me] = self.log.len();
         matched.sort();
         let index = matched[cx.nodes - cx.majority()];
-        // An entry of an earlier term may be on a majority, and yet be overwritten (Figure 8).
+        // An entry from an earlier term can be overwritten even if a majority has it (Figure 8).
         if index > self.commit_index && self.term_at(index) == self.term {
             self.commit_index = index;
         }
     }
 
-    /// One timer serves both: a leader sets it for its next heartbeat.
+    /// The election timer doubles as the leader's heartbeat timer.
     fn wait_for_leader(&self, cx: &mut Context) {
         cx.set_timer("timeout", cx.random(300..600));
         // END SOLUTION

@@ -3,8 +3,8 @@ begins_with: saves_the_beginning
 mistakes:
   - name: saves_the_beginning
     about: >
-      The node saves the beginning of its new block, and not its end. The next process begins there, and gives out
-      the counts of that block again.
+      The node saves the start of its new block instead of the end. After a restart it resumes from
+      there, and hands out the same block of IDs again.
     fails: [2-crash]
     breaks: [unique_ids]
     edits:

@@ -10,7 +10,7 @@ type Request struct {
 type Message struct{}
 
 type Solution struct {
-	// The count of the next identifier, and the first count behind the reserved block.
+	// The counter value of the next ID, and the first value after the reserved block.
 	next, limit int
 }
 

@@ -5,7 +5,8 @@ BLOCK = 4
 
 class Solution(Node):
     def __init__(self, cx):
-        # The count of the next identifier, and the first count behind the reserved block.
+        # The counter value of the next ID, and the first value after the reserved
+        # block.
         self.next = self.limit = cx.load() or 0
 
     def on_request(self, cx, client, request):

@@ -12,7 +12,7 @@ pub enum Request {
 }
 
 pub struct Solution {
-    /// The count of the next identifier, and the first count behind the reserved block.
+    /// The counter value of the next ID, and the first value after the reserved block.
     next: u64,
     limit: u64,
 }

@@ -2,7 +2,8 @@ order: 4
 mistakes:
   - name: never_supersedes
     about: >
-      A put does not remove the values that its context covers, or keys share their values.
+      A put does not remove the values that its context covers, or different keys share their
+      values.
     fails: [1-one-client]
     breaks: [script]
     edits:
@@ -10,9 +11,9 @@ mistakes:
         - ['item.merge(&Item { clock, siblings: Vec::new() });', '']
   - name: node_clock
     about: >
-      A put replaces a value that its client has not read: the node judges by its own clock, or by one vector for
-      each value, and not by the context. Two clients of one node are concurrent too; each value needs a dot, its
-      own node and count.
+      A put replaces a value that its client has not read, because the node decides using its own
+      clock, or one vector per value, instead of the context. Two clients of the same node can also
+      write concurrently, so each value needs a dot: the node and counter of its own put.
     fails: [2-one-node]
     breaks: [no_lost_write]
     edits:
@@ -20,8 +21,8 @@ mistakes:
         - ['if let Some(clock) = context {', 'if let Some(clock) = Some(item.clock.clone()) {']
   - name: covers_too_little
     about: >
-      The context covers only a part of the siblings that the get returned, so a put leaves some of them beside
-      itself.
+      The context covers only some of the siblings that the get returned, so a put fails to remove
+      the others.
     fails: [2-one-node]
     breaks: [no_stale_sibling]
     edits:
@@ -30,8 +31,8 @@ mistakes:
           - 'context = item.clock.clone(); if let Some(first) = item.siblings.first() { context[first.0] = first.1; }'
   - name: union
     about: >
-      A merge keeps or takes a sibling that was superseded on the other side. A sibling that one side lacks, though
-      its clock covers it, is gone for good.
+      A merge keeps or adds a sibling that the other side has superseded. If one side's clock covers
+      a sibling that it no longer has, that sibling must be dropped.
     fails: [3-three-nodes]
     breaks: [no_stale_sibling]
     edits:
@@ -40,8 +41,8 @@ mistakes:
           - 'self.siblings.retain(|own| !other.siblings.is_empty() || !covers(&other.clock, own));'
   - name: one_winner
     about: >
-      A merge drops a sibling that is concurrent, or that both sides have: it picks a winner, or updates the clock
-      before it compares with it.
+      A merge drops a sibling that is concurrent, or that both sides have: it picks a single winner,
+      or updates the clock before comparing against it.
     fails: [3-three-nodes]
     breaks: [no_lost_write]
     edits:
@@ -58,8 +59,8 @@ mistakes:
         - ["}\n        cx.set_timer(\"gossip\", 250);", '}']
   - name: gives_up
     about: >
-      A node stops to gossip after some rounds, or pauses ever longer, though no peer has confirmed that it has the
-      state. A partition can outlast any number of attempts.
+      A node stops gossiping after a few rounds, or backs off without limit, even though no peer has
+      confirmed receiving its state. A partition can outlast any fixed number of attempts.
     fails: [4b-long-partition]
     breaks: [no_lost_write]
     edits:
@@ -67,8 +68,8 @@ mistakes:
         - ["}\n        cx.set_timer(\"gossip\", 250);", '} if cx.now() < 5000 { cx.set_timer("gossip", 250); }']
   - name: clock_not_merged
     about: >
-      A merge does not take the maximum of each count, so a sibling that is known or superseded looks new when it
-      arrives again.
+      A merge does not take the maximum of each counter, so a known or superseded sibling looks new
+      when it arrives again.
     fails: [3-three-nodes]
     breaks: [no_stale_sibling]
     edits:
@@ -76,8 +77,8 @@ mistakes:
         - ['*own = *other.max(own);', '']
   - name: forgets_items
     about: >
-      A put, or the count of its node, is not on the disk before the reply. After a restart the put is gone, or its
-      count is used again, so that others take the new value for an old one.
+      A put, or the node's counter, is not on disk before the reply. After a restart, the put is
+      lost or its counter value is reused, so other nodes mistake a new value for an old one.
     fails: [6-crashes]
     breaks: [no_lost_write]
     edits:
@@ -96,7 +97,8 @@ mistakes:
           - 'node.items = cx.load().unwrap_or_default(); for item in node.items.values_mut() { item.clock = vec![0; cx.nodes]; for it in &item.siblings { item.clock[it.0] = item.clock[it.0].max(it.1); } }'
   - name: sends_first
     about: >
-      A node sends a put to others before it is on its own disk, and after a crash gives its count to another put.
+      A node sends a put to other nodes before it is on its own disk, and after a crash reuses its
+      counter value for another put.
     fails: [6-crashes, 7-sent-and-forgotten]
     breaks: [no_lost_write]
     edits:
@@ -104,8 +106,9 @@ mistakes:
         - ['cx.save(&self.items);', 'self.on_timer(cx, ""); cx.save(&self.items);']
   - name: context_dropped
     about: >
-      A put removes the siblings that its context covers, and then drops the context. A value that the node has
-      forgotten in a crash comes back beside its successor. Merge the context into the clock, or save each merge.
+      A put removes the siblings that its context covers, but then discards the context. A value
+      that the node lost in a crash later reappears next to the value that superseded it. Merge the
+      context into the clock, or save after every merge.
     fails: [6-crashes, 8-context-ahead]
     breaks: [no_stale_sibling]
     edits:

@@ -1,6 +1,6 @@
 package main
 
-// Clock has a count for each node. Change it if you need another context.
+// Clock has a counter for each node. Change it if you need a different kind of context.
 type Clock []int
 
 type Request struct {
@@ -12,29 +12,31 @@ type Request struct {
 
 type Message struct {
 	Type string `json:"type"`
-	// BEGIN SOLUTION: the further fields of messages between nodes
+	// BEGIN SOLUTION: the other fields of messages between nodes
 	Items map[int]*Item
 	// END SOLUTION
 }
 
 type Solution struct {
-	// BEGIN SOLUTION: the state of a node; Save writes the fields that begin with a capital
+	// BEGIN SOLUTION: the state of a node; Save writes only exported fields
 	Items map[int]*Item
 }
 
 // Item has the values of a key.
 type Item struct {
-	// Covers each put that this node knows of: the siblings, and all that they supersede.
+	// Covers every put that this node knows about: the siblings and everything they
+	// supersede.
 	Clock    Clock
 	Siblings []Sibling
 }
 
-// Sibling is a value with its dot: the node that took the put, and the count of that put there.
+// Sibling is a value with its dot: the node that accepted the put, and that node's
+// counter for it.
 type Sibling struct{ Node, Count, Value int }
 
 func (clock Clock) covers(sibling Sibling) bool { return sibling.Count <= clock[sibling.Node] }
 
-// A sibling that the other side knows of and does not have was superseded there.
+// If the other side has seen a sibling but no longer has it, it was superseded there.
 func (item *Item) merge(other *Item) {
 	var siblings []Sibling
 	has := map[Sibling]bool{}

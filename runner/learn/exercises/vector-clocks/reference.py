@@ -5,8 +5,10 @@ class Solution(Node):
     def __init__(self, cx):
         """Sets up the state of a node."""
         # BEGIN SOLUTION
-        # Of each key a clock and the siblings. A sibling is the node that took the put, the count of that put there,
-        # and the value. The clock covers each put that this node knows of: the siblings, and all that they supersede.
+        # For each key, a clock and the siblings. A sibling consists of the node that
+        # accepted the put, that node's counter for it, and the value. The clock covers
+        # every put that this node knows about: the siblings and everything they
+        # supersede.
         self.items = cx.load() or {}
         cx.set_timer("gossip", 250)
 
@@ -14,7 +16,7 @@ class Solution(Node):
         return self.items.setdefault(str(key), [[0] * cx.nodes, []])
 
     def merge(self, cx, key, other_clock, others):
-        """A sibling that the other side knows of and does not have was superseded there."""
+        """If the other side has seen a sibling but no longer has it, it was superseded there."""
         clock, siblings = self.item(cx, key)
         siblings[:] = [own for own in siblings if own in others or own[1] > other_clock[own[0]]]
         siblings += [new for new in others if new[1] > clock[new[0]]]
@@ -42,14 +44,14 @@ class Solution(Node):
             cx.reply(client)
 
     def on_message(self, cx, sender, message):
-        """Handles what another node sent with `cx.send(node, type=…, …)`."""
+        """Handles a message sent with `cx.send(node, type=…, …)`."""
         # BEGIN SOLUTION
         for key, (clock, siblings) in message["items"].items():
             self.merge(cx, key, clock, siblings)
         # END SOLUTION
 
     def on_timer(self, cx, timer):
-        """Handles a timer of `cx.set_timer(name, milliseconds)`."""
+        """Handles a timer set with `cx.set_timer(name, milliseconds)`."""
         # BEGIN SOLUTION
         for peer in cx.peers:
             cx.send(peer, type="gossip", items=self.items)

@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::{Client, Context, Node, NodeId};
 
-/// A count for each node. Change it if you need another context.
+/// A counter for each node. Change it if you need a different kind of context.
 type Clock = Vec<u64>;
 
 #[derive(Deserialize)]
@@ -31,12 +31,12 @@ pub struct Solution {
 /// The values of a key.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Item {
-    /// Covers each put that this node knows of: the siblings, and all that they supersede.
+    /// Covers every put that this node knows about: the siblings and everything they supersede.
     clock: Clock,
     siblings: Vec<Sibling>,
 }
 
-/// A value with its dot: the node that took the put, and the count of that put there.
+/// A value with its dot: the node that accepted the put, and that node's counter for it.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 struct Sibling(NodeId, u64, u64);
 
@@ -45,7 +45,7 @@ fn covers(clock: &Clock, &Sibling(node, count, _): &Sibling) -> bool {
 }
 
 impl Item {
-    /// A sibling that the other side knows of and does not have was superseded there.
+    /// If the other side has seen a sibling but no longer has it, it was superseded there.
     fn merge(&mut self, other: &Item) {
         self.siblings.retain(|own| other.siblings.contains(own) || !covers(&other.clock, own));
         self.siblings.extend(other.siblings.iter().filter(|new| !covers(&self.clock, new)));

@@ -1,5 +1,4 @@
-about: >
-  One node adds and subtracts.
+about: A single node handles additions and subtractions.
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  Clients add on three nodes, and the network is good. How does each node learn of the others' additions?
+about: >-
+  Clients send additions to three nodes over a reliable network. How does each node
+  learn about the other nodes' additions?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

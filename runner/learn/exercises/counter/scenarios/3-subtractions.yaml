@@ -1,5 +1,4 @@
-about: >
-  Clients subtract too. Is the larger number still the newer one?
+about: Clients now subtract as well. Is the larger total still the newer one?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

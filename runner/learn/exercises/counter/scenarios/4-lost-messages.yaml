@@ -1,6 +1,6 @@
-about: >
-  Half of the messages between nodes are lost, and at the end all of them, for a while. Which message makes up for a
-  message that never arrived?
+about: >-
+  Half of the messages between nodes are lost, and near the end all of them are lost for
+  a while. How does a node recover from a message that never arrived?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

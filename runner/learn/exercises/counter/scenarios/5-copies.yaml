@@ -1,5 +1,6 @@
-about: >
-  Messages between nodes arrive twice, and out of order. Does the second copy of a message change anything?
+about: >-
+  Messages between nodes are duplicated and reordered. Does the second copy of a message
+  change anything?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

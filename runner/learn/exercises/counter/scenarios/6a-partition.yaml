@@ -1,5 +1,5 @@
-about: >
-  One node is cut off for two seconds, and its client still expects replies at once.
+about: >-
+  One node is cut off for two seconds, and its client still expects immediate replies.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

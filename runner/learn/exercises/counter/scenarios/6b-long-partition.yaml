@@ -1,6 +1,6 @@
-about: >
-  One node is cut off for ten seconds, and long before their end the last addition is made. Is there a time after
-  which a node may stop to tell the others?
+about: >-
+  One node is cut off for ten seconds, and the last addition happens long before the
+  partition heals. Is it ever safe for a node to stop sending its state to the others?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

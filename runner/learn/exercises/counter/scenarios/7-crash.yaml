@@ -1,5 +1,6 @@
-about: >
-  A node crashes while it is cut off, and later gets further additions. How does the new process know the old one's?
+about: >-
+  A node crashes while it is cut off, and receives more additions after it restarts. How
+  does it know about the additions from before the crash?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

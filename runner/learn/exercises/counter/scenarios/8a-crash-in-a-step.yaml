@@ -1,5 +1,5 @@
-about: >
-  Nodes crash while their disks write. Which must come first: the reply, or the write?
+about: >-
+  Nodes crash during disk writes. Which must come first: the reply or the write?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

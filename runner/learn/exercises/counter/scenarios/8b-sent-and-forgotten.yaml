@@ -1,6 +1,7 @@
-about: >
-  A node crashes while its disk writes an addition, is cut off, and takes another one. May other nodes know an
-  addition that the node itself has lost?
+about: >-
+  A node crashes while writing an addition to disk, is cut off, and then accepts another
+  addition. Is it safe for other nodes to know about an addition that the node itself
+  has lost?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

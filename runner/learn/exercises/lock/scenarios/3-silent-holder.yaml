@@ -1,5 +1,6 @@
-about: >
-  Holders never release the lock; some renew it, and others fall silent. When does a lease end?
+about: >-
+  Holders never release the lock; some renew it, and others go silent. When does a lease
+  end?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  Requests take up to 1.5 s, and clients give up on them after 300 ms. Which grant is a late release about?
+about: >-
+  Requests take up to 1.5 s to arrive, and clients time out after 300 ms. Which grant
+  does a delayed release refer to?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 10ms..150ms, reorder: 20% }

@@ -1,5 +1,6 @@
-about: >
-  The clock of the server is set forward, and back. Which clock can measure a lease?
+about: >-
+  The server's wall clock jumps forwards and backwards. Which clock is safe for
+  measuring a lease?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

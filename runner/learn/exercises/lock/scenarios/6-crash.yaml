@@ -1,5 +1,6 @@
-about: >
-  The server crashes while a client holds the lock, and is back at once. May the new process grant it?
+about: >-
+  The server crashes while a client holds the lock, and restarts immediately. Is it safe
+  to grant the lock after the restart?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  The server crashes in the middle of its handlers, and while its disk writes. Which must come first: the reply, or
-  the write?
+about: >-
+  The server crashes in the middle of its handlers and during disk writes. Which must
+  come first: the reply or the write?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  The server crashes while a client holds the lock, and starts with a clock that was set meanwhile. Can it know how
-  much of the lease is left?
+about: >-
+  The server crashes while a client holds the lock, and its wall clock is changed before
+  it restarts. Can it know how much of the lease is left?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

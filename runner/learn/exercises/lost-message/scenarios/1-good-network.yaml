@@ -1,5 +1,4 @@
-about: >
-  Two nodes, and no message is lost.
+about: Two nodes on a network that loses no messages.
 protocol: maelstrom
 nodes: [n0, n1]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Messages between the nodes are lost for a second. Which message should make up for a lost one, and why is it not
-  sent?
+about: >-
+  Messages between the nodes are lost for one second. Which message should replace a
+  lost one, and why is it never sent?
 protocol: maelstrom
 nodes: [n0, n1]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,4 @@
-about: >
-  Three nodes, with lost, duplicated and overtaken messages.
+about: Three nodes, with lost, duplicated and reordered messages.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

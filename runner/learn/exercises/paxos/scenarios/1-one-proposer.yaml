@@ -1,5 +1,4 @@
-about: >
-  One client proposes, and nothing goes wrong.
+about: One client proposes a value, and there are no faults.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  A value is chosen while one node is cut off. Then that node proposes another value. How does it learn of the
-  first?
+about: >-
+  A value is chosen while one node is cut off. That node then proposes a different
+  value. How does it learn about the first one?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  For a second, all messages between nodes are lost. No reply comes, not even a refusal: what does the proposer do?
+about: >-
+  All messages between nodes are lost for one second. What does the proposer do when it
+  gets no reply, not even a rejection?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Four clients propose for the same slots at the same time, and all need a reply. Which ballots may an acceptor
-  accept, once it has promised?
+about: >-
+  Four clients propose values for the same slots at the same time, and all of them need
+  a reply. Once an acceptor has made a promise, which ballots may it accept?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..30ms }

@@ -1,6 +1,7 @@
-about: >
-  A proposer is cut off when only its own acceptor has its values. The others choose different ones, and then it
-  returns. Which of two reported values may have been chosen?
+about: >-
+  A proposer is cut off when only its own acceptor has accepted its values. The other
+  nodes choose different values, and then it reconnects. Which of two reported values
+  might have been chosen?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 20ms }

@@ -1,6 +1,7 @@
-about: >
-  A proposer has accepted the chosen value without knowing that it is chosen, and the other acceptor of its majority
-  reports an older one. Does the order of the reports matter?
+about: >-
+  A proposer has accepted the chosen value without knowing that it was chosen, and the
+  other acceptor in its majority reports an older value. Does the order of the reports
+  matter?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 20ms }

@@ -1,6 +1,6 @@
-about: >
-  An acceptor misses a Prepare, accepts the value of that ballot, and then gets a late Accept of a lower one. Is
-  accepting a promise too?
+about: >-
+  An acceptor misses a Prepare, accepts that ballot's value, and then receives a delayed
+  Accept for a lower ballot. Does accepting a ballot also count as a promise?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 20ms }

@@ -1,6 +1,6 @@
-about: >
-  Nodes are cut off at any moment of their ballots, and messages overtake each other. Which value does a proposer
-  send, and may it change its mind within a ballot?
+about: >-
+  Nodes are cut off at arbitrary points in their ballots, and messages are reordered.
+  Which value does a proposer send, and may it change that value within a ballot?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..30ms, reorder: 10% }

@@ -1,6 +1,6 @@
-about: >
-  The replies to a proposer are held back for seconds, while the others choose a value. Which ballot is a late reply
-  about?
+about: >-
+  The replies to a proposer are delayed for several seconds while the other nodes choose
+  a value. Which ballot does a delayed reply belong to?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,7 @@
-about: >
-  Two proposers each have their value accepted by one acceptor. The reply to the first comes when that proposer is
-  several ballots further. In which ballot must a majority have accepted?
+about: >-
+  Two proposers each have their value accepted by one acceptor. The reply to the first
+  proposer arrives several ballots later. In which ballot must a majority have accepted
+  the value?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 20ms }

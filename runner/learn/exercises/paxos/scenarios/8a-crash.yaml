@@ -1,5 +1,6 @@
-about: >
-  All nodes crash after a value is chosen, and another one is proposed. Does an acceptor remember its value?
+about: >-
+  All nodes crash after a value is chosen, and then a different value is proposed. Does
+  an acceptor remember the value that it accepted?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

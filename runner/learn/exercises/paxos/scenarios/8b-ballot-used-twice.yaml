@@ -1,6 +1,6 @@
-about: >
-  A proposer crashes when one other acceptor has its value, and then proposes another value. Which ballot does it
-  take?
+about: >-
+  A proposer crashes after one other acceptor has accepted its value, and then proposes
+  a different value. Which ballot does it use?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 20ms }

@@ -1,6 +1,6 @@
-about: >
-  Two proposers reach each other only through a third node, which crashes again and again, also while its disk
-  writes. Which state must be on the disk before a reply leaves?
+about: >-
+  Two proposers share only a third node, which crashes repeatedly, sometimes during a
+  disk write. Which state must be on disk before a reply is sent?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..50ms }

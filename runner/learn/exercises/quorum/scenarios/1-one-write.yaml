@@ -1,5 +1,4 @@
-about: >
-  A write through one node, and a read through each.
+about: A client writes through one node and then reads through every node.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

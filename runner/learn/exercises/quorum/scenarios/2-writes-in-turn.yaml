@@ -1,6 +1,6 @@
-about: >
-  Nodes with wrong clocks write one after another, and a node that has missed these writes then writes too. Where
-  does its version come from?
+about: >-
+  Nodes with skewed clocks write one after another, and then a node that missed those
+  writes also writes. How does it choose its version?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

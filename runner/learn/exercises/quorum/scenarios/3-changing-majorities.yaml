@@ -1,6 +1,6 @@
-about: >
-  One node after the other is cut off. The two that remain must reply, and with the last value; a node that is alone
-  must not.
+about: >-
+  Each node in turn is cut off. The other two must reply with the latest value, and the
+  isolated node must not reply.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Two writes begin at the same moment through one node, and two through different nodes; then each node is read. Can
-  two values have the same version?
+about: >-
+  Two writes start at the same moment on one node, and two more on different nodes; then
+  every node is read. Can two values have the same version?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

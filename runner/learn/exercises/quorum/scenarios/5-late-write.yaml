@@ -1,6 +1,6 @@
-about: >
-  The message that stores a write on one replica is held back, and arrives after a newer write. Should the replica
-  store it?
+about: >-
+  The message that stores a write on one replica is delayed, and arrives after a newer
+  write. Should the replica store it?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

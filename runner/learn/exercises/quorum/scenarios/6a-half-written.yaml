@@ -1,6 +1,6 @@
-about: >
-  A write reaches only the replica of its coordinator. One read returns the new value: which value does the next one
-  find, on the other two replicas?
+about: >-
+  A write reaches only its coordinator's own replica. One read returns the new value.
+  Which value does the next read find on the other two replicas?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 20ms }

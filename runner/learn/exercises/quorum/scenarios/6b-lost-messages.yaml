@@ -1,6 +1,6 @@
-about: >
-  A write reaches only some replicas, because messages are lost, while other clients read. When has a majority
-  stored a value?
+about: >-
+  Lost messages cause a write to reach only some replicas while other clients are
+  reading. When can you be sure that a majority has stored a value?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Two nodes with slow disks crash in the middle of a write, and then are a majority by themselves. When may a
-  replica acknowledge?
+about: >-
+  Two nodes with slow disks crash in the middle of a write, and later form a majority on
+  their own. When is it safe for a replica to acknowledge a write?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Some messages are very late, and a node coordinates several requests at once. Which request, and which of its
-  phases, is a late reply about?
+about: >-
+  Some messages are heavily delayed, and a node coordinates several requests at once.
+  Which request, and which phase, does a delayed reply belong to?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

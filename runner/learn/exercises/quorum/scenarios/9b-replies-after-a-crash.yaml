@@ -1,6 +1,7 @@
-about: >
-  The replies to a read are held back while its coordinator crashes and a write completes. They arrive when the next
-  process coordinates its first request. Can it tell them from replies of its own?
+about: >-
+  The replies to a read are delayed while its coordinator crashes and a write completes.
+  They arrive while the restarted node is coordinating its first request. Can it tell
+  them apart from the replies to that request?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

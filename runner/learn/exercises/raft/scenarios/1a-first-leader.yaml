@@ -1,6 +1,6 @@
-about: >
-  Three nodes start at the same moment, and nothing goes wrong. One must become the leader, and remain it. Why do
-  the others start no election?
+about: >-
+  Three nodes start at the same moment, and there are no faults. One must become the
+  leader and stay the leader. What stops the others from starting an election?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

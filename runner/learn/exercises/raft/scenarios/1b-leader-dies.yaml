@@ -1,5 +1,4 @@
-about: >
-  The leader crashes for good. When does a node have a vote to give again?
+about: The leader crashes permanently. When may a node vote again?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  The leader is cut off, and comes back when the others have a new one. How does it learn that?
+about: >-
+  The leader is cut off, and reconnects after the others have elected a new leader. How
+  does it find out?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

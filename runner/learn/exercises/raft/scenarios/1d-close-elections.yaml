@@ -1,6 +1,6 @@
-about: >
-  Messages take almost as long as a timeout, so candidates compete. How many votes has a node, and which election is
-  a late vote about?
+about: >-
+  Messages take almost as long as an election timeout, so candidates compete. How many
+  votes may a node cast, and which election does a delayed vote belong to?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  A write through one node, and a read through another. How do followers learn that an entry is committed?
+about: >-
+  A client writes through one node and reads through another. How do followers learn
+  that an entry is committed?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

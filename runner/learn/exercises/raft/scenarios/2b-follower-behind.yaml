@@ -1,5 +1,6 @@
-about: >
-  A follower misses entries, and then must catch up. Where does the leader continue?
+about: >-
+  A follower misses some entries and must catch up. From which index does the leader
+  resend?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Messages overtake each other. May a late AppendEntries remove the entries behind it, and which entries is a late
-  reply about?
+about: >-
+  Messages are reordered. May a delayed AppendEntries remove the entries that follow it,
+  and which entries does a delayed reply refer to?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

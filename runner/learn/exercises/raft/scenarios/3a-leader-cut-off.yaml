@@ -1,6 +1,7 @@
-about: >
-  A leader is cut off with its clients, and takes requests that it cannot commit. The others go on. Which of its
-  entries survive, and which of its clients get a reply?
+about: >-
+  A leader is cut off together with its clients, and accepts requests that it cannot
+  commit. The other nodes carry on. Which of its entries survive, and which of its
+  clients get a reply?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  A node has missed entries, and comes back with a high term just as the leader is cut off. May it win?
+about: >-
+  A node that has missed entries reconnects with a high term just as the leader is cut
+  off. Should it be able to win the election?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

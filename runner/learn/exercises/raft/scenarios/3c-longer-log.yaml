@@ -1,6 +1,7 @@
-about: >
-  An old leader has a long log that it never committed, and asks a node with a short, newer one for its vote.
-  Stopped clocks decide which node times out. Which log is more up to date?
+about: >-
+  A former leader has a long, uncommitted log, and requests a vote from a node with a
+  shorter but newer log. The scenario stops clocks to control which node times out.
+  Which log is more up to date?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

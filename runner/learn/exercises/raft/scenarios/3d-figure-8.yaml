@@ -1,6 +1,7 @@
-about: >
-  A leader copies an entry of its earlier term to a majority. Then a node with another entry at that index wins,
-  rightly. Stopped clocks decide which node times out. When is an entry of an earlier term committed?
+about: >-
+  A leader replicates an entry from its earlier term to a majority. Then a node with a
+  different entry at that index legitimately wins an election. The scenario stops clocks
+  to control which node times out. When is an entry from an earlier term committed?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

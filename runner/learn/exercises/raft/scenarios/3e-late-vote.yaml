@@ -1,6 +1,6 @@
-about: >
-  The first vote for a candidate arrives seconds late, when the others have committed entries without it. Which
-  election is that vote about?
+about: >-
+  The first vote for a candidate arrives several seconds late, after the other nodes
+  have committed entries without that candidate. Which election does the vote belong to?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

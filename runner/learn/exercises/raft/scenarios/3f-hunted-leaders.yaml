@@ -1,6 +1,7 @@
-about: >
-  New leaders are cut off at once, again and again, and messages are late, so that logs differ in many ways. Which
-  entries may a follower commit, and which replies may a leader count?
+about: >-
+  Each new leader is cut off immediately and messages are delayed, so the logs diverge
+  in many ways. Which entries may a follower commit, and which replies may a leader
+  count?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 5ms..40ms, reorder: 10% }

@@ -1,6 +1,7 @@
-about: >
-  Of five nodes, a leader copies entries to one follower, is deposed, loses the entries, and is elected again. Then
-  that follower's last replies arrive. How much does the leader know of its followers?
+about: >-
+  In a cluster of five, a leader replicates entries to one follower, is deposed, loses
+  those entries, and is elected again. Then the follower's old replies arrive. What does
+  the leader really know about its followers' logs?
 protocol: maelstrom
 nodes: [n0, n1, n2, n3, n4]
 network: { latency: 1ms..10ms }

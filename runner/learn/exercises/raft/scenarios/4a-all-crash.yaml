@@ -1,5 +1,4 @@
-about: >
-  All nodes crash, and start again. Which state must a node find on its disk?
+about: All nodes crash and restart. Which state must a node recover from disk?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

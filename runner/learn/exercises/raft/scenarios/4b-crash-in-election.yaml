@@ -1,5 +1,6 @@
-about: >
-  Voters crash in the middle of close elections, and are back at once. Does the new process know its vote?
+about: >-
+  Voters crash in the middle of close elections and restart immediately. Does a
+  restarted node remember its vote?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Two followers with slow disks crash while they write an entry, and then are a majority by themselves. When may a
-  follower acknowledge?
+about: >-
+  Two followers with slow disks crash while writing an entry, and later form a majority
+  on their own. When is it safe for a follower to acknowledge an entry?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

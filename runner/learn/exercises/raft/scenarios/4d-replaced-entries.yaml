@@ -1,6 +1,7 @@
-about: >
-  An old leader replaces its entry by that of the new one, acknowledges it, and crashes. Then it forms a
-  majority with a node that lacks it. Is the log saved also when its length stays?
+about: >-
+  A former leader replaces its entry with the new leader's, acknowledges it, and
+  crashes. It then forms a majority with a node that lacks the entry. Is the log saved
+  even when its length does not change?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

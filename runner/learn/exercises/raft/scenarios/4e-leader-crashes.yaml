@@ -1,6 +1,6 @@
-about: >
-  A leader commits an entry with one follower, crashes, and then forms a majority with the other. Is the leader's own
-  copy on its disk?
+about: >-
+  A leader commits an entry with one follower, crashes, and then forms a majority with
+  the other follower. Was the leader's own copy on disk?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

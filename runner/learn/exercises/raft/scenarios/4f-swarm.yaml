@@ -1,6 +1,6 @@
-about: >
-  Each seed draws its own mix of partitions, crashes, and lost and late messages. Does the solution keep each rule
-  of Figure 2?
+about: >-
+  Each seed generates its own mix of partitions, crashes, and lost and delayed messages.
+  Does your solution follow every rule in Figure 2?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,4 @@
-about: >
-  One node, which never crashes.
+about: A single node that never crashes.
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

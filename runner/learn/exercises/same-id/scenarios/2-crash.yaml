@@ -1,5 +1,6 @@
-about: >
-  The node crashes and starts again. Where does the new process begin to count, and where had the old one got to?
+about: >-
+  The node crashes and restarts. Where does it resume counting, and how far had it
+  counted before the crash?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,4 @@
-about: >
-  The node crashes while its disk writes.
+about: The node crashes during a disk write.
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  Three clients write one key through one node. Has a put that comes later always seen the earlier one?
+about: >-
+  Three clients write the same key through one node. Has a later put always seen the
+  earlier one?
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..10ms }

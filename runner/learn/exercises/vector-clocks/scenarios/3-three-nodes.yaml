@@ -1,6 +1,6 @@
-about: >
-  Clients write one key through three nodes, and the network is good. How does a node tell a value that another one
-  lacks from a value that was superseded there?
+about: >-
+  Clients write the same key through three nodes over a reliable network. How can a node
+  tell whether another node has never seen a value or has already superseded it?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

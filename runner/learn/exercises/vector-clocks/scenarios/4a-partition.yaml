@@ -1,6 +1,6 @@
-about: >
-  Both sides of a partition take writes, and their clients expect replies at once. How does each side learn of the
-  other's when it heals?
+about: >-
+  Both sides of a partition accept writes, and their clients expect immediate replies.
+  When the partition heals, how does each side learn about the other's writes?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

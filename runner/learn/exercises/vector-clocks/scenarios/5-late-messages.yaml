@@ -1,5 +1,6 @@
-about: >
-  Messages between nodes are lost, duplicated and overtaken. Can an old message bring a superseded value back?
+about: >-
+  Messages between nodes are lost, duplicated and reordered. Can an old message bring a
+  superseded value back?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,5 +1,6 @@
-about: >
-  Nodes crash, also while their disks write, and take further puts. Can two puts get the same count?
+about: >-
+  Nodes crash, sometimes during a disk write, and then accept more puts. Can two puts
+  get the same counter value?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

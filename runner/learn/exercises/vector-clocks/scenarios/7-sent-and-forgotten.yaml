@@ -1,6 +1,6 @@
-about: >
-  A node crashes while its disk writes a put, is cut off, and takes another one. May other nodes know a put that the
-  node itself has lost?
+about: >-
+  A node crashes while writing a put to disk, is cut off, and then accepts another put.
+  Is it safe for other nodes to know about a put that the node itself has lost?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

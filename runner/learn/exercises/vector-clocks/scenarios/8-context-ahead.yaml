@@ -1,6 +1,7 @@
-about: >
-  A client reads a value of another node. Its own node crashes and is cut off, and then gets the client's put. Can a
-  context know more than the node?
+about: >-
+  A client reads a value that was written on another node. The client's own node
+  crashes, is cut off, and then receives the client's put. Can a context cover writes
+  that the node does not know about?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
-about: >
-  Each seed draws its own mix of partitions, crashes, and lost and late messages. Does each node spread all that it
-  knows, also after a restart?
+about: >-
+  Each seed generates its own mix of partitions, crashes, and lost and delayed messages.
+  Does each node share everything it knows, even after a restart?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }
