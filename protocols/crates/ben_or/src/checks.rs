@@ -6,7 +6,7 @@ use sim_protocol_parts::waiting::Waiting;
 use super::wire::{Message, Value};
 use super::{BenOr, Timer};
 
-/// `agreement`: no two nodes decide differently.
+/// `agreement`: no two nodes decide different values.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
     first: Option<(NodeId, Value)>,
@@ -106,7 +106,8 @@ impl Goal<BenOr> for Decides {
     }
 }
 
-/// `timeouts_grow`: a node waits longer for another one each time that it has suspected it wrongly, and only then.
+/// `timeouts_grow`: a node increases its timeout for a peer exactly when it has wrongly suspected
+/// that peer.
 ///
 /// So its detector is right in the end (Chandra and Toueg 1996, §9.1).
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -128,7 +129,8 @@ impl Invariant<BenOr> for TimeoutsGrow {
             {
                 let was = if suspected { "was" } else { "was not" };
                 return Err(format!(
-                    "{node} waited {before} for {other}, which {was} suspected, and now {now}"
+                    "{node} had a timeout of {before} for {other}, which {was} \
+                     suspected, and the timeout is now {now}"
                 ));
             }
         }
@@ -208,10 +210,11 @@ mod tests {
         node.on_message(&mut cx, NodeId(1), Message::Alive);
         let waits_longer = (node, cx.take_effects());
         assert_eq!(check.observe(&step(1, 0, &trusts)), Ok(()));
-        let error = "n0 waited 50ms for n1, which was not suspected, and now 100ms";
+        let error = "n0 had a timeout of 50ms for n1, which was not suspected, and the timeout is now 100ms";
         assert_eq!(check.clone().observe(&step(2, 0, &waits_longer)), Err(error.into()));
         assert_eq!(check.observe(&step(2, 0, &suspects)), Ok(()));
-        let error = "n0 waited 50ms for n1, which was suspected, and now 50ms";
+        let error =
+            "n0 had a timeout of 50ms for n1, which was suspected, and the timeout is now 50ms";
         assert_eq!(check.clone().observe(&step(3, 0, &trusts)), Err(error.into()));
         assert_eq!(check.observe(&step(3, 0, &waits_longer)), Ok(()));
     }

@@ -7,39 +7,40 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "ben_or/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Each phase waits for all nodes, so that one crash prevents all decisions.
+    /// Each phase waits for all nodes, so a single crash prevents any decision.
     #[breaks(decides)]
     #[flaw(trigger = "Vote", scenario = "ben_or/one_crash")]
     WaitsForAll,
-    /// A value is decided as soon as a majority reports it, though others may see none.
+    /// A node decides a value as soon as a majority reports it, although other nodes may not see
+    /// that majority.
     #[breaks(agreement)]
     #[flaw(trigger = "Vote", scenario = "ben_or/poll")]
     BelievesThePoll,
-    /// One vote is enough to decide, though other nodes may count none.
+    /// A node decides on a single vote, although other nodes may not receive that vote.
     #[breaks(agreement)]
     #[flaw(trigger = "took_up", scenario = "ben_or/poll")]
     DecidesByOneVote,
-    /// A majority of the received reports counts as a majority of all nodes.
+    /// A majority of the reports received is treated as a majority of all nodes.
     #[breaks(one_vote)]
     #[flaw(trigger = "no_majority", scenario = "ben_or/poll")]
     MostOfThoseHeard,
-    /// A duplicated message counts as if another node had sent it too.
+    /// A duplicated message is counted twice, as if two nodes had sent it.
     #[breaks(one_vote, agreement)]
     #[flaw(trigger = "copied", scenario = "ben_or/poll")]
     CopiesCounted,
-    /// A delayed message counts for the current phase, whichever it belongs to.
+    /// A delayed message from an earlier phase is counted in the current phase.
     #[breaks(one_vote, agreement)]
     #[flaw(trigger = "came_late", scenario = "ben_or/poll")]
     LateOnesCounted,
-    /// A node without a proposal reports 1, though no client may have proposed that.
+    /// A node without a proposal reports 1, even if no client proposed 1.
     #[breaks(validity)]
     #[flaw(trigger = "joined", scenario = "ben_or/one_opinion")]
     SpeaksUnasked,
-    /// The result of the coin toss is ignored, and all nodes always guess 1.
+    /// The result of the coin toss is ignored, and every node always picks 1.
     #[breaks(decides)]
     #[flaw(trigger = "tossed", scenario = "ben_or/coin", no_swarm)]
     CoinIgnored,
-    /// Two of four reports count as a majority, and two values may have them.
+    /// Two reports out of four count as a majority, so both values can have a majority.
     ///
     /// Half of an even number of nodes counts as a majority.
     #[breaks(one_vote, agreement)]

@@ -12,7 +12,7 @@ use super::{BenOr, quorum};
 /// The schedulers, by their names in scenarios.
 pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
     name: "keep_undecided",
-    about: "lets one node see a majority, and delays its vote to some, so that none decides",
+    about: "lets only one node see a majority and delays its vote, so that no node can decide",
     puts_off: keep_undecided,
 }];
 

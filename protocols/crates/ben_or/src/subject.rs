@@ -20,7 +20,7 @@ impl Subject for BinaryConsensus {
 
     const NAME: &'static str = "ben_or";
     const PROMISE: &'static str =
-        "all nodes decide the same of two values, with no bound on message delays";
+        "all nodes decide the same binary value, with no bound on message delays";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["undecided", "decided"];
@@ -52,22 +52,24 @@ const OPERATIONS: OperationsOf<BinaryConsensus> = Operations {
         let value = text.strip_prefix("propose ").and_then(value);
         value.map(Request).ok_or_else(|| "write `propose 0` or `propose 1`".into())
     },
-    parse_told: |text| value(text).ok_or_else(|| "0 or 1 is decided: write `value 1`".into()),
+    parse_told: |text| {
+        value(text).ok_or_else(|| "the decision is 0 or 1: write `value 0` or `value 1`".into())
+    },
     ..Operations::NONE
 };
 
 const POINTS: &[Point] = &[
     point("decided", "a node decided"),
     point("joined", "a node without a proposal adopted a value that it received"),
-    point("no_majority", "a node received no value from more than half of all nodes"),
-    point("took_up", "a node adopted a value with too few votes to decide"),
-    point("tossed", "a node counted no votes, and tossed a coin"),
+    point("no_majority", "a node saw no value reported by a majority of the nodes"),
+    point("took_up", "a node adopted a value that had too few votes to be decided"),
+    point("tossed", "a node received no vote for either value and tossed a coin"),
     point("another_round", "a node began another round"),
     point("thousandth_round", "a node began its thousandth round"),
-    point("came_late", "a node received a message of a phase that it had ended"),
+    point("came_late", "a node received a message for a phase that it had already finished"),
     point("copied", "a node received the same message twice"),
     point("timed_out", "a node stopped waiting for missing messages"),
-    point("wrongly_suspected", "a node received a heartbeat from one that it suspected"),
+    point("wrongly_suspected", "a node received a heartbeat from a node that it suspected"),
 ];
 
 const PROPERTIES: &[Property<BinaryConsensus>] = &[

@@ -25,7 +25,7 @@ const fn id_of(message: &Message) -> Id {
     *id
 }
 
-/// `agreement`: no two honest nodes deliver different values of a broadcast.
+/// `agreement`: no two honest nodes deliver different values for the same broadcast.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Agreement {
     delivered: BTreeMap<Id, (NodeId, Value)>,
@@ -51,7 +51,7 @@ impl Invariant<Bracha> for Agreement {
     }
 }
 
-/// `one_ready_value`: no two honest nodes are ready for different values of a broadcast.
+/// `one_ready_value`: no two honest nodes are ready for different values in the same broadcast.
 ///
 /// See Bracha 1987, Lemma 2.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -79,7 +79,8 @@ impl Invariant<Bracha> for OneReadyValue {
     }
 }
 
-/// `integrity`: honest nodes deliver only what an honest origin broadcast, and only once.
+/// `integrity`: honest nodes deliver a broadcast at most once, and if its sender is honest, only
+/// with the value that it sent.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Integrity {
     begun: BTreeMap<Id, Value>,
@@ -100,7 +101,7 @@ impl Invariant<Bracha> for Integrity {
             let first = *self.delivered.entry((node, id)).or_insert(value);
             if first != value {
                 return Err(format!(
-                    "{node} delivered two values of broadcast {id}: {first} and {value}"
+                    "{node} delivered two values for broadcast {id}: {first} and {value}"
                 ));
             }
             let begun = self.begun.get(&id);
@@ -108,7 +109,7 @@ impl Invariant<Bracha> for Integrity {
                 let origin = id.origin;
                 let sent = begun.map_or_else(|| "nothing".into(), Value::to_string);
                 return Err(format!(
-                    "{node} delivered {value} of broadcast {id}, but {origin} broadcast {sent}"
+                    "{node} delivered {value} for broadcast {id}, but {origin} broadcast {sent}"
                 ));
             }
         }
@@ -187,7 +188,8 @@ impl Deliveries {
             let node = self.present.iter().find(|node| !nodes.contains(*node))?;
             Some(format!("{node} has not delivered {id}"))
         });
-        let (all, none) = ("all broadcasts are delivered only since", "nothing was delivered");
+        let (all, none) =
+            ("the last broadcast was not delivered everywhere until", "nothing was delivered");
         lacking.unwrap_or_else(|| {
             self.since.map_or_else(|| none.into(), |since| format!("{all} {since}"))
         })
@@ -303,7 +305,7 @@ mod tests {
     fn nothing_is_delivered_that_an_honest_origin_did_not_broadcast() {
         let mut check = Integrity::default();
         let error = check.observe(&step(1, 0, &delivered(0, 7))).expect_err("not broadcast");
-        assert_eq!(error, "n0 delivered 7 of broadcast n1/1, but n1 broadcast nothing");
+        assert_eq!(error, "n0 delivered 7 for broadcast n1/1, but n1 broadcast nothing");
         let mut check = Integrity::default();
         assert_eq!(check.observe(&step(1, 1, &begun())), Ok(()));
         assert_eq!(check.observe(&step(2, 0, &delivered(0, 7))), Ok(()));

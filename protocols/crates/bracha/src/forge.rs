@@ -10,17 +10,17 @@ use super::wire::{Id, Message, Value};
 pub(super) const FORGERIES: &[Forgery<ReliableBroadcast>] = &[
     Forgery {
         name: "another_value",
-        about: "sends another value for every broadcast, always the same one",
+        about: "replaces the value of every broadcast with one fixed, different value",
         forge: another_value,
     },
     Forgery {
         name: "in_anothers_name",
-        about: "sends its own broadcasts in the name of the next node",
+        about: "sends its own broadcasts under the name of the next node",
         forge: in_anothers_name,
     },
     Forgery {
         name: "ready_at_once",
-        about: "sends `Ready` in place of `Echo`, without waiting for echoes",
+        about: "sends `Ready` instead of `Echo`, without waiting for echoes",
         forge: ready_at_once,
     },
 ];

@@ -48,16 +48,22 @@ const OPERATIONS: OperationsOf<ReliableBroadcast> = Operations {
         let value = text.strip_prefix("broadcast ").and_then(|value| value.trim().parse().ok());
         value.map(Value).map(Request).ok_or_else(|| "write `broadcast 7`".into())
     },
-    parse_told: |_| Err("a broadcast has no result: write `ok`".into()),
+    parse_told: |_| Err("a broadcast returns no value: write `ok`".into()),
     ..Operations::NONE
 };
 
 const POINTS: &[Point] = &[
     point("delivered", "a node delivered a broadcast"),
-    point("joined_the_ready", "a node became ready by f + 1 others, without enough echoes"),
-    point("false_name", "a node refused a value that did not come from its origin"),
-    point("two_initials", "a node received two values from the origin of a broadcast"),
-    point("two_echoes", "a node received echoes of two values from another"),
+    point(
+        "joined_the_ready",
+        "a node became ready because f + 1 others were, without a quorum of echoes",
+    ),
+    point(
+        "false_name",
+        "a node rejected an initial value that did not come from the origin of the broadcast",
+    ),
+    point("two_initials", "a node received two different values from the origin of a broadcast"),
+    point("two_echoes", "a node received echoes of two different values from the same node"),
     point("copied_echo", "a node received the same echo twice"),
 ];
 

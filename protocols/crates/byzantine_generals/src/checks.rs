@@ -90,7 +90,8 @@ impl Goal<General> for Decided {
     }
 }
 
-/// `relays_are_sound`: an order that a loyal general relays began at the commander, and passed no general twice.
+/// `relays_are_sound`: a loyal general relays only orders whose path starts at the commander and
+/// visits no general twice.
 ///
 /// All signatures under it are for that order.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]

@@ -7,15 +7,17 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "byzantine_generals/swarm_of_seven")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Only the last message of each general is kept, whichever path it came on.
+    /// Only the last message from each general is kept, regardless of the path that it took.
     #[breaks(loyal_commander_obeyed, same_order)]
     #[flaw(trigger = "relayed_twice", scenario = "byzantine_generals/seven")]
     OverwritesRelays,
-    /// M follows from the number of generals, so that three tolerate no traitor.
+    /// The number of tolerated traitors is derived from the number of generals, so three generals
+    /// tolerate none.
     #[breaks(same_order)]
     #[flaw(trigger = "traitor_proven", scenario = "byzantine_generals/signed_by_three", no_swarm)]
     TraitorsByNumber,
-    /// A general accepts an order that another relays in a third one's name.
+    /// A general accepts a relayed order without checking that the sender is who the message
+    /// claims.
     ///
     /// Any general can relay an order in the name of another.
     #[breaks(loyal_commander_obeyed, same_order)]
@@ -25,7 +27,7 @@ pub enum Flaw {
         swarm = "byzantine_generals/swarm"
     )]
     SenderNotChecked,
-    /// An order counts in the last round with the commander's signature alone.
+    /// An order that carries only the commander's signature is still accepted in the last round.
     ///
     /// An order counts with too few signatures.
     #[breaks(same_order)]

@@ -9,12 +9,12 @@ use super::{General, Message};
 pub(super) const FORGERIES: &[Forgery<ByzantineGenerals>] = &[
     Forgery {
         name: "another_order",
-        about: "gives or relays the other order",
+        about: "gives or relays the opposite order",
         forge: another_order,
     },
     Forgery {
         name: "in_anothers_name",
-        about: "relays the other order in the name of another general",
+        about: "relays the opposite order under the name of another general",
         forge: in_anothers_name,
     },
     Forgery {
@@ -24,7 +24,7 @@ pub(super) const FORGERIES: &[Forgery<ByzantineGenerals>] = &[
     },
     Forgery {
         name: "false_path",
-        about: "relays an order on a path that it cannot have taken, or with a signature that does not fit",
+        about: "relays an order with an impossible path or an invalid signature",
         forge: false_path,
     },
 ];

@@ -20,8 +20,8 @@ impl Subject for ByzantineGenerals {
     type Client = OneReply<General>;
 
     const NAME: &'static str = "byzantine_generals";
-    const PROMISE: &'static str =
-        "all loyal lieutenants obey the same order, and a loyal commander's, despite traitors";
+    const PROMISE: &'static str = "despite traitors, all loyal lieutenants obey the same order, \
+         which is the commander's if he is loyal";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["commander", "lieutenant"];
@@ -62,11 +62,14 @@ fn order(text: &str) -> Result<Order, String> {
 const POINTS: &[Point] = &[
     point("attacked", "a general attacked"),
     point("retreated", "a general retreated"),
-    point("false_name", "a general refused an order that was relayed in another's name"),
-    point("out_of_time", "a general received an order in another round than it belongs to"),
+    point("false_name", "a general rejected an order that was relayed under a false name"),
+    point("out_of_time", "a general received an order in the wrong round"),
     point("relayed_twice", "a general received an order that two lieutenants had relayed"),
     point("too_few_signatures", "an order arrived with too few signatures for its round"),
-    point("traitor_proven", "a general received two orders that the commander signed"),
+    point(
+        "traitor_proven",
+        "a general received two different orders, both signed by the commander",
+    ),
 ];
 
 const PROPERTIES: &[Property<ByzantineGenerals>] = &[

@@ -19,7 +19,7 @@ fn sent(step: &Step<'_, Cache>) -> impl Iterator<Item = (Key, Row)> {
     })
 }
 
-/// `served_in_time`: no copy is served later than its time to live after the database sent it last.
+/// `served_in_time`: no cached copy is served more than one TTL after the database last sent it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ServedInTime(BTreeMap<(Key, u64), Time>);
 
@@ -35,7 +35,7 @@ impl Invariant<Cache> for ServedInTime {
             if age.as_nanos() > ttl.as_nanos() / 1_000 * 1_001 {
                 let node = step.node;
                 return Err(format!(
-                    "{node} serves {key:?} = {row:?} {age} after the database sent it"
+                    "{node} serves {key:?} = {row:?} as late as {age} after the database sent it"
                 ));
             }
         }
@@ -43,7 +43,7 @@ impl Invariant<Cache> for ServedInTime {
     }
 }
 
-/// `served_is_committed`: each copy that is served came from the database.
+/// `served_is_committed`: every cached value that is served came from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ServedIsCommitted(BTreeMap<(Key, u64), Option<u64>>);
 
@@ -86,7 +86,7 @@ impl Invariant<Cache> for InvalidationIsFinal {
     }
 }
 
-/// `leases_are_new`: a cache node gives no lease twice, not even after a restart.
+/// `leases_are_new`: a cache node never issues the same lease twice, even after a restart.
 ///
 /// A copy that was under way for the first one would fit the second.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -99,7 +99,8 @@ impl Invariant<Cache> for LeasesAreNew {
         let given = before.filter(|(incarnation, _)| *incarnation != step.incarnation);
         match given.filter(|(_, given)| given.0 > node.lease.0) {
             Some((_, given)) => Err(format!(
-                "{} counts its leases from {:?}, and has given {given:?} before a restart",
+                "{} restarted its lease counter at {:?}, but had issued \
+                 lease {given:?} before the restart",
                 step.node, node.lease
             )),
             None => Ok(()),
@@ -107,7 +108,7 @@ impl Invariant<Cache> for LeasesAreNew {
     }
 }
 
-/// `on_its_replicas`: a key is on the nodes that follow its place on the ring, and on no others.
+/// `on_its_replicas`: a key is cached only on the nodes that follow its position on the ring.
 ///
 /// The check judges where a key is read from, and where it is copied to.
 #[derive(Clone, Hash, Debug, Described)]
@@ -138,7 +139,7 @@ impl Invariant<Cache> for OnItsReplicas {
             {
                 let (node, replicas) = (step.node, self.ring.replicas(place(key), self.replicas));
                 return Err(format!(
-                    "{node} takes {to} for a replica of {key:?}, and those are {}",
+                    "{node} treats {to} as a replica of {key:?}, but its replicas are {}",
                     names(&replicas)
                 ));
             }
@@ -147,7 +148,7 @@ impl Invariant<Cache> for OnItsReplicas {
     }
 }
 
-/// `copies_agree`: no cache node that is up has a copy which differs from the database.
+/// `copies_agree`: no running cache node holds a copy that differs from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CopiesAgree {
     rows: BTreeMap<Key, Row>,

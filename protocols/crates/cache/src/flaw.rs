@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "cache/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A write changes the database, and the replicas keep the old value.
+    /// A write updates the database but does not invalidate the replicas, which keep the old value.
     #[breaks(linearizable)]
     #[flaw(trigger = "Row", scenario = "cache/forgotten_invalidation")]
     ForgetsToInvalidate,
@@ -15,7 +15,9 @@ pub enum Flaw {
     #[breaks(linearizable)]
     #[flaw(trigger = "Row", scenario = "cache/lossy")]
     InvalidatesLater,
-    /// A late fill brings back a value that was overwritten meanwhile (Nishtala et al. 2013).
+    /// Fills need no lease, so a delayed fill restores a value that has since been overwritten.
+    ///
+    /// See Nishtala et al. 2013.
     #[breaks(invalidation_is_final, served_in_time, linearizable)]
     #[flaw(trigger = "late_fill", scenario = "cache/lossy")]
     FillsWithoutLease,
@@ -23,51 +25,53 @@ pub enum Flaw {
     #[breaks(linearizable)]
     #[flaw(trigger = "Row", scenario = "cache/half_written")]
     RepliesBeforeFilling,
-    /// The coordinator changes its own copy before the database has the write.
+    /// The coordinator updates its own copy before the write reaches the database.
     #[breaks(served_is_committed, linearizable)]
     #[flaw(trigger = "Write", scenario = "cache/lossy")]
     CachesUncommitted,
-    /// The time to live begins when the copy arrives, not when the database was read.
+    /// The TTL starts when the copy arrives, rather than when the database was read.
     #[breaks(served_in_time)]
     #[flaw(trigger = "Fill", scenario = "cache/short_lived")]
     CountsFromCopy,
-    /// Each read begins the time to live anew, so a popular entry is served for ever.
+    /// Every read resets the TTL, so a popular entry is served forever.
     #[breaks(served_in_time)]
     #[flaw(trigger = "Hit", scenario = "cache/short_lived")]
     RenewsOnRead,
-    /// A restarted cache node serves its old entries, and has missed invalidations.
+    /// A restarted cache node serves its old entries, although it missed invalidations while it was
+    /// down.
     #[breaks(invalidation_is_final, linearizable)]
     #[flaw(trigger = "Fill", scenario = "cache/returns")]
     KeepsEntriesOnDisk,
-    /// A read takes the newest copy, though another replica was told to drop it.
+    /// A read returns the newest cached copy, even if another replica has invalidated it.
     #[breaks(linearizable)]
     #[flaw(trigger = "Miss", scenario = "cache/lossy")]
     IgnoresMisses,
-    /// A read at the strong level takes a single copy.
+    /// A read at the strong level consults only one replica.
     #[breaks(linearizable)]
     #[flaw(trigger = "Hit", scenario = "cache/lossy")]
     ReadsOneCopy,
-    /// A dead replica blocks its keys.
+    /// Requests wait for every replica, so one dead replica makes its keys unavailable.
     #[breaks(reply)]
     #[flaw(trigger = "Get", scenario = "cache/dies", no_swarm)]
     NeedsEveryReplica,
-    /// The coordinator gives a write the version after its own copy's, which others may have.
+    /// The coordinator derives the version of a write from its own copy, so two writes can get the
+    /// same version.
     #[breaks(invalidation_is_final, linearizable)]
     #[flaw(trigger = "Row", scenario = "cache/lossy")]
     CountsVersionsItself,
-    /// Each process hashes in its own way, so nodes look for a key in different places.
+    /// Each process uses a different hash seed, so nodes disagree about where a key is stored.
     #[breaks(on_its_replicas, linearizable)]
     #[flaw(trigger = "Invalidate", scenario = "cache/lossy")]
     SaltsItsRing,
-    /// A node that is no replica of a key says that there is no such key.
+    /// A node that is not a replica of a key replies that the key does not exist.
     #[breaks(linearizable)]
     #[flaw(trigger = "Get", scenario = "cache/lossy")]
     DeniesForeignKeys,
-    /// All keys have one place on the ring, and the nodes that follow it have everything.
+    /// All keys hash to the same position on the ring, so the same few nodes hold everything.
     #[breaks(on_its_replicas)]
     #[flaw(trigger = "Get", scenario = "cache/swarm")]
     HashesNoKey,
-    /// After a restart a node counts its leases from one again, and takes an old copy for a new one.
+    /// After a restart, a node reuses lease numbers and mistakes an old fill for a new one.
     #[breaks(leases_are_new, invalidation_is_final)]
     #[flaw(trigger = "late_fill", scenario = "cache/swarm")]
     RepeatsLeases,

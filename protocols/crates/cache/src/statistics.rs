@@ -47,17 +47,17 @@ pub(super) const NUMBERS: &[&str] = &["keys"];
 pub(super) const QUANTITIES: &[Quantity<DistributedCache>] = &[
     Quantity {
         name: "hit_rate",
-        about: "the share of the reads that are answered without the database",
+        about: "the fraction of reads that are served without querying the database",
         gauge: Gauge::Share(|run| sum(run, |node| (node.statistics.hits, node.statistics.reads))),
     },
     Quantity {
         name: "keys",
-        about: "how many keys a cache node has a copy of at the end",
+        about: "the number of keys on each cache node at the end of the run",
         gauge: Gauge::Lengths(|run| nodes(run).map(|it| Duration::from_secs(copies(it))).collect()),
     },
     Quantity {
         name: "memory",
-        about: "the share of their capacity that the cache nodes use at the end",
+        about: "the fraction of the cache capacity in use at the end of the run",
         gauge: Gauge::Share(|run| {
             sum(run, |node| {
                 node.config.capacity.map_or((0, 0), |all| (copies(node), all.get() as u64))
@@ -66,7 +66,7 @@ pub(super) const QUANTITIES: &[Quantity<DistributedCache>] = &[
     },
     Quantity {
         name: "evictions",
-        about: "the share of the copies that a cache node dropped because its memory was full",
+        about: "the fraction of cached copies that were evicted because memory was full",
         gauge: Gauge::Share(|run| {
             sum(run, |node| (node.statistics.evicted, node.statistics.filled))
         }),

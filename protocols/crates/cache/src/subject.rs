@@ -21,8 +21,8 @@ impl Subject for DistributedCache {
     type Client = OneReply<Cache>;
 
     const NAME: &'static str = "cache";
-    const PROMISE: &'static str =
-        "a linearizable cache before a database, while a majority of a key's replicas is up";
+    const PROMISE: &'static str = "a linearizable cache in front of a database, available while \
+         a majority of a key's replicas is up";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["database", "cache"];
@@ -37,12 +37,12 @@ impl Subject for DistributedCache {
 }
 
 const POINTS: &[Point] = &[
-    point("hit", "a read was answered without the database"),
-    point("invalidated", "a replica dropped a copy, or a lease, because there was a newer version"),
-    point("late_fill", "a replica received a copy for a lease that had ended"),
-    point("expired", "the time to live of an entry was over"),
-    point("evicted", "a replica dropped an entry, because its memory was full"),
-    point("written_before", "a client retried a write that the database had executed"),
+    point("hit", "a read was served without querying the database"),
+    point("invalidated", "a replica dropped a copy or a lease because a newer version existed"),
+    point("late_fill", "a replica received a fill for a lease that was no longer valid"),
+    point("expired", "an entry reached the end of its TTL"),
+    point("evicted", "a replica evicted an entry because its memory was full"),
+    point("written_before", "a client retried a write that the database had already executed"),
 ];
 
 const PROPERTIES: &[Property<DistributedCache>] = &[

@@ -31,7 +31,8 @@ impl Applied {
     }
 }
 
-/// `causes_first`: a node shows a write only after all writes that led to it.
+/// `causes_first`: a node makes a write visible only after all the writes that it causally depends
+/// on.
 ///
 /// It costs a comparison of two vectors for each write, and names the node and the moment, where the judge of `causal`
 /// sees only what clients noticed. But it relies on what a write says of its causes.
@@ -48,7 +49,8 @@ impl Invariant<CausalMemory> for CausesFirst {
             if !known.covers(&write.after) || known.latest(by) + 1 != number {
                 let node = step.node;
                 return Err(format!(
-                    "{node} shows {write:?}, and lacks writes that led to it: it has [{known:?}]"
+                    "{node} makes {write:?} visible without all of its \
+                     dependencies: it has applied only [{known:?}]"
                 ));
             }
             known.insert(write.dot);
@@ -100,7 +102,7 @@ impl ByTheRule {
     }
 }
 
-/// `nothing_unseen_is_lost`: a value is replaced only by a client that had read it.
+/// `nothing_unseen_is_lost`: a value is overwritten only by a client that has read it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     rule: ByTheRule,
@@ -117,7 +119,8 @@ impl Invariant<CausalMemory> for NothingUnseenIsLost {
     }
 }
 
-/// `seen_is_replaced`: a client replaces the values that it has read, so that conflicts end.
+/// `seen_is_replaced`: a write replaces all the values that its client has read, so conflicts get
+/// resolved.
 ///
 /// A value goes when a client that had read it writes the key. So all values of a key are concurrent, and there are no
 /// more of them than clients that write it.
@@ -133,11 +136,14 @@ impl Invariant<CausalMemory> for SeenIsReplaced {
         };
         let Some((key, dot)) = self.rule.differs(step, left) else { return Ok(()) };
         let node = step.node;
-        Err(format!("{node} keeps write {dot:?} of {key:?}, which a later writer had read"))
+        Err(format!(
+            "{node} keeps write {dot:?} of {key:?}, although a \
+             client read it and then overwrote it"
+        ))
     }
 }
 
-/// `one_write_per_dot`: no two writes have the same dot.
+/// `one_write_per_dot`: no two writes have the same dot (node and sequence number).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneWritePerDot {
     requests: BTreeMap<Dot, RequestId>,
@@ -149,7 +155,9 @@ impl Invariant<CausalMemory> for OneWritePerDot {
             let first = *self.requests.entry(write.dot).or_insert(write.id);
             if first != write.id {
                 let (node, dot, id) = (step.node, write.dot, write.id);
-                return Err(format!("{node} has {id} as write {dot:?}, which was {first} before"));
+                return Err(format!(
+                    "{node} gives {id} the dot {dot:?}, which already belongs to {first}"
+                ));
             }
         }
         Ok(())
@@ -166,14 +174,14 @@ impl Invariant<CausalMemory> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         for write in writes(step).filter(|write| write.dot.by == step.node) {
             if !self.requests.insert(write.id) {
-                return Err(format!("{} writes {} a second time", step.node, write.id));
+                return Err(format!("{} executes write {} a second time", step.node, write.id));
             }
         }
         Ok(())
     }
 }
 
-/// `answered_is_kept`: after a crash a node still has all writes on which its replies were based.
+/// `answered_is_kept`: after a crash, a node still has every write that its replies depended on.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     nodes: BTreeMap<NodeId, (u32, VersionVector)>,
@@ -188,7 +196,7 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
             if !state.known().covers(told) {
                 let (node, known) = (step.node, state.known());
                 return Err(format!(
-                    "{node} replied as of [{told:?}], and after a crash it has [{known:?}]"
+                    "{node} sent replies based on [{told:?}], but restarted with [{known:?}]"
                 ));
             }
         }
@@ -199,7 +207,7 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
     }
 }
 
-/// `handed_over`: when a node may be shut down, another one, which stays, has all its writes.
+/// `handed_over`: a node finishes retiring only when a node that is staying has all of its writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HandedOver {
     applied: Applied,
@@ -224,7 +232,7 @@ impl Invariant<CausalMemory> for HandedOver {
             return Ok(());
         }
         let (node, known) = (step.node, state.known());
-        Err(format!("{node} may be shut down, and no node that stays has all of [{known:?}]"))
+        Err(format!("{node} has finished retiring, but no remaining node has all of [{known:?}]"))
     }
 }
 
@@ -264,7 +272,7 @@ mod tests {
         assert_eq!(conflict::<SeenIsReplaced>(None), Ok(()));
         let lost = "n0 drops write 1/n0 of x, which no writer of the key had read";
         assert_eq!(conflict::<NothingUnseenIsLost>(Some(Flaw::LastArrivalWins)), Err(lost.into()));
-        let kept = "n0 keeps write 1/n0 of x, which a later writer had read";
+        let kept = "n0 keeps write 1/n0 of x, although a client read it and then overwrote it";
         assert_eq!(conflict::<SeenIsReplaced>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
     }
 
@@ -298,7 +306,7 @@ mod tests {
         assert_eq!(does(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
         assert_eq!(does(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
         let last = Rc::clone(here.log.values().next_back().expect("two"));
-        for (node, says) in [(&mut there, None), (&mut fresh, Some("n2 shows y = 2 (2/n0)"))] {
+        for (node, says) in [(&mut there, None), (&mut fresh, Some("n2 makes y = 2 (2/n0)"))] {
             let mut cx = Context::bare(node.me, 3);
             node.on_message(&mut cx, NodeId(0), Message::Writes([last.clone()].into()));
             let observed = causes.observe(&step(node.me.0, node, cx.effects()));
@@ -320,7 +328,7 @@ mod tests {
         Client::default().does(&mut again, "get x");
         let second = Client { id: 7, ..Client::default() }.effects(&mut again, "put x 2");
         let error = one.observe(&step(0, &again, &second)).expect_err("the dot is taken");
-        assert!(error.contains("as write 1/n0, which was"), "{error}");
+        assert!(error.contains("the dot 1/n0, which already belongs to"), "{error}");
     }
 
     #[test]
@@ -331,7 +339,7 @@ mod tests {
             kept.observe(&Step { incarnation: 1, ..step(0, &**node, &[]) })
         };
         assert_eq!(restarts(&mut kept.clone(), &node), Ok(()));
-        let error = "n0 replied as of [1/n0], and after a crash it has []";
+        let error = "n0 sent replies based on [1/n0], but restarted with []";
         assert_eq!(restarts(&mut kept, &fresh), Err(error.into()));
     }
 
@@ -340,7 +348,7 @@ mod tests {
         let (mut handed, mut node) = (HandedOver::default(), node(0, Some(Flaw::RetiresAtOnce)));
         let mut ann = Client::default();
         assert_eq!(does(&mut handed, &mut node, &mut ann, "put x 1"), Ok(()));
-        let error = "n0 may be shut down, and no node that stays has all of [1/n0]";
+        let error = "n0 has finished retiring, but no remaining node has all of [1/n0]";
         assert_eq!(does(&mut handed.clone(), &mut node, &mut ann, "retire"), Err(error.into()));
         // Another node has applied the write.
         handed.applied.nodes.insert(NodeId(1), (0, node.known().clone()));

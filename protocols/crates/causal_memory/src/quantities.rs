@@ -29,17 +29,18 @@ impl Figures {
 pub(super) const QUANTITIES: &[Quantity<CausallyConsistent>] = &[
     Quantity {
         name: "hidden",
-        about: "the share of the writes that a concurrent one hid: with `resolve: last_writer` they are lost",
+        about: "the fraction of writes hidden by a concurrent write; with \
+             `resolve: last_writer` they are lost",
         gauge: Gauge::Share(|run| share(run, |node| node.hidden)),
     },
     Quantity {
         name: "lost",
-        about: "the share of the writes that are lost: none, unless the last writer wins",
+        about: "the fraction of writes that are lost (zero unless `resolve` is `last_writer`)",
         gauge: Gauge::Share(|run| share(run, |node| if loses(node) { node.hidden } else { 0 })),
     },
     Quantity {
         name: "lost_to_earlier",
-        about: "the share of the writes that are lost to an earlier one, because clocks are wrong",
+        about: "the fraction of writes that lose to an earlier write because of clock skew",
         gauge: Gauge::Share(|run| share(run, |node| lost_to_earlier(run, node))),
     },
 ];

@@ -129,7 +129,7 @@ impl Accountable for CausalMemory {
                 last.iter().eq(told)
             }
         };
-        if is_right { Ok(()) } else { Err(format!("it has {siblings:?}")) }
+        if is_right { Ok(()) } else { Err(format!("the node holds {siblings:?}")) }
     }
 }
 

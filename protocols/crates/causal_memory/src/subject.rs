@@ -27,8 +27,8 @@ impl Subject for CausallyConsistent {
     type Client = StaysWithIt<Command, Past>;
 
     const NAME: &'static str = "causal_memory";
-    const PROMISE: &'static str =
-        "causally consistent across keys: no reader sees a write without those that led to it";
+    const PROMISE: &'static str = "causal consistency across keys: no reader sees a write \
+         without the writes that it depends on";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = Operations {
@@ -77,11 +77,11 @@ pub(super) fn parse(text: &str, _: NodeByName<'_>) -> Result<Command, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("early", "a node received a write before one that led to it"),
-    point("behind", "a client knew a write that its node did not have yet"),
+    point("early", "a node received a write before one of its dependencies"),
+    point("behind", "a client had seen a write that its node did not have yet"),
     point("side_by_side", "a key had several values after concurrent writes"),
-    point("clock_behind", "a write got a later stamp than the clock of its node shows"),
-    point("asked_again", "a client retried a write that was executed"),
+    point("clock_behind", "a write got a timestamp ahead of its node's clock"),
+    point("asked_again", "a client retried a write that had already been executed"),
 ];
 
 const PROPERTIES: &[Property<CausallyConsistent>] = &[
@@ -94,31 +94,32 @@ const PROPERTIES: &[Property<CausallyConsistent>] = &[
     Property::invariant::<HandedOver>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
-        "each reply is what the writes of the key come to: all values, their sum, or the last one",
+        "every reply matches the stored writes of the key: all values, their sum, or the last one",
     ),
     Property::of_the_history(
         "read_your_writes",
-        "a client reads its own write of a key, or a later one",
+        "a client that has written a key reads that write or a later one",
         || promises(Level::ReadYourWrites),
     ),
     Property::of_the_history(
         "monotonic_reads",
-        "a client that has read a write of a key does not read an earlier one",
+        "a client that has read a value of a key never reads an older one",
         || promises(Level::MonotonicReads),
     ),
     Property::of_the_history(
         "monotonic_writes",
-        "the writes of a client to a key take effect in its order",
+        "a client's writes to a key take effect in the order in which it made them",
         || promises(Level::MonotonicWrites),
     ),
     Property::of_the_history(
         "writes_follow_reads",
-        "a write takes effect after the writes of its key that its client had read",
+        "a write takes effect after the writes to the same key that its client had read",
         || promises(Level::WritesFollowReads),
     ),
     Property::of_the_history(
         "causal",
-        "the history is causally consistent: a read misses no write that led to it, of any key",
+        "the history is causally consistent: a read reflects every write \
+         that causally precedes it, across all keys",
         || promises(Level::Causal),
     ),
     Property::goal::<SameCopies<_>>(),

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Dot, Record, Request, Siblings, Told, VersionVector, Write};
 
-/// `nothing_unseen_is_lost`: a value is replaced only by a client that had seen it.
+/// `nothing_unseen_is_lost`: a value is overwritten only by a client that has seen it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     keys: BTreeMap<Key, KeyHistory>,
@@ -66,7 +66,8 @@ impl Invariant<CausalStore> for NothingUnseenIsLost {
     }
 }
 
-/// `overwritten_stays_away`: a value that a node has dropped does not return to it.
+/// `overwritten_stays_away`: a value that a node has dropped as overwritten never reappears on that
+/// node.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OverwrittenStaysAway {
     nodes: BTreeMap<NodeId, (u32, BTreeMap<Key, Siblings>)>,
@@ -89,7 +90,8 @@ impl Invariant<CausalStore> for OverwrittenStaysAway {
             if let Some(dot) = now.values.keys().find(is_back) {
                 let (node, value) = (step.node, now.values[dot]);
                 return Err(format!(
-                    "{node} has {key:?} = {value} again ({dot:?}), which it knew to be overwritten"
+                    "{node} has {key:?} = {value} again ({dot:?}), although it \
+                     knew that this value was overwritten"
                 ));
             }
             before.clone_from(now);
@@ -98,7 +100,7 @@ impl Invariant<CausalStore> for OverwrittenStaysAway {
     }
 }
 
-/// `one_value_per_dot`: no two writes of a key have the same dot.
+/// `one_value_per_dot`: no two writes of a key have the same dot (node and sequence number).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerDot {
     values: BTreeMap<(Key, Dot), u64>,
@@ -113,7 +115,8 @@ impl Invariant<CausalStore> for OneValuePerDot {
                 if first != value {
                     let node = step.node;
                     return Err(format!(
-                        "{node} has {key:?} = {value} as write {dot:?}, which was {first} before"
+                        "{node} has {key:?} = {value} with dot {dot:?}, which \
+                         earlier had the value {first}"
                     ));
                 }
             }
@@ -132,14 +135,14 @@ impl Invariant<CausalStore> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for write in step.records().filter_map(|record| record.write.as_ref()) {
             if !self.written.insert(write.id) {
-                return Err(format!("{} writes {} a second time", step.node, write.id));
+                return Err(format!("{} executes write {} a second time", step.node, write.id));
             }
         }
         Ok(())
     }
 }
 
-/// `answered_is_kept`: after a crash a node still knows all writes that it has acknowledged.
+/// `answered_is_kept`: after a crash, a node still has every write that it has acknowledged.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     nodes: BTreeMap<NodeId, (u32, BTreeMap<Key, VersionVector>)>,
@@ -182,7 +185,8 @@ impl Judge<Request, Told> for ShowsWhatWasSeen {
             if command.is_read() && !told.seen.covers(seen) {
                 let (id, knows) = (operation.id, &told.seen);
                 return Judgement::Violated(format!(
-                    "{id} {command:?} read {told:?} as of [{knows:?}]: its client had seen [{seen:?}]"
+                    "{id} {command:?} returned {told:?} as of [{knows:?}], but \
+                     its client had already seen [{seen:?}]"
                 ));
             }
         }

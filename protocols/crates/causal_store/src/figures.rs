@@ -63,17 +63,19 @@ const HASH: u64 = 16;
 pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
     Quantity {
         name: "copies_sent",
-        about: "copies that comparisons send, as a share of those of nodes that always send all",
+        about: "the copies sent by anti-entropy, as a fraction of what \
+             sending every copy each time would take",
         gauge: Gauge::Share(|run| share(run, |node| [node.figures.sent, node.figures.full])),
     },
     Quantity {
         name: "bytes_sent",
-        about: "the same in bytes, with the hashes: 16 bytes each, and 100 for a copy",
+        about: "like `copies_sent`, but in bytes, counting 16 bytes per hash and 100 per copy",
         gauge: Gauge::Share(|run| share(run, |node| node.figures.bytes())),
     },
     Quantity {
         name: "messages_each",
-        about: "messages of a comparison that finds a difference: 400% are four",
+        about: "the messages per anti-entropy exchange that finds a \
+             difference, as a percentage (400% means four)",
         gauge: Gauge::Share(|run| share(run, |it| [it.figures.messages, it.figures.unequal])),
     },
 ];

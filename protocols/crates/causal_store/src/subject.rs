@@ -24,8 +24,8 @@ impl Subject for CausalKv {
     type Client = StaysWithIt<Command, HasSeen>;
 
     const NAME: &'static str = "causal_store";
-    const PROMISE: &'static str =
-        "always available: a write replaces only values that its client had seen";
+    const PROMISE: &'static str = "an always-available store in which a write replaces only \
+         the values that its client has seen";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = Operations {
@@ -75,19 +75,28 @@ fn reading(command: &Command, told: Option<&Told>) -> Reading {
 
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[
-    point("get", "a client that names nothing it has seen may be shown any earlier values"),
-    point("put", "the reply lists what a replica holds, which may lack any other write"),
-    point("put seen", "the reply lists what a replica holds, which may lack any other write"),
-    point("delete", "the reply lists what a replica holds, which may lack any other write"),
-    point("delete seen", "the reply lists what a replica holds, which may lack any other write"),
+    point("get", "a client that sends no causal context may be returned any earlier values"),
+    point("put", "the reply lists the values on one replica, which may be missing any other write"),
+    point(
+        "put seen",
+        "the reply lists the values on one replica, which may be missing any other write",
+    ),
+    point(
+        "delete",
+        "the reply lists the values on one replica, which may be missing any other write",
+    ),
+    point(
+        "delete seen",
+        "the reply lists the values on one replica, which may be missing any other write",
+    ),
 ];
 
 const POINTS: &[Point] = &[
-    point("side_by_side", "a write kept a value that its client had not seen"),
+    point("side_by_side", "a write became a sibling of a value that its client had not seen"),
     point("met", "a node received a value that was written concurrently with its own"),
     point("overwritten_again", "a node received a value that it knew to be overwritten"),
-    point("behind", "a client had seen a write that the node did not know yet"),
-    point("asked_again", "a client retried a write that was executed"),
+    point("behind", "a client had seen a write that its node did not have yet"),
+    point("asked_again", "a client retried a write that had already been executed"),
 ];
 
 const PROPERTIES: &[Property<CausalKv>] = &[
@@ -98,7 +107,7 @@ const PROPERTIES: &[Property<CausalKv>] = &[
     Property::invariant::<AnsweredIsKept>(),
     Property::of_the_history(
         "shows_what_was_seen",
-        "a read covers all writes that its client has made or read before, at any node",
+        "a read at any node reflects every write that its client has previously made or read",
         || Box::new(ShowsWhatWasSeen),
     ),
     Property::goal::<SameCopies<_>>(),

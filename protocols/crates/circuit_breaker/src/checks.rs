@@ -39,7 +39,7 @@ impl Invariant<Shielded> for PaidOnce {
     fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
         for Record::Paid(id) in step.records() {
             if self.confirmed.contains(id) {
-                return Err(format!("{id} was paid and confirmed, and is paid again"));
+                return Err(format!("{id} was already paid and confirmed, but is paid again"));
             }
         }
         self.confirmed.extend(answered(step).map(|attempt| attempt.id));
@@ -86,7 +86,8 @@ impl OpenCircuits {
     }
 }
 
-/// `left_alone`: while its circuit is not closed, a caller makes one call per rest.
+/// `left_alone`: while its circuit is not closed, a caller makes at most one call per cool-down
+/// period (`rest`).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeftAlone {
     callers: OpenCircuits,
@@ -101,7 +102,7 @@ impl Invariant<Shielded> for LeftAlone {
             // The caller measures the rest by its own clock, which may run a little fast.
             if waited < Duration::from_nanos(rest.as_nanos() / 100 * 99) {
                 return Err(format!(
-                    "{} called after {waited}, but has to rest for {rest}",
+                    "{} called the service after {waited}, but the cool-down period is {rest}",
                     step.node
                 ));
             }
@@ -111,7 +112,7 @@ impl Invariant<Shielded> for LeftAlone {
     }
 }
 
-/// `closes_when_answered`: a circuit closes only when the call that probes the service is answered.
+/// `closes_when_answered`: a circuit closes only when the service answers the probe call.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ClosesWhenAnswered {
     callers: OpenCircuits,
@@ -136,7 +137,7 @@ impl Invariant<Shielded> for ClosesWhenAnswered {
     }
 }
 
-/// `opens_for_a_reason`: a circuit opens only after the configured number of failed calls in a row.
+/// `opens_for_a_reason`: a circuit opens only after the configured number of consecutive failures.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OpensForAReason {
     /// For each caller its last seen incarnation, and the failed calls since one was answered in
@@ -166,13 +167,16 @@ impl Invariant<Shielded> for OpensForAReason {
         let needed = caller.config.failures;
         if was_closed && is_open && failed < needed {
             let node = step.node;
-            return Err(format!("{node} opened its circuit after {failed} failures, not {needed}"));
+            return Err(format!(
+                "{node} opened its circuit after {failed} failures, but the threshold is {needed}"
+            ));
         }
         Ok(())
     }
 }
 
-/// `backs_off`: a failed call is repeated after a random pause, whose limit doubles with each attempt.
+/// `backs_off`: a failed call is retried after a random back-off, whose upper limit doubles with
+/// each attempt.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BacksOff {
     /// The latest call of each caller for each request.
@@ -190,7 +194,7 @@ impl Invariant<Shielded> for BacksOff {
                 let due = caller.config.back_off(failed);
                 if *delay != due && !caller.config.pause.is_zero() {
                     return Err(format!(
-                        "{id} pauses for {delay:?} after {failed} calls, not {due:?}"
+                        "{id} backs off for {delay:?} after {failed} calls, instead of {due:?}"
                     ));
                 }
                 self.pausing.insert((step.node, *id));
@@ -200,14 +204,14 @@ impl Invariant<Shielded> for BacksOff {
         self.called.insert((step.node, id), number);
         // A caller that has crashed begins anew.
         if !self.pausing.remove(&(step.node, id)) && number > 1 {
-            return Err(format!("{} calls for {id} again without a pause", step.node));
+            return Err(format!("{} retries {id} without backing off", step.node));
         }
         Ok(())
     }
 }
 
-/// `outcome_is_true`: a client is told that its payment is made if it is, and that it was turned away if no call was
-/// made.
+/// `outcome_is_true`: a reply of `paid` means that the payment was made, and `turned_away` means
+/// that the service was never called.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OutcomeIsTrue {
     /// The payments that the service has confirmed.
@@ -229,14 +233,16 @@ impl Invariant<Shielded> for OutcomeIsTrue {
                 Outcome::Unanswered => was_called,
             };
             if !is_true {
-                return Err(format!("{node} tells {id} that it is {outcome:?}, and it is not"));
+                return Err(format!(
+                    "{node} replies {outcome:?} to {id}, which is not what happened"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `recovers`: at some moment every caller may call, and the service answers in time.
+/// `recovers`: eventually all circuits are closed and the service answers in time.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Recovers {
     callers: OpenCircuits,
@@ -284,9 +290,9 @@ impl Goal<Shielded> for Recovers {
     fn waiting_for(&self) -> String {
         match self.waiting() {
             _ if self.is_overloaded => {
-                format!("{SERVICE} is overloaded: its queue outlasts the timeout of its callers")
+                format!("{SERVICE} is overloaded: its queueing delay exceeds the callers' timeout")
             }
-            Some(node) => format!("{node} waits for an answer before it calls again"),
+            Some(node) => format!("{node} is waiting for an answer before it calls again"),
             None => format!("the circuits of {:?} are open", self.callers.0.keys()),
         }
     }
@@ -343,7 +349,10 @@ mod tests {
         assert_eq!(sees(&pays), Ok(()));
         assert_eq!(sees(&pays), Ok(()), "a crash came between");
         assert_eq!(sees(&confirms), Ok(()));
-        assert_eq!(sees(&pays), Err("c1#1 was paid and confirmed, and is paid again".into()));
+        assert_eq!(
+            sees(&pays),
+            Err("c1#1 was already paid and confirmed, but is paid again".into())
+        );
     }
 
     #[test]
@@ -353,7 +362,7 @@ mod tests {
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(500, &mut check, &node, &calls), Ok(()));
         let error = at(600, &mut check, &node, &calls).expect_err("one is enough");
-        assert_eq!(error, "n1 called after 100ms, but has to rest for 500ms");
+        assert_eq!(error, "n1 called the service after 100ms, but the cool-down period is 500ms");
     }
 
     #[test]
@@ -367,7 +376,7 @@ mod tests {
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(0, &mut other, &closed, &answered), Ok(()));
         let error = at(0, &mut other, &node, &failed).expect_err("one in between was answered");
-        assert_eq!(error, "n1 opened its circuit after 1 failures, not 3");
+        assert_eq!(error, "n1 opened its circuit after 1 failures, but the threshold is 3");
     }
 
     #[test]
@@ -402,7 +411,7 @@ mod tests {
         (1..=21).for_each(|number| drop(service.hears(CALLER, Message::Pay(attempt(number)))));
         assert_eq!(
             see(0, &service).1,
-            "n0 is overloaded: its queue outlasts the timeout of its callers"
+            "n0 is overloaded: its queueing delay exceeds the callers' timeout"
         );
     }
 }

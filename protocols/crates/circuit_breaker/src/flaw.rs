@@ -7,49 +7,53 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "circuit_breaker/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Failed calls add up though others succeed, so the circuit to a healthy service opens.
+    /// A successful call does not reset the failure count, so the circuit to a healthy service
+    /// opens.
     ///
     /// An answered call does not reset the count of failures.
     #[breaks(opens_for_a_reason)]
     #[flaw(trigger = "paid_before", scenario = "circuit_breaker/lossy")]
     NeverForgives,
-    /// The answer to an earlier call closes the circuit, though no call has probed the service.
+    /// A late answer to an earlier call closes the circuit, although no probe has succeeded.
     ///
     /// The result of a call counts even if the circuit has changed since.
     #[breaks(closes_when_answered, left_alone)]
     #[flaw(trigger = "opened", scenario = "circuit_breaker/pauses")]
     CountsStragglers,
-    /// When the rest is over all waiting calls are made at once, not just one.
+    /// When the cool-down ends, all waiting calls are sent at once instead of a single probe.
     ///
     /// A half-open circuit lets all calls through.
     #[breaks(left_alone)]
     #[flaw(trigger = "tried_again", scenario = "circuit_breaker/pauses")]
     FloodsHalfOpen,
-    /// If the call that probes the service is lost, the caller never calls again.
+    /// If the probe call is lost, the caller never calls the service again.
     ///
     /// A half-open circuit waits for ever for the one call that it let through.
     #[breaks(recovers)]
     #[flaw(trigger = "tried_again", scenario = "circuit_breaker/pauses")]
     TriesOnce,
-    /// The rest is measured by the wall clock, and ends early when that is set forward.
+    /// The cool-down is measured with the wall clock, so it ends early when that clock jumps
+    /// forward.
     #[breaks(left_alone, recovers)]
     #[flaw(trigger = "opened", scenario = "circuit_breaker/wrong_clocks", no_swarm)]
     RestsByWallClock,
-    /// A call that is retried because its answer was lost pays twice.
+    /// A call that is retried because its answer was lost makes the payment twice.
     ///
     /// The service makes a payment again for each retried call.
     #[breaks(paid_once)]
     #[flaw(trigger = "paid_before", scenario = "circuit_breaker/lossy")]
     PaysAgain,
-    /// A confirmed payment is not on disk, so the service may make it again after a crash.
+    /// A payment is confirmed without being written to disk, so the service may repeat it after a
+    /// crash.
     #[breaks(paid_once)]
     #[flaw(trigger = "paid_before", scenario = "circuit_breaker/crashes")]
     PaidUnwritten,
-    /// A failed call is repeated at once, so that an overloaded service gets more calls than before.
+    /// A failed call is retried immediately, which puts even more load on an overloaded service.
     #[breaks(backs_off)]
     #[flaw(trigger = "late", scenario = "circuit_breaker/lossy")]
     NeverPauses,
-    /// After its last attempt a caller confirms the payment, although the service has not answered.
+    /// After its last attempt, a caller confirms the payment even though the service has not
+    /// answered.
     #[breaks(outcome_is_true, opens_for_a_reason)]
     #[flaw(trigger = "opened", scenario = "circuit_breaker/five_failures")]
     ConfirmsTheUnanswered,

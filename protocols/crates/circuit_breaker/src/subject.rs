@@ -21,14 +21,16 @@ impl Subject for Payments {
 
     const NAME: &'static str = "circuit_breaker";
     const PROMISE: &'static str =
-        "an overloaded service recovers soon, and no payment is made twice";
+        "an overloaded service recovers quickly, and no payment is made twice";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["service", "caller"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
-    const SITES: &'static [Point] =
-        &[point("invalid_request", "a caller finds a request invalid, and makes no call for it")];
+    const SITES: &'static [Point] = &[point(
+        "invalid_request",
+        "a caller treats a request as invalid and does not call the service",
+    )];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -37,7 +39,7 @@ impl Subject for Payments {
 
 const QUANTITIES: &[Quantity<Payments>] = &[Quantity {
     name: "pause",
-    about: "from a call that was not answered until the next attempt",
+    about: "the time from an unanswered call to the next attempt",
     gauge: Gauge::Lengths(pauses),
 }];
 
@@ -54,20 +56,23 @@ const OPERATIONS: OperationsOf<Payments> = Operations {
     draw: |_, _, _, _| Pay,
     parse: |text, _| match text.trim() {
         "pay" => Ok(Pay),
-        _ => Err("write `pay`: each is a payment of its own".into()),
+        _ => Err("write `pay`; each request is a separate payment".into()),
     },
     parse_told: |text| parse_word(text, &[Outcome::Paid, Outcome::TurnedAway, Outcome::Unanswered]),
     ..Operations::NONE
 };
 
 const POINTS: &[Point] = &[
-    point("opened", "too many calls in a row failed, and a caller stopped calling the service"),
-    point("spared", "a caller made no call, because its circuit was open"),
-    point("invalid", "a caller made no call, because the request was invalid"),
-    point("tried_again", "the rest was over, and a single call probed the service"),
-    point("closed_again", "the call that probed the service was answered"),
+    point("opened", "a caller opened its circuit after too many consecutive failures"),
+    point("spared", "a caller skipped a call because its circuit was open"),
+    point("invalid", "a caller skipped a call because the request was invalid"),
+    point("tried_again", "the cool-down ended and a caller sent a single probe call"),
+    point("closed_again", "the service answered a probe call, which closed the circuit"),
     point("late", "an answer arrived after its call had timed out"),
-    point("paid_before", "the service received another call for a payment that it had made"),
+    point(
+        "paid_before",
+        "the service received another call for a payment that it had already made",
+    ),
 ];
 
 const PROPERTIES: &[Property<Payments>] = &[

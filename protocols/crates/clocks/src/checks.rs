@@ -16,14 +16,16 @@ fn grows<T: Copy + PartialOrd + fmt::Debug>(
         match causes.iter().find(|cause| time_of(&cause.event.stamp) >= time) {
             Some(cause) => {
                 let (cause, earlier) = (cause.event.id, time_of(&cause.event.stamp));
-                Err(format!("{id:?} has time {time:?}, and its cause {cause:?} has {earlier:?}"))
+                Err(format!(
+                    "{id:?} has time {time:?}, but its cause {cause:?} has time {earlier:?}"
+                ))
             }
             None => Ok(()),
         }
     })
 }
 
-/// `lamport_order`: an event has a higher Lamport time than each of its causes.
+/// `lamport_order`: an event has a higher Lamport time than every event that happened before it.
 ///
 /// See Lamport 1978, the clock condition.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -39,7 +41,8 @@ impl Invariant<Clocks> for LamportOrder {
     }
 }
 
-/// `vector_order`: a vector time is below another exactly if its event is a cause of the other.
+/// `vector_order`: one vector time is less than another if and only if its event happened before
+/// the other.
 ///
 /// That is so if each entry counts the causes on its node, the event included (Mattern 1989, theorem 10), which this
 /// check counts itself.
@@ -56,14 +59,17 @@ impl Invariant<Clocks> for VectorOrder {
                 (0..length).map(|node| most(node).map_or(0, |&it| it)).collect();
             counts[node] += 1;
             if event.id.number != counts[node] {
-                return Err(format!("{:?} is event {} of its node", event.id, counts[node]));
+                return Err(format!(
+                    "{:?} is misnumbered: it is event {} on its node",
+                    event.id, counts[node]
+                ));
             }
             if event.stamp.vector.0 == counts {
                 return Ok(counts);
             }
             let (id, vector) = (event.id, &event.stamp.vector);
             Err(format!(
-                "{id:?} has the vector {vector:?}, and the counts of its causes are {counts:?}"
+                "{id:?} has the vector {vector:?}, but its causal history gives {counts:?}"
             ))
         })
     }
@@ -73,7 +79,8 @@ impl Invariant<Clocks> for VectorOrder {
     }
 }
 
-/// `hybrid_order`: an event has a higher hybrid time than each of its causes, also across restarts.
+/// `hybrid_order`: an event has a higher hybrid time than every event that happened before it, even
+/// across restarts.
 ///
 /// See Kulkarni et al. 2014, theorem 1.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -89,7 +96,8 @@ impl Invariant<Clocks> for HybridOrder {
     }
 }
 
-/// `hybrid_is_latest_reading`: a hybrid time is the latest wall-clock reading among the event and its causes.
+/// `hybrid_is_latest_reading`: the hybrid time of an event is the latest wall-clock reading in its
+/// causal history.
 ///
 /// A hybrid time is the latest reading of a wall clock among the event and its causes, and its counter at most the
 /// length of the chain of causes since that reading (Kulkarni et al. 2014, theorems 2 to 4).
@@ -116,11 +124,15 @@ impl Invariant<Clocks> for HybridIsLatestReading {
             let Reading { latest, chain } = reading;
             if time.time != latest {
                 return Err(format!(
-                    "{id:?} has time {time:?}, and the latest reading is {latest}"
+                    "{id:?} has time {time:?}, but the latest wall-clock \
+                     reading in its causal history is {latest}"
                 ));
             }
             if time.counter > chain {
-                return Err(format!("{id:?} has time {time:?}, {chain} events after that reading"));
+                return Err(format!(
+                    "{id:?} has time {time:?}, but is only {chain} events \
+                     after that wall-clock reading"
+                ));
             }
             Ok(reading)
         })
@@ -131,7 +143,8 @@ impl Invariant<Clocks> for HybridIsLatestReading {
     }
 }
 
-/// `hybrid_near_wall`: no hybrid time is behind its wall clock, or more than `max_offset` ahead of its latest reading.
+/// `hybrid_near_wall`: a hybrid time is never behind the node's wall clock, nor more than
+/// `max_offset` ahead of that clock's latest reading.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HybridNearWall {
     causes: Causes<()>,
@@ -155,11 +168,15 @@ impl Invariant<Clocks> for HybridNearWall {
             let (id, wall, time) = (event.id, event.stamp.wall, event.stamp.hybrid);
             bound.latest = bound.latest.max(wall.saturating_add(bound.max_offset));
             if time.time < wall {
-                return Err(format!("{id:?} has time {time:?}, behind its wall clock, {wall}"));
+                return Err(format!(
+                    "{id:?} has time {time:?}, which is behind its wall clock ({wall})"
+                ));
             }
             if time.time > bound.latest {
                 let ahead = time.ahead_of(wall);
-                return Err(format!("{id:?} has time {time:?}, {ahead} ahead of its wall clock"));
+                return Err(format!(
+                    "{id:?} has time {time:?}, which is {ahead} ahead of its wall clock"
+                ));
             }
             Ok(())
         })
@@ -170,7 +187,8 @@ impl Invariant<Clocks> for HybridNearWall {
     }
 }
 
-/// `final_stamps`: a client gets the stamp of its own event, which never changes.
+/// `final_stamps`: a client receives the timestamp of its own event, and that timestamp never
+/// changes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FinalStamps(Causes<()>);
 
@@ -179,13 +197,17 @@ impl Invariant<Clocks> for FinalStamps {
         self.0.judge(step, |_, _| Ok(()))?;
         for (request, told) in step.replies() {
             if told.input != Input::Request(request) {
-                return Err(format!("{request} is told of {:?}, which is not its event", told.id));
+                return Err(format!(
+                    "{request} returned {:?}, which is the event of another request",
+                    told.id
+                ));
             }
             let Some(event) = self.0.event_named(told.id) else { continue };
             if event.stamp != told.stamp {
                 let (id, now, then) = (told.id, &told.stamp, &event.stamp);
                 return Err(format!(
-                    "{request} is told of {id:?} at {now:?}, which was at {then:?}"
+                    "{request} returned {id:?} with the timestamp \
+                     {now:?}, but it was stamped {then:?}"
                 ));
             }
         }
@@ -250,9 +272,12 @@ mod tests {
         assert_eq!(judge::<LamportOrder>(&right), Ok(()));
         assert_eq!(judge::<HybridOrder>(&right), Ok(()));
         let error = judge::<LamportOrder>(&pair(|stamp| stamp.lamport = Lamport(1)));
-        assert_eq!(error, Err("n1#1 has time 1, and its cause n0#1 has 1".into()));
+        assert_eq!(error, Err("n1#1 has time 1, but its cause n0#1 has time 1".into()));
         let error = judge::<HybridOrder>(&pair(|stamp| stamp.hybrid.time = at(5)));
-        assert_eq!(error, Err("n1#1 has time 5.000ms+1, and its cause n0#1 has 10.000ms+0".into()));
+        assert_eq!(
+            error,
+            Err("n1#1 has time 5.000ms+1, but its cause n0#1 has time 10.000ms+0".into())
+        );
     }
 
     #[test]
@@ -260,7 +285,7 @@ mod tests {
         assert_eq!(judge::<VectorOrder>(&pair(|_| {})), Ok(()));
         for vector in [vec![0, 1], vec![2, 1], vec![1, 1, 1]] {
             let error = judge::<VectorOrder>(&pair(|stamp| stamp.vector = Vector(vector)));
-            assert!(error.expect_err("wrong").ends_with("the counts of its causes are [1, 1]"));
+            assert!(error.expect_err("wrong").ends_with("but its causal history gives [1, 1]"));
         }
     }
 
@@ -270,10 +295,14 @@ mod tests {
         let error = judge::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.time = at(11)));
         assert_eq!(
             error,
-            Err("n1#1 has time 11.000ms+1, and the latest reading is 10.000ms".into())
+            Err("n1#1 has time 11.000ms+1, but the latest wall-clock reading in its causal history is 10.000ms".into())
         );
         let error = judge::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.counter = 2));
-        assert_eq!(error, Err("n1#1 has time 10.000ms+2, 1 events after that reading".into()));
+        assert_eq!(
+            error,
+            Err("n1#1 has time 10.000ms+2, but is only 1 events after that wall-clock reading"
+                .into())
+        );
     }
 
     #[test]
@@ -281,11 +310,11 @@ mod tests {
         let judged =
             |millis| judge::<HybridNearWall>(&pair(|stamp| stamp.hybrid.time = at(millis)));
         assert_eq!(judged(505), Ok(()));
-        let error = "n1#1 has time 506.000ms+1, 501ms ahead of its wall clock";
+        let error = "n1#1 has time 506.000ms+1, which is 501ms ahead of its wall clock";
         assert_eq!(judged(506), Err(error.into()));
         assert_eq!(
             judged(4),
-            Err("n1#1 has time 4.000ms+1, behind its wall clock, 5.000ms".into())
+            Err("n1#1 has time 4.000ms+1, which is behind its wall clock (5.000ms)".into())
         );
     }
 
@@ -301,6 +330,9 @@ mod tests {
         let later = Stamp { lamport: Lamport(2), ..sent.stamp.clone() };
         let told = answer(Event { stamp: later, ..*sent });
         let error = check.observe(&step(0, &node, &told)).expect_err("another stamp");
-        assert!(error.starts_with("c1#1 is told of n0#1 at wall 10.000ms, Lamport 2"), "{error}");
+        assert!(
+            error.starts_with("c1#1 returned n0#1 with the timestamp wall 10.000ms, Lamport 2"),
+            "{error}"
+        );
     }
 }

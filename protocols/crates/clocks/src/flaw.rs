@@ -8,45 +8,51 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "clocks/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Events are ordered by wall clocks, which puts effects before their causes.
+    /// Events are ordered by wall-clock time, which can put an effect before its cause.
     ///
     /// The Lamport time is the reading of the wall clock.
     #[breaks(lamport_order)]
     #[flaw(trigger = "effect_before_cause", scenario = "clocks/which_came_first")]
     OrdersByWallClock,
-    /// The receipt of a message gets the same Lamport time as its sending.
+    /// Receiving a message does not advance the Lamport clock, so send and receive get the same
+    /// time.
     #[breaks(lamport_order)]
     #[flaw(trigger = "caught_up", scenario = "clocks/wrong_clocks")]
     ReceiptDoesNotTick,
-    /// Vectors are merged up to the shorter one, and nodes that joined later are forgotten.
+    /// Merging two vectors stops at the end of the shorter one, which drops the nodes that joined
+    /// later.
     #[breaks(vector_order)]
     #[flaw(trigger = "longer_vector", scenario = "clocks/nodes_join")]
     StopsAtShorterVector,
-    /// A retried request is answered with the time of the clocks, not of its event.
+    /// A retried request returns the current time instead of the timestamp of its event.
     #[breaks(final_stamps)]
     #[flaw(trigger = "asked_again", scenario = "clocks/restarts")]
     TellsTheLiveClock,
-    /// A message leaves before its event is on disk; after a crash another one has its time.
+    /// A message is sent before its event is on disk, so after a crash another event reuses its
+    /// timestamp.
     ///
     /// A node sends a message before it writes the event.
     #[breaks(lamport_order, vector_order, hybrid_order, final_stamps)]
     #[flaw(trigger = "Message", scenario = "clocks/restarts")]
     TellsBeforeItWrites,
-    /// The hybrid counter goes on from the sender's one, though the node's time is later.
+    /// The hybrid counter continues from the sender's counter, even when the receiver's time is
+    /// later.
     #[breaks(hybrid_order, hybrid_is_latest_reading)]
     #[flaw(trigger = "own_time_later", scenario = "clocks/wrong_clocks")]
     KeepsSendersCounter,
-    /// After a crash the hybrid clock starts from the wall clock, which may be behind.
+    /// After a crash, the hybrid clock restarts from the wall clock, which may be behind it.
     #[breaks(hybrid_order, hybrid_is_latest_reading)]
     #[flaw(trigger = "wall_clock_behind", scenario = "clocks/restarts")]
     RestartsFromWallClock,
-    /// One wall clock that is far ahead takes the hybrid clocks of all nodes with it.
+    /// Any timestamp is accepted, so one wall clock that is far ahead drags every hybrid clock
+    /// forward.
     ///
     /// A node accepts any hybrid time.
     #[breaks(hybrid_near_wall)]
     #[flaw(trigger = "too_far_ahead", scenario = "clocks/far_ahead")]
     AcceptsAnyTime,
-    /// The hybrid counter goes on when the wall clock has advanced, until it overflows.
+    /// The hybrid counter is not reset when the wall clock advances, so it grows until it
+    /// overflows.
     #[breaks(hybrid_is_latest_reading)]
     #[flaw(trigger = "Message", scenario = "clocks/wrong_clocks")]
     CounterNeverReset,

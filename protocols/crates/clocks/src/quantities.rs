@@ -7,17 +7,19 @@ use super::{Clocks, Event, EventId, Input, LogicalClocks};
 pub(super) const QUANTITIES: &[Quantity<LogicalClocks>] = &[
     Quantity {
         name: "effect_before_cause",
-        about: "the share of messages whose receipt has an earlier wall-clock reading than their sending",
+        about: "the fraction of messages that, according to the wall \
+             clocks, are received before they are sent",
         gauge: Gauge::Share(effect_before_cause),
     },
     Quantity {
         name: "wrong_order",
-        about: "the share of causally ordered pairs, on different nodes, that wall clocks order wrongly",
+        about: "the fraction of causally related pairs of events on different \
+             nodes that wall clocks put in the wrong order",
         gauge: Gauge::Share(wrong_order),
     },
     Quantity {
         name: "concurrent_pairs",
-        about: "the share of pairs of events, on different nodes, that are concurrent",
+        about: "the fraction of pairs of events on different nodes that are concurrent",
         gauge: Gauge::Share(concurrent_pairs),
     },
     Quantity {

@@ -23,7 +23,7 @@ impl Subject for LogicalClocks {
 
     const NAME: &'static str = "clocks";
     const PROMISE: &'static str =
-        "stamps that agree with the order of causes, whatever the wall clocks show";
+        "timestamps that respect causal order, whatever the wall clocks show";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
@@ -48,23 +48,26 @@ const OPERATIONS: OperationsOf<LogicalClocks> = Operations {
         ["send", name] => parse_node(name, node).map(Request::Send),
         _ => Err("write `work` or `send B`".into()),
     },
-    parse_told: |_| Err("the reply is a stamp, which depends on the run: write `ok`".into()),
+    parse_told: |_| Err("the reply is a timestamp, which depends on the run: write `ok`".into()),
     ..Operations::NONE
 };
 
 const POINTS: &[Point] = &[
-    point("effect_before_cause", "a receipt had an earlier wall-clock reading than its sending"),
+    point(
+        "effect_before_cause",
+        "according to the wall clocks, a message was received before it was sent",
+    ),
     point("concurrent", "a node received a message that was concurrent with its latest event"),
     point("caught_up", "a message had a higher Lamport time than its receiver"),
     point("longer_vector", "a message had a longer vector than its receiver"),
-    point("wall_clock_behind", "a wall clock was not ahead of the hybrid time of its node"),
+    point("wall_clock_behind", "a node's wall clock was not ahead of its hybrid clock"),
     point(
         "own_time_later",
-        "a receiver's hybrid time was later than its wall clock and the message",
+        "a receiver's hybrid time was later than both its wall clock and the message's timestamp",
     ),
     point("too_far_ahead", "a node dropped a message whose hybrid time was too far ahead"),
-    point("clock_went_back", "a wall clock showed an earlier time than at the event before"),
-    point("asked_again", "a client retried a request whose event had taken place"),
+    point("clock_went_back", "a wall clock showed an earlier time than at the previous event"),
+    point("asked_again", "a client retried a request whose event had already happened"),
 ];
 
 const PROPERTIES: &[Property<LogicalClocks>] = &[

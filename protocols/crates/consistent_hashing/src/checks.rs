@@ -13,7 +13,8 @@ fn changed(step: &Step<'_, Keeper>, last: Option<&Rc<Ring>>) -> Option<Rc<Ring>>
     last.is_none_or(|last| !Rc::ptr_eq(last, ring)).then(|| Rc::clone(ring))
 }
 
-/// `replicas_differ`: each key has as many different servers as there are to be replicas, or all servers.
+/// `replicas_differ`: the replicas of a key are on distinct servers, or on all servers if there are
+/// too few.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ReplicasDiffer(Option<Rc<Ring>>);
 
@@ -26,7 +27,7 @@ impl Invariant<Keeper> for ReplicasDiffer {
             if different.count() != ring.copies() {
                 let (servers, copies) = (servers.join(", "), ring.copies());
                 return Err(format!(
-                    "key_{key} is on {servers}, not on {copies} different servers"
+                    "key_{key} is on {servers}, but should be on {copies} distinct servers"
                 ));
             }
         }
@@ -34,7 +35,7 @@ impl Invariant<Keeper> for ReplicasDiffer {
     }
 }
 
-/// `moves_little`: when a server is added or removed, no copy moves between two others.
+/// `moves_little`: adding or removing a server moves no copy between two other servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MovesLittle(Option<Rc<Ring>>);
 
@@ -46,14 +47,16 @@ impl Invariant<Keeper> for MovesLittle {
             let from = was.iter().find(|it| !is.contains(it) && now.servers().contains_key(*it));
             let to = is.iter().find(|it| !was.contains(it) && before.servers().contains_key(*it));
             if let Some((from, to)) = from.zip(to) {
-                return Err(format!("key_{key} moves from {from} to {to}, which both stay"));
+                return Err(format!(
+                    "key_{key} moves from {from} to {to}, although neither was added or removed"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `counts_the_affected`: the reply to a change has the number of keys with other servers than before.
+/// `counts_the_affected`: the reply to a change gives the number of keys whose servers changed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsTheAffected(Option<Rc<Ring>>);
 
@@ -69,12 +72,13 @@ impl Invariant<Keeper> for CountsTheAffected {
             return Ok(());
         }
         Err(format!(
-            "{id} gives {affected} keys other servers, and {KEEPER} replies that it affects {told}"
+            "{id} changes the servers of {affected} keys, but \
+             {KEEPER} replies that it affects {told}"
         ))
     }
 }
 
-/// `changes_once`: a change is executed once, however often and however late its request arrives.
+/// `changes_once`: a change is executed once, even if its request is duplicated or delayed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ChangesOnce(BTreeSet<RequestId>);
 
@@ -88,7 +92,7 @@ impl Invariant<Keeper> for ChangesOnce {
     }
 }
 
-/// `changes_are_kept`: a change that was answered survives a restart of the keeper.
+/// `changes_are_kept`: an acknowledged change survives a restart of the node that stores the ring.
 ///
 /// A change that the crash interrupted may be lost.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -118,7 +122,7 @@ impl Invariant<Keeper> for ChangesAreKept {
         if was.symmetric_difference(&is).count() <= in_doubt {
             return Ok(());
         }
-        Err(format!("{KEEPER} had the servers {before:?}, and has {now:?} after its restart"))
+        Err(format!("{KEEPER} had the servers {before:?}, but has {now:?} after its restart"))
     }
 }
 
@@ -132,8 +136,8 @@ impl Accountable for Keeper {
         };
         match due {
             Some(due) if due == *reply => Ok(()),
-            Some(due) => Err(format!("the ring says {due:?}")),
-            None => Err("the keeper has not served it".into()),
+            Some(due) => Err(format!("according to the ring, the reply should be {due:?}")),
+            None => Err("the node that stores the ring has not executed this request".into()),
         }
     }
 }

@@ -19,7 +19,8 @@ impl Subject for ConsistentHashing {
     type Client = OneReply<Keeper>;
 
     const NAME: &'static str = "consistent_hashing";
-    const PROMISE: &'static str = "a ring of virtual nodes by MD5: each key has different servers, and a change moves few keys";
+    const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: a key's replicas are on \
+         distinct servers, and a change moves few keys";
     const ROLES: &'static [&'static str] = &["keeper", "spare"];
     const OPERATIONS: OperationsOf<Self> = Operations {
         names: &["add", "remove", "replicas", "distribution"],
@@ -29,8 +30,8 @@ impl Subject for ConsistentHashing {
         ..Operations::NONE
     };
     const POINTS: &'static [Point] = &[
-        point("added", "a server was put on the ring"),
-        point("removed", "a server was taken off the ring"),
+        point("added", "a server was added to the ring"),
+        point("removed", "a server was removed from the ring"),
     ];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -53,5 +54,8 @@ const PROPERTIES: &[Property<ConsistentHashing>] = &[
     Property::invariant::<CountsTheAffected>(),
     Property::invariant::<ChangesOnce>(),
     Property::invariant::<ChangesAreKept>(),
-    Property::always::<ReplyFits<Request>>("reply_fits", "each reply is what the ring says"),
+    Property::always::<ReplyFits<Request>>(
+        "reply_fits",
+        "every reply matches the state of the ring",
+    ),
 ];

@@ -65,7 +65,7 @@ impl FromStr for Weight {
         let thousandths = format!("{whole}{fraction:0<3}").parse().ok();
         match thousandths.filter(|_| fraction.len() <= 3) {
             Some(thousandths @ 1..=100_000) => Ok(Self { thousandths }),
-            _ => Err(format!("`{text}` is no weight: write a number from 0.001 to 100")),
+            _ => Err(format!("`{text}` is not a valid weight: write a number from 0.001 to 100")),
         }
     }
 }

@@ -39,17 +39,17 @@ impl Figures {
 pub(super) const QUANTITIES: &[Quantity<ReplicatedData>] = &[
     Quantity {
         name: "redundant",
-        about: "the share of the tallies, elements and writes sent that their receiver had already",
+        about: "the fraction of the counts, elements and writes sent that the receiver already had",
         gauge: Gauge::Share(redundant),
     },
     Quantity {
         name: "spreading",
-        about: "from the last update until the last replica has heard of it",
+        about: "the time from the last update until every replica has received it",
         gauge: Gauge::Lengths(spreading),
     },
     Quantity {
         name: "deltas",
-        about: "how many deltas the replicas keep for each other at the end",
+        about: "the number of deltas that replicas still hold for each other at the end of the run",
         gauge: Gauge::Lengths(|run: &Run| {
             let kept = run.processes().map(|replica| replica.changes.deltas.len() as u64);
             vec![Duration::from_secs(kept.sum())]

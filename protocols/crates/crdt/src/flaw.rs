@@ -8,69 +8,71 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "crdt/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A decrement lowers the replica's own number, and replicas that know the higher one keep that.
+    /// A decrement lowers the replica's own count, so other replicas keep the higher count when
+    /// they merge.
     #[breaks(counts_what_it_knows, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
     DecrementsInPlace,
-    /// Of two tallies the one with the higher balance is kept, so decrements do not spread.
+    /// A merge keeps the entry with the higher net balance, so decrements do not propagate.
     #[breaks(counts_what_it_knows, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
     MergesBalances,
-    /// Tallies are added up when replicas meet, so what is sent twice counts twice.
+    /// A merge adds counts instead of taking their maximum, so anything sent twice is counted
+    /// twice.
     #[breaks(counts_what_it_knows, within_what_was_asked, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
     AddsUpTallies,
-    /// A client is told that an update is done, and a crash takes it.
+    /// An update is acknowledged before it is durable, so a crash can lose it.
     ///
     /// A client is told of an update that is not on disk.
     #[breaks(nothing_is_forgotten, one_update_per_dot, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/offline")]
     AnswersBeforeSync,
-    /// Two replicas count under one name, and of 4 and 3 the 4 remains.
+    /// Two replicas share one counter entry, so increments of 4 and 3 merge to 4 instead of 7.
     #[breaks(one_update_per_dot, counts_what_it_knows)]
     #[flaw(trigger = "State", scenario = "crdt/eleven")]
     SharesAnIdentity,
-    /// A request whose reply was lost is done again when its client sends it again.
+    /// A request whose reply was lost is applied again when the client retries it.
     ///
     /// A request that is sent again updates the data again.
     #[breaks(counted_once)]
     #[flaw(trigger = "asked_again", scenario = "crdt/lossy")]
     CountsRetries,
-    /// An element that was removed comes back from a replica that has not heard of the removal.
+    /// A removed element is restored by a replica that has not received the removal.
     ///
     /// An element that was removed here is taken for an unknown one.
     #[breaks(additions_win, same_updates_same_state, same_state)]
     #[flaw(trigger = "State", scenario = "crdt/by_state")]
     RemovedComesBack,
-    /// To add an element that is there does nothing, and a removal elsewhere takes it away.
+    /// Adding an element that is already present does nothing, so a concurrent removal wins.
     #[breaks(additions_win, same_updates_same_state)]
     #[flaw(trigger = "added_again", scenario = "crdt/offline")]
     IgnoresAddingAgain,
-    /// Of two writes of one millisecond each replica keeps the first that it heard of.
+    /// When two writes have the same timestamp, each replica keeps the one that it received first.
     #[breaks(last_write_wins, same_updates_same_state, same_state)]
     #[flaw(trigger = "same_time", scenario = "crdt/one_instant")]
     TieByArrival,
-    /// A write at a node with a slow clock loses to the value that it was to replace.
+    /// A write on a node with a slow clock loses to the value that it was meant to replace.
     ///
     /// A write has the time of the wall clock, whatever its node has heard of.
     #[breaks(writes_take_effect)]
     #[flaw(trigger = "clock_behind", scenario = "crdt/slow_clock")]
     StampsByClock,
-    /// A crash takes a delta that was acknowledged, and its sender does not send it again.
+    /// A delta is acknowledged before it is durable, so a crash loses it and it is never resent.
     ///
     /// A replica acknowledges a delta that is not on disk.
     #[breaks(nothing_is_forgotten, same_state)]
     #[flaw(trigger = "Acknowledged", scenario = "crdt/offline")]
     AcknowledgesBeforeSync,
-    /// A delta that is lost on its way is not sent again.
+    /// A delta that is lost in transit is never resent.
     #[breaks(same_state, counts_what_it_knows, additions_win, last_write_wins)]
     #[flaw(trigger = "Delta", scenario = "crdt/away")]
     CountsSentAsReceived,
-    /// A replica that restarts sends only its new changes, and what was changed before is never heard of.
+    /// A restarted replica sends only its new changes, so its earlier changes never propagate.
     #[breaks(same_state, counts_what_it_knows, additions_win, last_write_wins)]
     #[flaw(trigger = "sent_everything", scenario = "crdt/away")]
     TellsOnlyTheLatest,
-    /// The first element of a set is missing from its list.
+    /// Listing the members of a set omits the first element.
     #[breaks(reply_fits)]
     #[flaw(trigger = "added_again", scenario = "crdt/swarm")]
     SkipsTheFirst,

@@ -25,8 +25,8 @@ impl Subject for ReplicatedData {
     type Client = StaysWithIt<Command>;
 
     const NAME: &'static str = "crdt";
-    const PROMISE: &'static str =
-        "counters, a set and a register that every node updates alone, and that converge";
+    const PROMISE: &'static str = "counters, a set and a register that each node updates \
+         independently, and whose replicas converge";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
@@ -71,7 +71,7 @@ fn command(text: &str) -> Result<Command, String> {
     const HELP: &str = "write `increment 5`, `decrement 2`, `count`, `add x`, `remove x`, `members`, `write 7` or `read`";
     let amount = |text: &str| {
         let most = u32::MAX;
-        text.parse().map_err(|_| format!("`{text}` is no amount from 0 to {most}: {HELP}"))
+        text.parse().map_err(|_| format!("`{text}` is not an amount from 0 to {most}: {HELP}"))
     };
     let words: Vec<&str> = text.split_whitespace().collect();
     match *words.as_slice() {
@@ -82,7 +82,7 @@ fn command(text: &str) -> Result<Command, String> {
         ["remove", element] => Ok(Command::Remove(parse_key(element)?)),
         ["members"] => Ok(Command::Members),
         ["write", value] => {
-            let value = value.parse().map_err(|_| format!("`{value}` is no number: {HELP}"))?;
+            let value = value.parse().map_err(|_| format!("`{value}` is not a number: {HELP}"))?;
             Ok(Command::Write(value))
         }
         ["read"] => Ok(Command::Read),
@@ -140,19 +140,22 @@ fn reading(command: &Command, reply: Option<&Reply>) -> Reading {
 }
 
 const POINTS: &[Point] = &[
-    point("asked_again", "a client asked again for an update that was done"),
-    point("refused", "a client asked for an operation that the data type does not have"),
-    point("heard_again", "a replica was sent nothing that it did not know"),
+    point("asked_again", "a client retried an update that had already been applied"),
+    point("refused", "a client requested an operation that the data type does not support"),
+    point("heard_again", "a replica received a message with nothing new in it"),
     point(
         "sent_everything",
-        "a replica that had lost deltas, in a crash or for lack of room, sent its whole state",
+        "a replica sent its full state because it had lost deltas in a crash or to a full buffer",
     ),
-    point("added_again", "an element was added to a set that had it already"),
-    point("addition_won", "an element outlasted a removal that had not seen its last addition"),
-    point("same_time", "two writes of one millisecond met"),
+    point("added_again", "an element was added to a set that already contained it"),
+    point(
+        "addition_won",
+        "an element survived a removal that had not observed its latest addition",
+    ),
+    point("same_time", "a replica compared two writes with the same timestamp"),
     point(
         "clock_behind",
-        "a write at a node with a slow clock got a later time than the clock shows",
+        "a write on a node with a slow clock got a timestamp ahead of that clock",
     ),
 ];
 
@@ -165,10 +168,14 @@ const PROPERTIES: &[Property<ReplicatedData>] = &[
     Property::invariant::<LastWriteWins>(),
     Property::invariant::<WritesTakeEffect>(),
     Property::invariant::<SameUpdatesSameState>(),
-    Property::always::<ReplyFits<Command>>("reply_fits", "each reply is what the replica has"),
+    Property::always::<ReplyFits<Command>>(
+        "reply_fits",
+        "every reply matches the state of the replica",
+    ),
     Property::of_the_history(
         "within_what_was_asked",
-        "no client reads a counter beyond the increments and decrements asked for until then",
+        "a counter read stays within the range that the increments \
+         and decrements requested so far allow",
         within_what_was_asked,
     ),
     Property::goal::<SameState>(),

@@ -60,7 +60,7 @@ fn figures(run: &Run) -> impl Iterator<Item = &Figures> {
 pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
     Quantity {
         name: "fullest",
-        about: "the share of the first ring that the node with the most keys owns",
+        about: "the largest fraction of the initial ring that any one node owns",
         gauge: Gauge::Share(|run| {
             let ring = figures(run).find_map(|it| it.first.as_ref()?.rings().first());
             let owned = ring.map(Places::owned).unwrap_or_default();
@@ -69,14 +69,15 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
     },
     Quantity {
         name: "moved",
-        about: "the share of all copies that a change of the ring moves to another node",
+        about: "the fraction of all copies that a membership change moves to another node",
         gauge: Gauge::Share(|run| {
             (figures(run).map(|it| it.moved).sum(), figures(run).map(|it| it.copies).sum())
         }),
     },
     Quantity {
         name: "lost_updates",
-        about: "the share of the acknowledged writes that are lost if each stores one more than its client had read",
+        about: "the fraction of acknowledged writes that would be lost if \
+             each were a read followed by an increment",
         gauge: Gauge::Share(|run| {
             let copies = run.processes().flat_map(Dynamo::copies);
             let values =
@@ -86,7 +87,8 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
     },
     Quantity {
         name: "still_open",
-        about: "the share of the requests that their coordinators still keep at the end",
+        about: "the fraction of requests whose coordinator still holds \
+             state for them at the end of the run",
         gauge: Gauge::Share(|run| {
             let open = run.processes().map(|node: &Dynamo| node.open.len() as u64).sum();
             (open, run.history().operations().len() as u64)
@@ -94,7 +96,7 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
     },
     Quantity {
         name: "affected",
-        about: "the share of all keys of which a change of the ring moves a copy",
+        about: "the fraction of keys for which a membership change moves at least one copy",
         gauge: Gauge::Share(|run| {
             (figures(run).map(|it| it.moved).sum(), figures(run).map(|it| it.keys).sum())
         }),

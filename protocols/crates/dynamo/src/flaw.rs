@@ -8,95 +8,106 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "dynamo/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The places of a light node are rounded down to none: it is a member without keys.
+    /// The virtual node count of a low-weight node is rounded down to zero, so it is a member
+    /// without keys.
     #[breaks(places_by_weight)]
     #[flaw(trigger = "Ring", scenario = "dynamo/weights", no_swarm)]
     RoundsPlacesDown,
-    /// Of two nodes with the same place on a ring of 16 bits, the later one takes it from the other.
+    /// Ring positions have only 16 bits, so when two nodes collide, the later one takes the other's
+    /// position.
     #[breaks(places_by_weight)]
     #[flaw(trigger = "Ring", scenario = "dynamo/weights")]
     SharesPlaces,
-    /// Each process hashes in its own way, so each sends a key to other nodes.
+    /// Each process uses a different hash seed, so nodes disagree about the replicas of a key.
     #[breaks(same_ring, up_to_date)]
     #[flaw(trigger = "Ring", scenario = "dynamo/lossy")]
     HashesByProcess,
-    /// The next places on the ring may be those of one node: a quorum of copies is on one disk.
+    /// Replicas are the next virtual nodes even if they belong to one node, so a whole quorum can
+    /// be on one disk.
     ///
     /// A node that follows a key twice on the ring is two of its replicas.
     #[breaks(acknowledged_is_held, up_to_date, nothing_is_forgotten)]
     #[flaw(trigger = "Written", scenario = "dynamo/lossy")]
     RepeatsNodes,
-    /// A coordinator acknowledges a write at quorum that it alone has, and reads its own copy.
+    /// A coordinator acknowledges a quorum write that only it has stored, and serves reads from its
+    /// own copy.
     ///
     /// A coordinator replies at any level when it alone has the write.
     #[breaks(acknowledged_is_held, up_to_date)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     AnswersAlone,
-    /// A node that is no replica of a key replies that there is nothing.
+    /// A node that is not a replica of a key replies that the key has no value.
     ///
     /// A node replies to reads of keys that it does not have.
     #[breaks(up_to_date)]
     #[flaw(trigger = "Read", scenario = "dynamo/lossy")]
     AnswersForOthers,
-    /// Versions are numbers alone: two nodes give one version to two writes.
+    /// Versions do not include the node, so two nodes can give the same version to different
+    /// writes.
     ///
     /// Versions are numbers without the name of the node that gave them.
     #[breaks(one_version_per_write, up_to_date, nothing_unseen_is_lost, replicated)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     VersionsWithoutNode,
-    /// The ring is fixed: a dead node remains a member, and its keys have one replica less for ever.
+    /// A dead node is never removed from the ring, so its keys are permanently one replica short.
     #[breaks(members_are_up)]
     #[flaw(trigger = "failed_over", scenario = "dynamo/failover", no_swarm)]
     NeverFailsOver,
-    /// A write without a quorum is reported as failed, but some replicas keep it, and clients read it.
+    /// A write that misses its quorum is reported as failed, but some replicas keep it and clients
+    /// can read it.
     ///
     /// A write that too few replicas acknowledged in time is refused, and stays where it is.
     #[breaks(refused_has_no_effect)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     RefusesAfterWriting,
-    /// A write without a quorum is undone by deleting the key, and with it the value that was there before.
+    /// A write that misses its quorum is undone by deleting the key, which also destroys the
+    /// previous value.
     #[breaks(acknowledged_is_held, refused_has_no_effect, up_to_date)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     RollsBack,
-    /// Writes carry no context: a replaced value stays beside the new one.
+    /// Writes carry no causal context, so an overwritten value remains as a sibling of the new one.
     ///
     /// A write does not replace the values that its client had seen.
     #[breaks(up_to_date)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     IgnoresContext,
-    /// Of two concurrent writes the one with the higher version wins, and the other is lost silently.
+    /// Of two concurrent writes, the one with the higher version wins and the other is silently
+    /// lost.
     ///
     /// Of concurrent values a node keeps the one with the highest version.
     #[breaks(nothing_unseen_is_lost, up_to_date, replicated)]
     #[flaw(trigger = "side_by_side", scenario = "dynamo/lossy")]
     LastWriteWins,
-    /// A read returns a value that only one replica has, and the next read misses it.
+    /// There is no read repair, so a read can return a value that only one replica has and the next
+    /// read can miss it.
     ///
     /// A read at quorum returns a value that few replicas have.
     #[breaks(up_to_date)]
     #[flaw(trigger = "repaired", scenario = "dynamo/half_written")]
     NoReadRepair,
-    /// Nodes that stand in for replicas count for the quorum, and later reads do not ask them.
+    /// Fallback nodes count towards the write quorum, although later reads do not query them.
     #[breaks(acknowledged_is_held, up_to_date)]
     #[flaw(trigger = "hinted", scenario = "dynamo/half_written")]
     CountsSubstitutes,
-    /// A hint is dropped when it is sent, not when it has arrived.
+    /// A hint is dropped as soon as it is sent, without waiting for an acknowledgement.
     ///
     /// A node drops the keys of others as soon as it has sent them.
     #[breaks(acknowledged_is_held, up_to_date, replicated)]
     #[flaw(trigger = "Copies", scenario = "dynamo/joins_and_leaves")]
     DropsUnacknowledged,
-    /// A new ring holds at once: new replicas reply before they have their keys.
+    /// A new ring takes effect immediately, so new replicas reply before they have received their
+    /// keys.
     #[breaks(up_to_date, acknowledged_is_held)]
     #[flaw(trigger = "moved", scenario = "dynamo/joins_and_leaves")]
     SwitchesAtOnce,
-    /// Replicas serve coordinators with an old ring, whose quorums miss those of the new one.
+    /// Replicas serve coordinators that use an old ring, whose quorums may not overlap those of the
+    /// new ring.
     ///
     /// Replicas serve coordinators that know only an older ring.
     #[breaks(up_to_date, acknowledged_is_held)]
     #[flaw(trigger = "behind", scenario = "dynamo/old_ring")]
     ServesOldRings,
-    /// A new replica takes its keys from a single old one, which had missed some writes.
+    /// A new replica fetches its keys from a single old replica, which may have missed some writes.
     #[breaks(up_to_date, acknowledged_is_held)]
     #[flaw(trigger = "Keys", scenario = "dynamo/one_source")]
     FetchesFromOne,
@@ -104,7 +115,7 @@ pub enum Flaw {
     #[breaks(acknowledged_is_held, one_version_per_write, up_to_date, nothing_unseen_is_lost)]
     #[flaw(trigger = "Written", scenario = "dynamo/lossy")]
     AcknowledgesBeforeSync,
-    /// A replica forgets deleted keys, and an outdated one brings their values back.
+    /// A replica keeps no record of deleted keys, so a stale replica brings their values back.
     ///
     /// A replica forgets a deleted key, together with the writes that it knew.
     #[breaks(
@@ -116,11 +127,12 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     ForgetsTheDeleted,
-    /// A retried write is executed again, and brings back a value that was replaced.
+    /// A retried write is executed again, and restores a value that had been overwritten.
     #[breaks(one_version_per_write)]
     #[flaw(trigger = "asked_again", scenario = "dynamo/lossy")]
     WritesAgain,
-    /// A node that has handed over a key numbers its next writes of it from one again.
+    /// After handing over a key, a node restarts its version counter for that key and reuses
+    /// versions.
     #[breaks(
         one_version_per_write,
         up_to_date,
@@ -130,7 +142,7 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "handed_over", scenario = "dynamo/joins_and_leaves")]
     CountsFromOne,
-    /// The nodes that stand in for silent replicas may be down too, and no further ones are asked.
+    /// Only the first fallback nodes are tried, so a request gets no reply if they are down too.
     #[breaks(reply)]
     #[flaw(trigger = "hinted", scenario = "dynamo/few_are_up", no_swarm)]
     AsksTheNextOnly,

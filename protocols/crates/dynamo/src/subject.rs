@@ -24,8 +24,8 @@ impl Subject for ReplicatedRing {
     type Client = StaysWithIt<Ask, HasSeen>;
 
     const NAME: &'static str = "dynamo";
-    const PROMISE: &'static str =
-        "a sharded and replicated store: each request chooses between consistency and availability";
+    const PROMISE: &'static str = "a sharded, replicated store in which each request chooses \
+         between consistency and availability";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["member", "spare"];
@@ -86,8 +86,8 @@ fn split_level(text: &str) -> Option<(&str, Level)> {
 
 /// An operation as a script writes it. Without a level, a quorum takes part.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
-    const HELP: &str = "write `put x 1`, `get x` or `delete x`, with `at one`, `at quorum` or `at all` behind it, or \
-                        `add D` or `remove A`";
+    const HELP: &str = "write `put x 1`, `get x` or `delete x`, optionally followed by \
+         `at one`, `at quorum` or `at all`; or write `add D` or `remove A`";
     let (order, level) = match text.contains(" at ") {
         true => split_level(text).ok_or(HELP)?,
         false => (text, Level::Quorum),
@@ -104,28 +104,35 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Ask, String> {
 
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[
-    point("get at one", "one replica may lack any write"),
-    point("get at one seen", "one replica may lack any write"),
+    point("get at one", "a single replica may be missing any write"),
+    point("get at one seen", "a single replica may be missing any write"),
 ];
 
 const POINTS: &[Point] = &[
-    point("side_by_side", "a write kept a value that its client had not seen"),
-    point("asked_again", "a client retried a request that was completed"),
-    point("repaired", "a read found a replica that lacked a part of the result"),
-    point("hinted", "other nodes were asked to stand in for silent replicas"),
-    point("handed_over", "a node dropped a key of others, because all of its replicas have it"),
+    point("side_by_side", "a write became a sibling of a value that its client had not seen"),
+    point("asked_again", "a client retried a request that had already completed"),
+    point("repaired", "a read found a stale replica (read repair)"),
+    point("hinted", "fallback nodes were asked to stand in for unresponsive replicas"),
+    point(
+        "handed_over",
+        "a node dropped a key that it does not own, once all the key's replicas had it",
+    ),
     point("caught_up", "a node received writes that it had missed"),
-    point("behind", "a replica refused a coordinator that knew only an older ring"),
-    point("moved", "a change of the ring was complete"),
-    point("too_few_left", "a member was not removed: the ring has as many as a key has replicas"),
-    point("failed_over", "the keeper took a silent member off the ring"),
-    point("returned", "a member that was taken off the ring came back"),
+    point("behind", "a replica rejected a coordinator that was using an older ring"),
+    point("moved", "a membership change completed"),
+    point(
+        "too_few_left",
+        "a removal was refused because it would leave fewer members than replicas",
+    ),
+    point("failed_over", "an unresponsive member was removed from the ring automatically"),
+    point("returned", "a member that had been removed as unresponsive rejoined the ring"),
 ];
 
 const PROPERTIES: &[Property<ReplicatedRing>] = &[
     Property::of_the_history(
         "up_to_date",
-        "a read at quorum shows all that was written or read at quorum before it, and nothing that was replaced",
+        "a quorum read reflects every earlier quorum write and \
+         read, and returns no overwritten value",
         || Box::new(UpToDate),
     ),
     Property::of_the_history(

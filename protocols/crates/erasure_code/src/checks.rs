@@ -4,7 +4,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Node, Record, Version};
 
-/// `restorable`: the disks have enough shards of the newest version that a client knows, or of a later one.
+/// `restorable`: the disks hold enough shards to reconstruct the newest version that a client has
+/// seen, or a later one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Restorable {
     objects: BTreeMap<Key, Known>,
@@ -35,7 +36,8 @@ impl Restorable {
         }
         let left = held(&version);
         Err(format!(
-            "{left} of the {needed} shards are left that restore {key:?} version {version:?}"
+            "only {left} of the {needed} shards needed to reconstruct \
+             {key:?} version {version:?} are left"
         ))
     }
 }
@@ -83,7 +85,7 @@ mod tests {
         let mut told = has(1);
         told.acknowledged = Some((X, version(1, 1)));
         let error = check.clone().observe(&step(0, &told, &[])).expect_err("one shard");
-        assert_eq!(error, "1 of the 2 shards are left that restore x version 1/n1");
+        assert_eq!(error, "only 1 of the 2 shards needed to reconstruct x version 1/n1 are left");
         assert_eq!(check.observe(&step(1, &has(1), &[])), Ok(()));
         assert_eq!(check.observe(&step(0, &told, &[])), Ok(()));
         assert!(check.observe(&step(1, &has(2), &[])).is_err(), "one shard of each version");

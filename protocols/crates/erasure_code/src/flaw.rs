@@ -7,15 +7,15 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "erasure_code/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// With as many parity shards as data shards, half of the disks is enough for a write.
+    /// With equal numbers of data and parity shards, half of the disks count as a write quorum.
     #[breaks(linearizable)]
     #[flaw(trigger = "Store", scenario = "erasure_code/halves")]
     HalfQuorumOfEven,
-    /// A write needs every disk, so that one dead disk prevents all writes.
+    /// A write waits for every disk, so one dead disk blocks all writes.
     #[breaks(reply)]
     #[flaw(trigger = "Store", scenario = "erasure_code/dies", no_swarm)]
     WaitsForAll,
-    /// A read takes the newest shard of each disk, whatever its version.
+    /// A read combines the newest shard from each disk, even if their versions differ.
     #[breaks(linearizable)]
     #[flaw(trigger = "Found", scenario = "erasure_code/lossy")]
     MixesVersions,
@@ -23,15 +23,16 @@ pub enum Flaw {
     #[breaks(restorable, linearizable)]
     #[flaw(trigger = "Store", scenario = "erasure_code/interrupted")]
     OverwritesInPlace,
-    /// A disk acknowledges a shard that a crash may undo.
+    /// A disk acknowledges a shard before it is durable, so a crash can lose it.
     #[breaks(restorable, linearizable)]
     #[flaw(trigger = "Store", scenario = "erasure_code/power_cut")]
     AcknowledgesBeforeSync,
-    /// A read returns a version that no write quorum has, and the next read an older one.
+    /// A read returns a version that is not yet on a write quorum, so the next read can return an
+    /// older one.
     #[breaks(linearizable)]
     #[flaw(trigger = "finished", scenario = "erasure_code/interrupted")]
     ReturnsUnfinished,
-    /// Lost shards are not restored, until too few are left.
+    /// Lost shards are never rebuilt, so eventually too few are left.
     #[breaks(healed, restorable)]
     #[flaw(trigger = "healed", scenario = "erasure_code/partition")]
     NeverHeals,

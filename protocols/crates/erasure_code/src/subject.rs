@@ -20,7 +20,7 @@ impl Subject for ErasureCode {
 
     const NAME: &'static str = "erasure_code";
     const PROMISE: &'static str =
-        "an object store that restores each object from any `k` of its shards";
+        "an object store that can reconstruct each object from any `k` of its shards";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> =
@@ -36,11 +36,11 @@ impl Subject for ErasureCode {
 }
 
 const POINTS: &[Point] = &[
-    point("restored", "a value was computed from parity, without all of its data shards"),
-    point("healed", "a disk got back a shard that it had lost or missed"),
+    point("restored", "a value was reconstructed from parity because data shards were missing"),
+    point("healed", "a disk recovered a shard that it had lost or missed"),
     point("finished", "a read or a healing node completed an interrupted write"),
-    point("passed_over", "a reader ignored a version that too few disks have"),
-    point("late_shard", "a disk received a shard of a version that a later one had replaced"),
+    point("passed_over", "a reader skipped a version that was on too few disks"),
+    point("late_shard", "a disk received a shard of a version that had already been replaced"),
 ];
 
 const PROPERTIES: &[Property<ErasureCode>] = &[
@@ -48,6 +48,6 @@ const PROPERTIES: &[Property<ErasureCode>] = &[
     kv::linearizability(Kv::linearizable),
     Property::eventually::<SameCopies<_>>(
         "healed",
-        "each disk that is up has its shard of the newest version of each object",
+        "every running disk has its shard of the newest version of each object",
     ),
 ];

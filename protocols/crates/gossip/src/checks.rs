@@ -8,8 +8,8 @@ use sim_protocol_parts::waiting::Waiting;
 use super::Gossip;
 use super::wire::{Item, Message, Stored, Version};
 
-/// `versions_never_regress`: no node puts something older in the place of something newer, nor brings back what was
-/// deleted.
+/// `versions_never_regress`: no node replaces a value with an older version or resurrects a deleted
+/// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VersionsNeverRegress {
     latest: BTreeMap<(NodeId, Item), Stored>,
@@ -21,7 +21,9 @@ impl Invariant<Gossip> for VersionsNeverRegress {
             let (node, item, stored) = (step.node, record.item, record.stored);
             let latest = self.latest.entry((node, item)).or_insert(stored);
             if stored.version < latest.version {
-                return Err(format!("{node} had {item:?} = {latest:?}, and writes {stored:?}"));
+                return Err(format!(
+                    "{node} had {item:?} = {latest:?}, but goes back to {stored:?}"
+                ));
             }
             *latest = stored;
         }
@@ -29,7 +31,7 @@ impl Invariant<Gossip> for VersionsNeverRegress {
     }
 }
 
-/// `one_value_per_version`: a version means the same value on every node.
+/// `one_value_per_version`: a version has the same value on every node.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneValuePerVersion {
     values: BTreeMap<(Item, Version), Option<u64>>,
@@ -42,14 +44,16 @@ impl Invariant<Gossip> for OneValuePerVersion {
             let first = *self.values.entry((item, stored.version)).or_insert(stored.value);
             if first != stored.value {
                 let (node, first) = (step.node, Stored { value: first, ..stored });
-                return Err(format!("{node} has {item:?} = {stored:?}, and another has {first:?}"));
+                return Err(format!(
+                    "{node} has {item:?} = {stored:?}, but another node has {first:?}"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `written_once`: a client that asks again for a write gets no second one.
+/// `written_once`: a retried write is not executed again.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WrittenOnce {
     written: BTreeSet<RequestId>,
@@ -59,14 +63,15 @@ impl Invariant<Gossip> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
         for id in step.records().filter_map(|record| record.written_for) {
             if !self.written.insert(id) {
-                return Err(format!("{id} was written before, and is written again"));
+                return Err(format!("write {id} is executed a second time"));
             }
         }
         Ok(())
     }
 }
 
-/// `answered_is_kept`: a restarted node still has all writes that it has answered, or newer ones.
+/// `answered_is_kept`: a restarted node still has every write that it has acknowledged, or a newer
+/// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AnsweredIsKept {
     nodes: BTreeMap<NodeId, (u32, BTreeMap<Item, Version>)>,
@@ -94,7 +99,8 @@ impl Invariant<Gossip> for AnsweredIsKept {
             {
                 let node = step.node;
                 return Err(format!(
-                    "{node} has answered that {item:?} is written as {version:?}, and has lost that"
+                    "{node} acknowledged the write of {item:?} with \
+                     version {version:?}, but has lost it"
                 ));
             }
         }
@@ -120,7 +126,7 @@ impl Invariant<Gossip> for GossipsWithOthers {
     }
 }
 
-/// `same_copies`: all nodes that are up have the same values.
+/// `same_copies`: all running nodes have the same values.
 ///
 /// A step costs the same with any number of nodes.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -178,11 +184,11 @@ impl Goal<Gossip> for SameCopies {
         let others = (0..).map(NodeId).take(self.nodes.len()).filter(is_other);
         let others: Vec<NodeId> = others.collect();
         let all = *count as usize + others.len();
-        format!("{count} of {all} nodes have the same; the others are {}", names(&others))
+        format!("{count} of {all} nodes have the same values; the others are {}", names(&others))
     }
 }
 
-/// `rumours_end`: no node tells a rumour any more.
+/// `rumours_end`: every node has stopped spreading rumours.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RumoursEnd {
     telling: Waiting<()>,
@@ -204,7 +210,7 @@ impl Goal<Gossip> for RumoursEnd {
 
     fn waiting_for(&self) -> String {
         let telling: Vec<NodeId> = self.telling.nodes().map(|(node, ())| node).collect();
-        format!("rumours are still told by {}", names(&telling))
+        format!("rumours are still being spread by {}", names(&telling))
     }
 }
 
@@ -231,11 +237,11 @@ mod tests {
         assert_eq!(one.observe(&step(0, &node, &newer)), Ok(()));
         assert_eq!(once.observe(&step(0, &node, &newer)), Ok(()));
         let error = rise.observe(&step(0, &node, &writes(2, 0, None)));
-        assert_eq!(error, Err("n0 had x = 7 (2/n1), and writes deleted (2/n0)".into()));
+        assert_eq!(error, Err("n0 had x = 7 (2/n1), but goes back to deleted (2/n0)".into()));
         let error = one.observe(&step(1, &node, &writes(2, 1, Some(8))));
-        assert_eq!(error, Err("n1 has x = 8 (2/n1), and another has 7 (2/n1)".into()));
+        assert_eq!(error, Err("n1 has x = 8 (2/n1), but another node has 7 (2/n1)".into()));
         let error = once.observe(&step(1, &node, &newer));
-        assert_eq!(error, Err("c1#1 was written before, and is written again".into()));
+        assert_eq!(error, Err("write c1#1 is executed a second time".into()));
     }
 
     #[test]
@@ -251,7 +257,7 @@ mod tests {
         }
         assert_eq!(check.clone().observe(&restarted(&kept)), Ok(()));
         let error = check.observe(&restarted(&fresh)).expect_err("nothing is there");
-        assert!(error.ends_with("x is written as 1/n0, and has lost that"), "{error}");
+        assert!(error.ends_with("the write of x with version 1/n0, but has lost it"), "{error}");
     }
 
     #[test]
@@ -277,7 +283,7 @@ mod tests {
         nodes[1].asked(1, put(7));
         goal.observe(&step(1, &nodes[1], &[]));
         assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "2 of 3 nodes have the same; the others are n1");
+        assert_eq!(goal.waiting_for(), "2 of 3 nodes have the same values; the others are n1");
         goal.crashed(Time::ZERO, NodeId(1));
         assert!(goal.met_since().is_some());
     }

@@ -9,27 +9,27 @@ use super::{Gossip, GossipMap};
 pub(super) const QUANTITIES: &[Quantity<GossipMap>] = &[
     Quantity {
         name: "time_to_all",
-        about: "from a write until the last node has it, where all nodes get it",
+        about: "the time from a write until the last node has it, for writes that reach all nodes",
         gauge: Gauge::Lengths(time_to_all),
     },
     Quantity {
         name: "rounds_to_all",
-        about: "the same in whole rounds, each as long as `round` says",
+        about: "like `time_to_all`, but in whole rounds of length `round`",
         gauge: Gauge::Lengths(rounds_to_all),
     },
     Quantity {
         name: "residue",
-        about: "the share of the nodes that do not have a write at the end",
+        about: "the fraction of nodes that are missing a write at the end of the run",
         gauge: Gauge::Share(residue),
     },
     Quantity {
         name: "traffic",
-        about: "messages with values, for each node and item written",
+        about: "the number of messages that carry values, per node and per item written",
         gauge: Gauge::Share(traffic),
     },
     Quantity {
         name: "messages_to_all",
-        about: "all messages until the last node has a write, for each node",
+        about: "the number of messages per node until the last node has a write",
         gauge: Gauge::Share(messages_to_all),
     },
 ];

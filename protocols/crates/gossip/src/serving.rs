@@ -48,10 +48,14 @@ impl Accountable for Gossip {
             let copy = self.map.copies.get(&(*key).into());
             let value = copy.and_then(|copy| copy.stored.value);
             let has = value.map_or(Output::Absent, Output::Value);
-            return if *reply == has { Ok(()) } else { Err(format!("it has {has:?}")) };
+            return if *reply == has { Ok(()) } else { Err(format!("the node holds {has:?}")) };
         }
         let is_written = self.written.get(&id.client).is_some_and(|number| *number >= id.number);
-        if *reply == Output::Done && is_written { Ok(()) } else { Err("that is not so".into()) }
+        if *reply == Output::Done && is_written {
+            Ok(())
+        } else {
+            Err("the reply does not match what the node has written".into())
+        }
     }
 }
 

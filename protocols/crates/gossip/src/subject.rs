@@ -25,7 +25,8 @@ impl Subject for GossipMap {
     type Client = StaysWithIt<Request>;
 
     const NAME: &'static str = "gossip";
-    const PROMISE: &'static str = "a map that any node reads and writes at any time, and that is the same everywhere in the end";
+    const PROMISE: &'static str =
+        "an eventually consistent map that any node can read and write at any time";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = Operations {
@@ -72,12 +73,12 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("outdated", "a node was told of a write that is older than what it had"),
-    point("buried", "a node heard that a key which it had was deleted"),
-    point("tombstone_dropped", "a node forgot when a key was deleted, after the time of grace"),
-    point("asked_again", "a client asked again for a write that was done"),
-    point("lost_interest", "a node stopped to tell a rumour"),
-    point("missed", "a comparison found a write that no rumour had brought"),
+    point("outdated", "a node received a write that was older than its own copy"),
+    point("buried", "a node learned that a key it held had been deleted"),
+    point("tombstone_dropped", "a node dropped a tombstone after the grace period"),
+    point("asked_again", "a client retried a write that had already been executed"),
+    point("lost_interest", "a node stopped spreading a rumour"),
+    point("missed", "anti-entropy found a write that no rumour had delivered"),
 ];
 
 const PROPERTIES: &[Property<GossipMap>] = &[
@@ -87,7 +88,7 @@ const PROPERTIES: &[Property<GossipMap>] = &[
     Property::invariant::<AnsweredIsKept>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
-        "each reply is what the node has on the key",
+        "every reply matches the node's copy of the key",
     ),
     Property::invariant::<GossipsWithOthers>(),
     Property::goal::<SameCopies>(),

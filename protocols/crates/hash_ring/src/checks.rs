@@ -68,7 +68,7 @@ impl Invariant<HashRing> for OneAtATime {
     }
 }
 
-/// `moves_little`: a key moves only to a node that joins, or from one that leaves.
+/// `moves_little`: a key moves only to a joining node or from a leaving node.
 ///
 /// This is *monotonicity* (Karger et al. 1997).
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
@@ -95,7 +95,7 @@ impl Invariant<HashRing> for MovesLittle {
                 if was != is && stayed(was) && stayed(is) {
                     let number = now.number;
                     return Err(format!(
-                        "ring {number} moves {key:?} from {was} to {is}, which are on both rings"
+                        "ring {number} moves {key:?} from {was} to {is}, but both remain members"
                     ));
                 }
             }
@@ -126,7 +126,7 @@ impl Goal<HashRing> for Settled {
 
     fn waiting_for(&self) -> String {
         let mut told =
-            self.0.nodes().map(|(node, awaited)| format!("{node} waits for {awaited:?}"));
+            self.0.nodes().map(|(node, awaited)| format!("{node} is waiting for {awaited:?}"));
         told.join("; ")
     }
 }

@@ -7,37 +7,39 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "hash_ring/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The new owner of a key serves it at once, while the old one still does.
+    /// The new owner of a key serves it immediately, while the old owner is still serving it.
     #[breaks(one_at_a_time, linearizable)]
     #[flaw(trigger = "Parcel", scenario = "hash_ring/busy")]
     AnswersAtOnce,
-    /// The ring changes again during a transfer: keys are lost, or on two nodes.
+    /// The ring changes again during a transfer, so keys are lost or end up on two nodes.
     ///
     /// The ring changes again before all keys are transferred.
     #[breaks(one_at_a_time, linearizable, settled, reply)]
     #[flaw(trigger = "busy", scenario = "hash_ring/busy")]
     NextTooSoon,
-    /// A node loses the new ring in a crash, and serves keys of other nodes.
+    /// The new ring is not written to disk, so after a crash a node serves keys that it no longer
+    /// owns.
     #[breaks(one_at_a_time, linearizable)]
     #[flaw(trigger = "Ring", scenario = "hash_ring/crashes")]
     RingUnwritten,
-    /// Transferred keys are acknowledged before they are durable: a crash loses them.
+    /// Transferred keys are acknowledged before they are durable, so a crash can lose them.
     #[breaks(settled, linearizable)]
     #[flaw(trigger = "Parcel", scenario = "hash_ring/crashes")]
     ParcelUnwritten,
-    /// Client sessions are not transferred: a retry at the new owner is applied again.
+    /// Client sessions are not transferred with their keys, so a retry at the new owner is applied
+    /// again.
     #[breaks(linearizable)]
     #[flaw(trigger = "asked_again", scenario = "hash_ring/busy")]
     LeavesSessionsBehind,
-    /// The owner is the hash modulo the number of nodes: a change moves nearly all keys.
+    /// Keys are placed by hash modulo the number of nodes, so any change moves nearly all keys.
     #[breaks(moves_little)]
     #[flaw(trigger = "Ring", scenario = "hash_ring/grows_and_shrinks")]
     SpreadsByRemainder,
-    /// The ring does not wrap around: a key after the last position has no owner.
+    /// The ring does not wrap around, so a key after the last position has no owner.
     #[breaks(reply)]
     #[flaw(trigger = "Ring", scenario = "hash_ring/grows_and_shrinks")]
     EndsAtTheTop,
-    /// A client is told that its write is done, and a crash takes it.
+    /// A write is acknowledged before it is durable, so a crash can lose it.
     ///
     /// A server replies before the change is on its disk.
     #[breaks(linearizable)]

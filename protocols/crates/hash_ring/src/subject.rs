@@ -21,7 +21,7 @@ impl Subject for ShardedKv {
 
     const NAME: &'static str = "hash_ring";
     const PROMISE: &'static str =
-        "a linearizable sharded store: few keys move when nodes join or leave";
+        "a linearizable sharded store in which few keys move when nodes join or leave";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["keeper", "server", "spare"];
@@ -59,11 +59,11 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("moved", "a change of the ring was complete"),
-    point("busy", "an order to change the ring arrived during a transfer"),
-    point("on_its_way", "a client asked for a key that its new owner had not received yet"),
-    point("sent_again", "a node received the same keys again"),
-    point("asked_again", "a client retried a request that was executed"),
+    point("moved", "a membership change completed"),
+    point("busy", "a request to change the ring arrived during a transfer"),
+    point("on_its_way", "a client requested a key that its new owner had not received yet"),
+    point("sent_again", "a node received the same transfer of keys twice"),
+    point("asked_again", "a client retried a request that had already been executed"),
 ];
 
 const PROPERTIES: &[Property<ShardedKv>] = &[

@@ -9,8 +9,8 @@ use super::{
     Reply, Request, Seen, Timer,
 };
 
-/// `buckets_in_order`: no bucket has more than k contacts, or the node itself, and the least recently seen is the
-/// first.
+/// `buckets_in_order`: a bucket holds at most k contacts, least recently seen first, and never the
+/// node itself.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct BucketsInOrder;
 
@@ -25,11 +25,11 @@ impl Invariant<Kademlia> for BucketsInOrder {
         };
         let Some(bucket) = node.table.buckets().iter().find(is_wrong) else { return Ok(()) };
         let mut list = bucket.contacts.iter().map(|it| format!("{} at {}", it.contact.node, it.at));
-        Err(format!("{} has a bucket with the contacts {}", step.node, list.join(", ")))
+        Err(format!("{} has an invalid bucket, with the contacts {}", step.node, list.join(", ")))
     }
 }
 
-/// `live_are_kept`: a contact leaves its bucket only if it has left a request unanswered.
+/// `live_are_kept`: a contact is evicted from its bucket only if it has failed to answer a request.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct LiveAreKept;
 
@@ -38,7 +38,7 @@ impl Invariant<Kademlia> for LiveAreKept {
         match step.state.and_then(|node| node.table.removed).filter(|removed| !removed.silent) {
             Some(removed) => {
                 let (node, contact) = (step.node, removed.contact.node);
-                Err(format!("{node} replaced {contact}, which had left no request unanswered"))
+                Err(format!("{node} evicted {contact}, which had answered every request"))
             }
             None => Ok(()),
         }
@@ -51,7 +51,7 @@ fn bucket(node: &Kademlia, contact: Contact) -> &[Seen] {
     place.map_or(&[], |place| &node.table.buckets()[usize::from(place)].contacts)
 }
 
-/// `silent_are_replaced`: a contact that does not answer gives way to a newcomer.
+/// `silent_are_replaced`: a contact that does not answer is replaced by a newly seen node.
 ///
 /// A contact that left a lookup unanswered may be replaced, and one that left a ping unanswered is, by the newcomer for
 /// which it was pinged (§2.2).
@@ -71,7 +71,7 @@ impl Invariant<Kademlia> for SilentAreReplaced {
                     |it: &Seen| it.contact == *contact && it.at < lookup.began && !it.silent;
                 if bucket(node, *contact).iter().any(is_trusted) {
                     return Err(format!(
-                        "{me} takes {} for live, which did not answer",
+                        "{me} treats {} as alive, although it did not answer",
                         contact.node
                     ));
                 }
@@ -89,14 +89,14 @@ impl Invariant<Kademlia> for SilentAreReplaced {
             let is_pinged = |it: &Seen| (it.contact, it.at) == (pinged.contact, pinged.at);
             if let Some(removed) = node.table.removed.filter(|it| !is_pinged(it)) {
                 return Err(format!(
-                    "{me} pinged {other}, and drops {}, which is live",
+                    "{me} pinged {other} and evicts {}, which is alive",
                     removed.contact.node
                 ));
             }
             let is_due = node.table.removed.is_some() || contacts.iter().any(is_pinged);
             if is_due && contacts.iter().all(|it| it.contact != newcomer) {
                 return Err(format!(
-                    "{me} pinged {other} in vain, and has no place for {}",
+                    "{me} got no answer to its ping of {other}, but does not add {}",
                     newcomer.node
                 ));
             }
@@ -117,13 +117,15 @@ impl Invariant<Kademlia> for SilentAreReplaced {
                 self.pings.insert(key(place), (newcomer.contact, first));
                 Ok(())
             }
-            _ => Err(format!("{me} does not ping one stale contact at a time, and wait for it")),
+            _ => {
+                Err(format!("{me} should ping one stale contact at a time and wait for its answer"))
+            }
         }
     }
 }
 
-/// `lookups_are_served`: a node that is asked names its k closest live contacts, and keeps the asking node if it has a
-/// place.
+/// `lookups_are_served`: a node answers a lookup with its k closest live contacts, and adds the
+/// sender to its bucket if there is room.
 ///
 /// A node that is asked names the `k` closest of its other live contacts (§2.3). The asking node is the last one in its
 /// bucket then, unless that is full of live ones and `k` others are closer (§2.2, §2.4).
@@ -150,7 +152,7 @@ impl Invariant<Kademlia> for LookupsAreServed {
                     due.truncate(node.config.k());
                     if **named != *due {
                         return Err(format!(
-                            "{me} names {named:?} to {to}, and {due:?} are closest"
+                            "{me} returns {named:?} to {to}, but its closest contacts are {due:?}"
                         ));
                     }
                     let (asker, k) = (Contact::from(*to), node.config.k());
@@ -167,7 +169,7 @@ impl Invariant<Kademlia> for LookupsAreServed {
                     };
                     if !is_noted {
                         return Err(format!(
-                            "{me} has heard from {to}, and its bucket does not show it"
+                            "{me} received a message from {to}, but did not update its bucket"
                         ));
                     }
                     continue;
@@ -189,7 +191,8 @@ fn by_distance(lookup: &Lookup) -> Vec<&Heard> {
     heard
 }
 
-/// `closest_are_asked`: a lookup ends when the k closest nodes that it has heard of have answered or were silent.
+/// `closest_are_asked`: a lookup ends only when the k closest nodes that it knows of have answered
+/// or timed out.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct ClosestAreAsked;
 
@@ -200,7 +203,9 @@ impl Invariant<Kademlia> for ClosestAreAsked {
             let mut closest = by_distance(lookup).into_iter().take(node.config.k());
             if let Some(open) = closest.find(|it| it.progress != Progress::Answered) {
                 let (me, target, other) = (step.node, lookup.target, open.contact.node);
-                return Err(format!("{me} ended its lookup of {target:?} without {other}"));
+                return Err(format!(
+                    "{me} ended its lookup of {target:?} without waiting for {other}"
+                ));
             }
         }
         Ok(())
@@ -229,7 +234,7 @@ impl Invariant<Kademlia> for StoredAtClosest {
             if asked.map_or(!others.is_empty(), |asked| *asked != others) {
                 let (me, asked) = (step.node, asked.cloned().unwrap_or_default());
                 return Err(format!(
-                    "{me} stores {document:?} on {asked:?}, and {others:?} are closest"
+                    "{me} stores {document:?} on {asked:?}, but the closest nodes are {others:?}"
                 ));
             }
         }
@@ -311,7 +316,7 @@ impl Network {
     }
 }
 
-/// `replicated`: each document that some node has is on the k nodes that are closest to it.
+/// `replicated`: every surviving document is stored on the k nodes closest to it.
 #[derive(Clone, Default, Debug, Described)]
 pub struct Replicated {
     network: Network,
@@ -360,12 +365,13 @@ impl Goal<Kademlia> for Replicated {
     }
 
     fn waiting_for(&self) -> String {
-        let told = self.lacking.iter().map(|(document, node)| format!("{node} lacks {document:?}"));
+        let told =
+            self.lacking.iter().map(|(document, node)| format!("{node} is missing {document:?}"));
         told.take(10).join("; ")
     }
 }
 
-/// `found`: no client is told that there is no such document if it was stored before and some node has it.
+/// `found`: a lookup finds every document that was stored earlier and that some node still has.
 #[derive(Clone, Default, Debug, Described)]
 pub struct Found {
     network: Network,
@@ -415,7 +421,7 @@ impl Goal<Kademlia> for Found {
 
     fn waiting_for(&self) -> String {
         self.missed.map_or_else(String::new, |(time, document)| {
-            format!("{document:?} was stored, and at {time} it was not found")
+            format!("{document:?} was stored, but was not found at {time}")
         })
     }
 }
@@ -459,7 +465,7 @@ mod tests {
         assert!(goal.met_since().is_some(), "there is no document");
         first.hears(1, Message::Store(Number(1), Document(7)));
         goal.observe(&step(0, &first, &[]));
-        assert_eq!(goal.waiting_for(), "n1 lacks 7");
+        assert_eq!(goal.waiting_for(), "n1 is missing 7");
         goal.crashed(Time::from_nanos(2), NodeId(1));
         assert!(goal.met_since().is_some(), "no other node is up");
     }
@@ -523,7 +529,7 @@ mod tests {
         let waits = Effect::SetTimer { timer: Timer::Ping(2), delay: config.patience.into() };
         assert_eq!(check.observe(&step(0, &node, &[sends(4, Message::Ping), waits])), Ok(()));
         let error = check.clone().observe(&step(0, &unchanged, &[]));
-        assert_eq!(error, Err("n0 pinged n4 in vain, and has no place for n6".into()));
+        assert_eq!(error, Err("n0 got no answer to its ping of n4, but does not add n6".into()));
         node.rings(Timer::Ping(2));
         assert_eq!(check.observe(&step(0, &node, &[])), Ok(()));
     }
@@ -536,10 +542,13 @@ mod tests {
         node.hears(2, Message::Pong);
         let answer = [sends(1, Message::Nodes(Number(1), [NodeId(2).into()].into()))];
         let error = check.observe(&step(0, &node, &answer));
-        assert_eq!(error, Err("n0 has heard from n1, and its bucket does not show it".into()));
+        assert_eq!(
+            error,
+            Err("n0 received a message from n1, but did not update its bucket".into())
+        );
         node.hears(1, question);
         assert_eq!(check.observe(&step(0, &node, &answer)), Ok(()));
         let error = check.observe(&step(0, &node, &[sends(1, names(&[]))]));
-        assert_eq!(error, Err("n0 names [] to n1, and [n2] are closest".into()));
+        assert_eq!(error, Err("n0 returns [] to n1, but its closest contacts are [n2]".into()));
     }
 }

@@ -10,12 +10,13 @@ use super::{Config, DistributedHashTable, Document, Id};
 pub(super) const QUANTITIES: &[Quantity<DistributedHashTable>] = &[
     Quantity {
         name: "hops",
-        about: "how many nodes a lookup asks one after the other until the closest one answers",
+        about: "the number of nodes that a lookup queries in turn to reach the closest one",
         gauge: Gauge::Lengths(hops),
     },
     Quantity {
         name: "copies",
-        about: "how many nodes have a replica or a cached copy of a document at the end",
+        about: "the number of nodes with a replica or a cached copy of \
+             a document at the end of the run",
         gauge: Gauge::Lengths(copies),
     },
 ];

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "kademlia/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A newcomer replaces the contact that has been up for the longest time.
+    /// A newly seen node evicts the oldest contact in its bucket, even if that contact is alive.
     #[breaks(live_are_kept)]
     #[flaw(trigger = "Nodes", scenario = "kademlia/dies")]
     ReplacesTheOldest,
@@ -15,15 +15,15 @@ pub enum Flaw {
     #[breaks(buckets_in_order)]
     #[flaw(trigger = "Nodes", scenario = "kademlia/dies")]
     KeepsItsPlace,
-    /// The distance is the difference of two identifiers, not their exclusive or.
+    /// Distance is computed as the difference of two identifiers instead of their XOR.
     #[breaks(closest_are_asked, stored_at_closest)]
     #[flaw(trigger = "Nodes", scenario = "kademlia/dies")]
     SubtractsIds,
-    /// A lookup ends with the first answer that names no closer node.
+    /// A lookup stops at the first reply that contains no closer node.
     #[breaks(closest_are_asked)]
     #[flaw(trigger = "stalled", scenario = "kademlia/dies")]
     StopsWithoutProgress,
-    /// A document is stored on the first nodes that answered, not on the closest.
+    /// A document is stored on the first nodes that answered instead of the closest ones.
     #[breaks(stored_at_closest)]
     #[flaw(trigger = "Store", scenario = "kademlia/dies")]
     StoresAtTheFirst,
@@ -31,23 +31,23 @@ pub enum Flaw {
     #[breaks(closest_are_asked)]
     #[flaw(trigger = "silent", scenario = "kademlia/dies")]
     CountsTheSilent,
-    /// A lookup waits until all nodes that it asked have answered.
+    /// A lookup waits for every node that it queried, including those that never answer.
     #[breaks(replicated, reply)]
     #[flaw(trigger = "silent", scenario = "kademlia/stored_anew")]
     WaitsForTheSilent,
-    /// A node answers with the document whose key is nearest to the one asked for.
+    /// A node returns the document with the nearest key instead of the requested one.
     #[breaks(returned_was_stored)]
     #[flaw(trigger = "FindValue", scenario = "kademlia/dies")]
     AnswersWithTheNearest,
-    /// A node that joins does not get the documents to which it is closest.
+    /// A joining node is not given the documents for which it is now among the closest nodes.
     #[breaks(replicated, found)]
     #[flaw(trigger = "handed_over", scenario = "kademlia/joins")]
     IgnoresNewcomers,
-    /// A document is on the nodes where it was stored, and ends with them.
+    /// Documents are never republished, so they are lost when their original nodes die.
     #[breaks(replicated, found)]
     #[flaw(trigger = "republished", scenario = "kademlia/dies")]
     NeverRepublishes,
-    /// A node that joins greets the one that it knows, and does not look up itself.
+    /// A joining node contacts its bootstrap node, but does not look up its own identifier.
     #[breaks(replicated, found)]
     #[flaw(trigger = "FindNode", scenario = "kademlia/joins")]
     JoinsHalfway,

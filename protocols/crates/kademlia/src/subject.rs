@@ -50,7 +50,7 @@ fn parse(text: &str, _: NodeByName<'_>) -> Result<Request, String> {
         Some(("find", number)) => document(number).map(Request::Find),
         _ => None,
     };
-    request.ok_or_else(|| "write `store 7` or `find 7`, 7 being any document".into())
+    request.ok_or_else(|| "write `store 7` or `find 7`, where 7 is any document number".into())
 }
 
 fn parse_told(text: &str) -> Result<Reply, String> {
@@ -59,7 +59,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
         _ if text.trim() == "nothing" => Some(Reply::Nothing),
         _ => document(text).map(Reply::Found),
     };
-    reply.ok_or_else(|| "write `stored 7`, `nothing`, or the document: `7`".into())
+    reply.ok_or_else(|| "write `stored 7`, `nothing`, or a document number such as `7`".into())
 }
 
 fn document(text: &str) -> Option<Document> {
@@ -67,18 +67,20 @@ fn document(text: &str) -> Option<Document> {
 }
 
 /// Replies that no property judges, each with the reason.
-const UNJUDGED: &[Point] =
-    &[point("store", "the reply only repeats the document, and none compares it with the request")];
+const UNJUDGED: &[Point] = &[point(
+    "store",
+    "the reply only echoes the document, and no property compares it with the request",
+)];
 
 const POINTS: &[Point] = &[
-    point("stalled", "answers named no closer node, so that a lookup asked all of the closest"),
-    point("silent", "a lookup went on without a node that did not answer"),
+    point("stalled", "a lookup found no closer node, so it queried all of the k closest"),
+    point("silent", "a lookup continued without a node that did not answer"),
     point("pinged", "a bucket was full, and its least recently seen contact was pinged"),
-    point("replaced", "a newcomer replaced a contact that had not answered"),
-    point("handed_over", "a new node got a document to which it is one of the closest"),
-    point("republished", "a replica was stored anew"),
-    point("cached", "a node got a copy of a document that others ask for"),
-    point("not_found", "the closest nodes did not have a document"),
+    point("replaced", "a newly seen node replaced a contact that had not answered"),
+    point("handed_over", "a new node received a document for which it is among the closest nodes"),
+    point("republished", "a document was republished"),
+    point("cached", "a node received a cached copy of a document that was looked up"),
+    point("not_found", "none of the closest nodes had the requested document"),
 ];
 
 const PROPERTIES: &[Property<DistributedHashTable>] = &[
@@ -90,7 +92,7 @@ const PROPERTIES: &[Property<DistributedHashTable>] = &[
     Property::invariant::<LookupsAreServed>(),
     Property::of_the_history(
         "returned_was_stored",
-        "a client gets the document that it asked for, and none that no client had stored",
+        "a lookup returns only the requested document, and only if a client has stored it",
         || Box::new(ReturnedWasStored),
     ),
     Property::goal::<Replicated>(),

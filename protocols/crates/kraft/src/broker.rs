@@ -195,6 +195,6 @@ mod tests {
         assert_eq!(finds(Record::Partition(partition(1, 1, &[3, 4]))), Ok(()));
         assert_eq!(finds(appended.clone()), Ok(()));
         assert_eq!(finds(Record::Partition(partition(2, 2, &[3]))), Ok(()));
-        assert_eq!(finds(appended), Err("n4 is no replica, and has not deleted its log".into()));
+        assert_eq!(finds(appended), Err("n4 is not a replica, but has not deleted its log".into()));
     }
 }

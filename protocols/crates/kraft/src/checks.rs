@@ -32,7 +32,7 @@ impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for OfBrokers<I> {
     }
 }
 
-/// `only_replicas_store`: a broker that is no replica has deleted its log.
+/// `only_replicas_store`: a broker that is no longer a replica has deleted its log.
 ///
 /// A broker is judged once it knows that it is no replica.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -42,7 +42,7 @@ impl Invariant<Kraft> for OnlyReplicasStore {
     fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
         match step.state {
             Some(Kraft::Broker(broker)) if !broker.is_replica() && broker.log.held().last > 0 => {
-                Err(format!("{} is no replica, and has not deleted its log", step.node))
+                Err(format!("{} is not a replica, but has not deleted its log", step.node))
             }
             _ => Ok(()),
         }
@@ -60,11 +60,11 @@ impl Accountable for Kraft {
                 let ended = controller.metadata().ended.output(id).copied();
                 match if controller.is_valid(target) { ended } else { Some(Reply::Invalid) } {
                     Some(due) if due == *reply => Ok(()),
-                    Some(due) => Err(format!("the reassignment is {due:?}")),
-                    None => Err("the reassignment has not ended".into()),
+                    Some(due) => Err(format!("the result of the reassignment is {due:?}")),
+                    None => Err("the reassignment has not finished".into()),
                 }
             }
-            _ => Err("that is no reply to such a request".into()),
+            _ => Err("this is not a valid reply to this kind of request".into()),
         }
     }
 }
@@ -106,7 +106,7 @@ impl Kraft {
     }
 }
 
-/// `in_sync`: no reassignment is under way, and all replicas are in sync.
+/// `in_sync`: no reassignment is in progress, and all replicas are in sync.
 ///
 /// That must remain so.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -141,11 +141,16 @@ impl Goal<Kraft> for InSync {
     fn waiting_for(&self) -> String {
         let Partition { state, replicas, .. } = &self.partition;
         match &self.target {
-            _ if state.version == 0 => "the controllers have not placed the partition".into(),
-            Some(target) => {
-                format!("the partition moves to {target:?}, and {:?} are in sync", state.isr)
+            _ if state.version == 0 => {
+                "the controllers have not assigned the partition to any brokers".into()
             }
-            None => format!("of the replicas {replicas:?}, {:?} are in sync", state.isr),
+            Some(target) => {
+                format!(
+                    "the partition is still moving to {target:?}, and {:?} are in sync",
+                    state.isr
+                )
+            }
+            None => format!("of the replicas {replicas:?}, only {:?} are in sync", state.isr),
         }
     }
 }

@@ -8,7 +8,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "kraft/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A controller that is cut off from the quorum names a leader of its own.
+    /// A controller announces changes before they are committed, so an isolated controller can
+    /// appoint a second leader.
     #[breaks(acknowledged_is_kept, one_leader_per_epoch, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "Partition", scenario = "kraft/isolated_controller")]
     AnnouncesUncommitted,
@@ -16,15 +17,17 @@ pub enum Flaw {
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "reassigned", scenario = "kraft/moves")]
     MovesAtOnce,
-    /// A reassignment waits for the dead broker that it is to replace.
+    /// A reassignment waits for the dead broker that it is meant to replace.
     #[breaks(in_sync, reply)]
     #[flaw(trigger = "reassigned", scenario = "kraft/dead_replica", no_swarm)]
     WaitsForOldReplicas,
-    /// A replica stays eligible while records are committed without it, and then leads.
+    /// A replica stays eligible for leadership while records are committed without it, and can then
+    /// be elected.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "eligible_elected", scenario = "kraft/eligible_leader")]
     StaysEligible,
-    /// The partition dies with its last in-sync replica, though another has all committed records.
+    /// The partition becomes unavailable when its last in-sync replica dies, although another
+    /// replica has all committed records.
     #[breaks(stable_leader, reply, same_log)]
     #[flaw(trigger = "eligible_elected", scenario = "kraft/last_in_sync_dies", no_swarm)]
     ElectsOnlyInSync,

@@ -23,7 +23,8 @@ impl Subject for ControlledPartition {
     type Client = OneReply<Kraft>;
 
     const NAME: &'static str = "kraft";
-    const PROMISE: &'static str = "a partition of Kafka outlives its controller and its brokers, and keeps its acknowledged records";
+    const PROMISE: &'static str = "a Kafka partition that survives controller and broker \
+         failures without losing acknowledged records";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] =
@@ -80,12 +81,15 @@ fn parse_told(text: &str) -> Result<Reply, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("leader_elected", "a controller received the votes of a majority, and became active"),
+    point("leader_elected", "a controller won a majority of the votes and became active"),
     point("took_over", "a follower became the leader of the partition"),
-    point("eligible_elected", "no in-sync replica was up, and an eligible one became the leader"),
+    point(
+        "eligible_elected",
+        "no in-sync replica was up, so an eligible replica became the leader",
+    ),
     point("reassigned", "all new replicas were in sync, and the old ones were removed"),
-    point("replica_deleted", "a broker that is no replica any more deleted its log"),
-    point("too_few_in_sync", "a request was refused for lack of in-sync replicas"),
+    point("replica_deleted", "a broker that is no longer a replica deleted its log"),
+    point("too_few_in_sync", "a request was refused because too few replicas were in sync"),
 ];
 
 const PROPERTIES: &[Property<ControlledPartition>] = &[
@@ -97,12 +101,15 @@ const PROPERTIES: &[Property<ControlledPartition>] = &[
     Property::invariant::<OnlyReplicasStore>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
-        "each reply is what the log of the leader, or the metadata, has",
+        "every reply matches the leader's log or the metadata",
     ),
-    Property::eventually::<StableLeader<Epoch>>("stable_leader", "one leader, which stays"),
+    Property::eventually::<StableLeader<Epoch>>(
+        "stable_leader",
+        "there is exactly one leader, and it does not change",
+    ),
     Property::eventually::<SameLog<Epoch>>(
         "same_log",
-        "all replicas that are up have the same log and the same high watermark",
+        "all running replicas have the same log and the same high watermark",
     ),
     Property::goal::<InSync>(),
 ];

@@ -26,7 +26,7 @@ fn granted_locks<'a>(
     })
 }
 
-/// `tokens_grow`: each granted lock has a higher token than all before it.
+/// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TokensGrow {
     latest: Token,
@@ -37,7 +37,8 @@ impl Invariant<LockManager> for TokensGrow {
         for (key, owner, token) in granted_locks(step) {
             if token <= self.latest {
                 return Err(format!(
-                    "{owner:?} got {key:?} with token {token:?}, not above the latest, {:?}",
+                    "{owner:?} got {key:?} with token {token:?}, which is not \
+                     higher than the latest token, {:?}",
                     self.latest
                 ));
             }
@@ -61,7 +62,7 @@ impl Queues {
     }
 }
 
-/// `first_come_first_served`: each lock is granted in the order of the requests.
+/// `first_come_first_served`: each lock is granted in the order in which it was requested.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
     waiting: InOrder<Key, Owner>,
@@ -91,7 +92,7 @@ impl Invariant<LockManager> for FirstComeFirstServed {
     }
 }
 
-/// `no_circle`: no workers wait for each other in a cycle.
+/// `no_circle`: the wait-for graph of the workers has no cycle.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoCircle;
 
@@ -101,13 +102,15 @@ impl Invariant<LockManager> for NoCircle {
         // Each owner in a cycle holds a lock for which another one waits.
         let mut holders = manager.waiting().filter_map(|(key, _)| manager.holder(key));
         match holders.find(|owner| manager.waits_for(*owner).any(|other| other == *owner)) {
-            Some(owner) => Err(format!("deadlock: {owner:?} waits for itself through others")),
+            Some(owner) => {
+                Err(format!("deadlock: {owner:?} is part of a cycle of waiting workers"))
+            }
             None => Ok(()),
         }
     }
 }
 
-/// `unlocked`: at some moment no lock is held.
+/// `unlocked`: eventually there is a moment when no lock is held.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Unlocked {
     waiting: Waiting<(Key, Owner)>,

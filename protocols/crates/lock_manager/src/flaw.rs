@@ -7,15 +7,17 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "lock_manager/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The store ignores fencing tokens, and accepts writes after a lease is over.
+    /// The store ignores fencing tokens, so it accepts writes from a worker whose lease has
+    /// expired.
     #[breaks(serializable)]
     #[flaw(trigger = "fenced", scenario = "lock_manager/sleepers")]
     NoFencing,
-    /// The store learns tokens from writes only, and accepts stale writes after a read.
+    /// The store records fencing tokens only on writes, so it accepts a stale write after a newer
+    /// holder's read.
     #[breaks(serializable)]
     #[flaw(trigger = "fenced", scenario = "lock_manager/sleepers")]
     ReadsDoNotFence,
-    /// A restarted store does not know the tokens, and accepts writes with stale ones.
+    /// The store keeps fencing tokens only in memory, so it accepts stale writes after a restart.
     ///
     /// The store keeps the tokens in memory only.
     #[breaks(serializable)]
@@ -25,25 +27,26 @@ pub enum Flaw {
     #[breaks(serializable)]
     #[flaw(trigger = "done_before", scenario = "lock_manager/sleepers")]
     DoesItTwice,
-    /// After a crash the manager uses tokens again.
+    /// Grants are not durable, so the manager reuses fencing tokens after a crash.
     ///
     /// A lock is granted before that is on disk.
     #[breaks(tokens_grow, serializable)]
     #[flaw(trigger = "manager_back", scenario = "lock_manager/crashes")]
     GrantNotDurable,
-    /// The last request for a lock is served first, and the first may wait for ever.
+    /// The most recent request for a lock is served first, so the oldest may wait forever.
     #[breaks(first_come_first_served)]
     #[flaw(trigger = "lock_waited", scenario = "lock_manager/busy")]
     NewcomersFirst,
-    /// Two workers that want each other's locks wait for each other for ever.
+    /// There is no deadlock detection, so two workers that need each other's locks wait forever.
     #[breaks(no_circle)]
     #[flaw(trigger = "circle", scenario = "lock_manager/busy")]
     NoCircleCheck,
-    /// A crashed worker keeps its locks, and no other worker gets them.
+    /// The locks of a crashed worker never expire, so no other worker can get them.
     #[breaks(unlocked, reply)]
     #[flaw(trigger = "lease_over", scenario = "lock_manager/crashes")]
     WaitsForTheDead,
-    /// A repeated request renews the lease, so a worker that receives nothing keeps its locks.
+    /// A retried request renews the lease, so a worker that can send but not receive keeps its
+    /// locks forever.
     #[breaks(reply, unlocked)]
     #[flaw(trigger = "lock_waited", scenario = "lock_manager/deaf_worker", no_swarm)]
     WaitsForTheDeaf,

@@ -19,7 +19,7 @@ impl Subject for LockedStore {
 
     const NAME: &'static str = "lock_manager";
     const PROMISE: &'static str =
-        "strictly serializable transactions, though leases end while their holders pause";
+        "strictly serializable transactions, even if leases expire while their holders are paused";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["manager", "store", "worker"];
@@ -40,16 +40,17 @@ impl Subject for LockedStore {
 }
 
 const POINTS: &[Point] = &[
-    point("all_locked", "a worker had all locks of its transaction"),
+    point("all_locked", "a worker acquired all the locks for its transaction"),
     point("lock_waited", "a worker had to wait for a lock"),
-    point("circle", "a request for a lock would have closed a cycle of waiting workers"),
+    point("circle", "a lock request would have caused a deadlock"),
     point(
         "out_of_date",
-        "a worker requested a lock and had lost its others, or the request was a delayed copy",
+        "a lock request was a delayed duplicate, or came from a \
+         worker that had lost its other locks",
     ),
-    point("lease_over", "the lease of a worker was over"),
+    point("lease_over", "a worker's lease expired"),
     point("fenced", "the store rejected a stale fencing token"),
-    point("done_before", "the store got a transaction that it had executed before"),
+    point("done_before", "the store received a transaction that it had already executed"),
     point("manager_back", "the manager restarted after a crash"),
     point("store_back", "the store restarted after a crash"),
 ];
@@ -60,7 +61,7 @@ const PROPERTIES: &[Property<LockedStore>] = &[
     Property::invariant::<NoCircle>(),
     Property::of_the_history(
         "serializable",
-        "transactions take effect one after another, each between its request and its answer",
+        "transactions appear to execute one at a time, each between its request and its reply",
         || consistent(Level::Serializable, Keeps::Time),
     ),
     Property::goal::<Unlocked>(),

@@ -15,7 +15,7 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
     }
 }
 
-/// `one_table`: managers that have applied as many entries have the same locks.
+/// `one_table`: managers that have applied the same number of log entries have the same lock table.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneTable {
     /// The digest of the log up to each entry.
@@ -36,12 +36,14 @@ impl Invariant<LockService> for OneTable {
         };
         match *self.digests.entry(applied).or_insert(digest) == digest {
             true => Ok(()),
-            false => Err(format!("{} has applied other entries than another manager", step.node)),
+            false => {
+                Err(format!("{} has applied different entries from another manager", step.node))
+            }
         }
     }
 }
 
-/// `one_holder`: no two clients get a lock with the same token.
+/// `one_holder`: no two clients are granted a lock with the same fencing token.
 ///
 /// Each token is told to one client, so that no two clients hold a lock at once.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -62,7 +64,7 @@ impl Invariant<LockService> for OneHolder {
     }
 }
 
-/// `tokens_grow`: each granted lock has a higher token than all before it.
+/// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TokensGrow {
     /// The greatest number of applied entries, and the latest token then.
@@ -85,7 +87,8 @@ impl Invariant<LockService> for TokensGrow {
     }
 }
 
-/// `newest_token`: the store accepts no write with an older token than it has seen for that key.
+/// `newest_token`: the store accepts no write whose token is older than one it has seen for that
+/// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NewestToken {
     latest: BTreeMap<Key, Token>,
@@ -113,7 +116,8 @@ impl Invariant<LockService> for NewestToken {
             let latest = self.latest.entry(*key).or_default();
             if token < latest {
                 return Err(format!(
-                    "{id} wrote {key:?} with {token:?}, after a holder with {latest:?}"
+                    "{id} wrote {key:?} with token {token:?}, after \
+                     another holder had used {latest:?}"
                 ));
             }
             *latest = *token;
@@ -122,7 +126,7 @@ impl Invariant<LockService> for NewestToken {
     }
 }
 
-/// `wanted`: a lock passes to a client that still waits for it.
+/// `wanted`: a lock is passed only to a client that is still waiting for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Wanted;
 
@@ -130,7 +134,7 @@ impl Invariant<LockService> for Wanted {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         match manager(step).and_then(|(manager, _)| manager.raft().machine().passed()) {
             Some((id, false)) => {
-                Err(format!("a lock passed to {id}, which does not wait any more"))
+                Err(format!("a lock was passed to {id}, which is no longer waiting for it"))
             }
             _ => Ok(()),
         }
@@ -167,7 +171,8 @@ impl Judge<Operation, Reply> for Counted {
                     if times > most {
                         let (id, asked) = (operation.id, operation.asked);
                         return Judgement::Violated(format!(
-                            "{id} {asked:?}: the lock is held {times} times, and was acquired {most} times"
+                            "{id} {asked:?}: the lock is held {times} times, but \
+                             was acquired at most {most} times"
                         ));
                     }
                     *count = Count { token, times, unknown: 0 };
@@ -181,7 +186,7 @@ impl Judge<Operation, Reply> for Counted {
     }
 }
 
-/// `unlocked`: in the end no lock is held, because all leases are over.
+/// `unlocked`: eventually no lock is held, because all leases have expired.
 ///
 /// That must remain so.
 #[derive(Clone, Default, Hash, Debug, Described)]

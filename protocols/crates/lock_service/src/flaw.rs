@@ -8,47 +8,51 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "lock_service/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A leader grants a lock before a majority of the managers knows of that.
+    /// A leader grants a lock before the grant is replicated to a majority of the managers.
     #[breaks(reply_fits, one_holder, counted, newest_token)]
     #[flaw(trigger = "AppendEntries", scenario = "lock_service/partition")]
     GrantsBeforeCommit,
-    /// The store ignores fencing tokens, and accepts writes after a lease is over.
+    /// The store ignores fencing tokens, so it accepts writes from a client whose lease has
+    /// expired.
     #[breaks(newest_token)]
     #[flaw(trigger = "fenced", scenario = "lock_service/partition")]
     NoFencing,
-    /// A new leader counts tokens from one, and the store rejects the holders of its locks.
+    /// A new leader restarts the token counter, so the store rejects writes from valid lock
+    /// holders.
     #[breaks(tokens_grow, one_holder, counted)]
     #[flaw(trigger = "locks_taken_over", scenario = "lock_service/partition")]
     TokensRestart,
-    /// A repeated request acquires the lock once more, and one release does not free it.
+    /// A retried request acquires the lock a second time, so a single release does not free it.
     #[breaks(counted, first_come_first_served)]
     #[flaw(trigger = "held_twice", scenario = "lock_service/lossy")]
     CountsRetries,
-    /// A client that has given up stays in the queue, and gets the lock.
+    /// A client that has given up stays in the queue and is later granted the lock.
     #[breaks(wanted, counted)]
     #[flaw(trigger = "waited_in_vain", scenario = "lock_service/lossy")]
     KeepsDeadWaiters,
-    /// A repeated request begins the time limit of a waiting client anew.
+    /// A retried request restarts the timeout of a waiting client.
     #[breaks(reply)]
     #[flaw(trigger = "waited_in_vain", scenario = "lock_service/waits", no_swarm)]
     ProlongsWaiting,
-    /// A free lock passes to the client that came last, and the first one waits for ever.
+    /// A released lock goes to the most recent waiter, so the oldest may wait forever.
     #[breaks(first_come_first_served)]
     #[flaw(trigger = "lease_over", scenario = "lock_service/busy")]
     ServesTheLast,
-    /// Three clients that wait for each other are not noticed: only the holder's own wait is looked at.
+    /// Deadlock detection finds only cycles of two clients, and misses cycles of three or more.
     #[breaks(by_the_rules)]
     #[flaw(trigger = "deadlock", scenario = "lock_service/busy")]
     OverlooksLongCycles,
-    /// A client is refused whenever the holder of its lock waits for another lock.
+    /// A request is refused as a deadlock whenever the lock's holder is waiting for any other lock.
     #[breaks(by_the_rules)]
     #[flaw(trigger = "deadlock", scenario = "lock_service/busy")]
     RefusesWaiters,
-    /// A time limit in milliseconds is taken for microseconds, and a client is told at once that its time is over.
+    /// A timeout in milliseconds is interpreted as microseconds, so requests time out almost
+    /// immediately.
     #[breaks(waits_its_time)]
     #[flaw(trigger = "waited_in_vain", scenario = "lock_service/busy")]
     TimesOutEarly,
-    /// A new leader gives no lease to locks whose entries it has not committed yet: they may never end.
+    /// A new leader starts no lease for locks whose entries it has not yet committed, so they may
+    /// never expire.
     #[breaks(unlocked)]
     #[flaw(trigger = "locks_taken_over", scenario = "lock_service/swarm")]
     ForgetsTheLatest,

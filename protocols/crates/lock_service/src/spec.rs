@@ -66,7 +66,8 @@ fn due(table: &Table, id: RequestId, change: Change) -> Option<Reply> {
     }
 }
 
-/// `by_the_rules`: a client waits for a lock of another one, and is refused only if it would wait for itself.
+/// `by_the_rules`: a client waits for a lock that another client holds, and is refused only if
+/// waiting would deadlock.
 ///
 /// A request gets or releases a lock as its state allows, and is refused only if its client would wait for itself.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -89,14 +90,14 @@ impl Invariant<LockService> for ByTheRules {
                 return Ok(());
             }
             let shown = |reply: Option<Reply>| {
-                reply.map_or_else(|| "to wait".to_owned(), |reply| format!("`{reply:?}`"))
+                reply.map_or_else(|| "no reply yet".to_owned(), |reply| format!("`{reply:?}`"))
             };
-            Err(format!("{id} {change:?} is told {}, and not {}", shown(told), shown(due)))
+            Err(format!("{id} {change:?} got {}, but should have got {}", shown(told), shown(due)))
         })
     }
 }
 
-/// `first_come_first_served`: each lock passes to the client that has waited for it longest.
+/// `first_come_first_served`: each lock passes to the client that has waited longest for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
     committed: Committed,
@@ -151,7 +152,9 @@ impl Judge<Operation, Reply> for WaitsItsTime {
             let least = limit.map(|limit| Duration::from_nanos(limit.as_nanos() / 100 * 99));
             if least.is_none_or(|least| waited < least) {
                 let (id, asked) = (operation.id, operation.asked);
-                return Judgement::Violated(format!("{id} {asked:?}: timed out after {waited}"));
+                return Judgement::Violated(format!(
+                    "{id} {asked:?}: timed out after only {waited}"
+                ));
             }
         }
         Judgement::Holds
@@ -164,7 +167,11 @@ impl Accountable for LockService {
         match (self, request) {
             (Self::Manager(manager), _) => {
                 let due = manager.raft().machine().answer_to(id);
-                if due == Some(*reply) { Ok(()) } else { Err(format!("the table says {due:?}")) }
+                if due == Some(*reply) {
+                    Ok(())
+                } else {
+                    Err(format!("according to the lock table, the reply should be {due:?}"))
+                }
             }
             (Self::Store(store), Request::Write { key, token }) => {
                 let (latest, due) = (store.latest(*key), store.accepts(*key, *token));

@@ -21,7 +21,8 @@ impl Subject for ReplicatedLocks {
     type Client = Holder;
 
     const NAME: &'static str = "lock_service";
-    const PROMISE: &'static str = "locks that survive their manager: re-entrant, leased, first come first served, with fencing tokens";
+    const PROMISE: &'static str = "fault-tolerant locks that are re-entrant, leased, granted in \
+         request order and protected by fencing tokens";
     const MESSAGES: &'static [&'static str] = RaftKv::MESSAGES;
     const TIMERS: &'static [&'static str] = TIMERS;
     const ROLES: &'static [&'static str] =
@@ -38,15 +39,15 @@ impl Subject for ReplicatedLocks {
 }
 
 const POINTS: &[Point] = &[
-    point("leader_elected", "a manager received the votes of a majority"),
-    point("leader_deposed", "a leader heard of a later term"),
+    point("leader_elected", "a manager won a majority of the votes"),
+    point("leader_deposed", "a leader learned of a later term"),
     point("lonely_leader_resigned", "a leader stepped down because no majority replied"),
     point("locks_taken_over", "a new leader found locks that its predecessor had granted"),
-    point("held_twice", "a client acquired a lock that it held"),
-    point("deadlock", "a client was refused a lock whose holder waited for it"),
-    point("waited_in_vain", "a client did not get a lock in its time"),
-    point("lease_over", "the lease of a client was over"),
-    point("fenced", "the store refused a write by its token"),
+    point("held_twice", "a client acquired a lock that it already held"),
+    point("deadlock", "a client was refused a lock because waiting would have caused a deadlock"),
+    point("waited_in_vain", "a client timed out while waiting for a lock"),
+    point("lease_over", "a client's lease expired"),
+    point("fenced", "the store rejected a write because of a stale fencing token"),
 ];
 
 const PROPERTIES: &[Property<ReplicatedLocks>] = &[
@@ -59,16 +60,16 @@ const PROPERTIES: &[Property<ReplicatedLocks>] = &[
     Property::invariant::<ByTheRules>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
-        "each reply is what the table of the locks, or the store, has for the request",
+        "every reply matches the lock table or the state of the store",
     ),
     Property::of_the_history(
         "waits_its_time",
-        "no client is told that its time is over before it is",
+        "no request times out before its time limit has passed",
         || Box::new(WaitsItsTime),
     ),
     Property::of_the_history(
         "counted",
-        "a lock is held as often as its holder has acquired it, less its releases",
+        "a lock's hold count equals its holder's acquisitions minus its releases",
         || Box::new(Counted),
     ),
     Property::goal::<Unlocked>(),

@@ -81,14 +81,16 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
         for (slot, new) in self.acceptances.newly_chosen(step) {
             let first = grow_to(&mut self.chosen, slot.row()).get_or_insert_with(|| new.clone());
             if first.entry != new.entry {
-                return Err(format!("in slot {slot} {first:?} was chosen, and {new:?}"));
+                return Err(format!(
+                    "two entries were chosen in slot {slot}: {first:?} and {new:?}"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `one_log`: no two nodes apply different entries in one slot.
+/// `one_log`: no two nodes apply different entries in the same slot.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLog {
     /// The digest of the log up to each slot, from the first node that applied it.
@@ -109,7 +111,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for OneLog {
         if self.digests[..known].last() != state.digests[..known].last() {
             let (node, slot) = (step.node, state.chosen);
             return Err(format!(
-                "{node} has applied other entries up to slot {slot} than other nodes"
+                "{node} and another node have applied different entries up to slot {slot}"
             ));
         }
         self.digests.extend(&state.digests[known..]);
@@ -117,7 +119,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for OneLog {
     }
 }
 
-/// `acknowledged_is_chosen`: a client gets a reply only when its command is chosen.
+/// `acknowledged_is_chosen`: a client gets a reply only after its command is chosen.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct AcknowledgedIsChosen<C> {
     acceptances: Acceptances<C>,
@@ -135,12 +137,13 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
         let new = self.acceptances.newly_chosen(step);
         self.chosen.extend(new.filter_map(|(_, proposal)| proposal.entry.request()));
         step.replies().find(|(id, _)| !self.chosen.contains(id)).map_or(Ok(()), |(id, _)| {
-            Err(format!("{} replied to {id}, which is not chosen", step.node))
+            Err(format!("{} replied to {id}, whose command has not been chosen", step.node))
         })
     }
 }
 
-/// `counts_its_own_ballot`: a leader counts only the answers that acceptors sent in its present ballot.
+/// `counts_its_own_ballot`: a leader counts only the replies that acceptors sent in its current
+/// ballot.
 ///
 /// An answer of an earlier ballot leads to two logs only after further faults. This invariant needs none.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -171,17 +174,21 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
         let last = |node| self.answers.get(&(*ballot, node)).copied();
         if let Some(node) = answered.iter().find(|node| last(*node).is_none()) {
             return Err(format!(
-                "{leader} counts an answer of {node}, which has sent none in ballot {ballot}"
+                "{leader} counts a reply from {node}, which sent none in ballot {ballot}"
             ));
         }
         let mut accepted = accepted.into_iter().flat_map(NodeSet::iter);
         accepted.find(|node| *node != leader && last(*node) < Some(slot)).map_or(Ok(()), |node| {
-            Err(format!("{leader} counts {node} for slot {slot}, which {node} has not accepted in ballot {ballot}"))
+            Err(format!(
+                "{leader} counts an acceptance from {node} for slot {slot}, which \
+                 {node} has not accepted in ballot {ballot}"
+            ))
         })
     }
 }
 
-/// `promises_are_kept`: a node stays bound by each ballot that it has promised or begun, also after a restart.
+/// `promises_are_kept`: a node honours every ballot that it has promised or started, even after a
+/// restart.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PromisesAreKept {
     /// The highest such ballot of each node.
@@ -199,7 +206,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for PromisesAreKept {
         }
         match (step.state, self.sent.get(&node)) {
             (Some(state), Some(&ballot)) if state.promised < Some(ballot) => {
-                Err(format!("{node} has promised ballot {ballot}, and is no longer bound by it"))
+                Err(format!("{node} promised ballot {ballot}, but has forgotten that promise"))
             }
             _ => Ok(()),
         }

@@ -23,7 +23,7 @@ impl Subject for MultiPaxosKv {
 
     const NAME: &'static str = "multi_paxos";
     const PROMISE: &'static str =
-        "all nodes apply one log; clients get replies while a majority is up";
+        "all nodes apply the same log, and clients get replies while a majority is up";
     const MESSAGES: &'static [&'static str] = Message::<Kv>::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["follower", "candidate", "leader"];
@@ -39,15 +39,21 @@ impl Subject for MultiPaxosKv {
 }
 
 const POINTS: &[Point] = &[
-    point("leader_elected", "a candidate received the promises of a majority"),
-    point("leader_deposed", "a leader heard of a higher ballot"),
+    point("leader_elected", "a candidate received promises from a majority"),
+    point("leader_deposed", "a leader learned of a higher ballot"),
     point("lonely_leader_resigned", "a leader stepped down because no majority replied"),
-    point("ballot_repeated", "a candidate that no node had refused asked again in the same ballot"),
-    point("taken_up", "a new leader proposed an entry again that was accepted before"),
-    point("gap_filled", "a new leader filled a slot without an accepted entry with a no-op"),
-    point("accepted_earlier", "a node had accepted an entry of an earlier ballot in a chosen slot"),
-    point("slot_missed", "a node had accepted no entry in a chosen slot"),
-    point("session_answered", "a retry was answered from the client session, not applied again"),
+    point("ballot_repeated", "a candidate that no node had rejected retried with the same ballot"),
+    point("taken_up", "a new leader re-proposed a previously accepted entry"),
+    point("gap_filled", "a new leader filled an empty slot with a no-op"),
+    point(
+        "accepted_earlier",
+        "a node learned that a slot was chosen, but had accepted its entry in an earlier ballot",
+    ),
+    point("slot_missed", "a node learned that a slot was chosen, but had accepted no entry for it"),
+    point(
+        "session_answered",
+        "a retry was answered from the client session instead of being applied again",
+    ),
 ];
 
 const PROPERTIES: &[Property<MultiPaxosKv>] = &[
@@ -63,10 +69,10 @@ const PROPERTIES: &[Property<MultiPaxosKv>] = &[
     linearizability(Kv::linearizable),
     Property::eventually::<StableLeader<Option<Ballot>>>(
         "stable_leader",
-        "one leader, which stays",
+        "there is exactly one leader, and it does not change",
     ),
     Property::eventually::<SameLog<Option<Ballot>>>(
         "same_log",
-        "all nodes that are up have applied the same log",
+        "all running nodes have applied the same log",
     ),
 ];

@@ -17,7 +17,7 @@ fn news<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
     new
 }
 
-/// `snapshot_reads`: each read returns the value of the last commit up to its time.
+/// `snapshot_reads`: every read returns the last value committed at or before its snapshot.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SnapshotReads {
     known: usize,
@@ -39,7 +39,8 @@ impl Invariant<Mvcc> for SnapshotReads {
             if *value != right {
                 let node = step.node;
                 return Err(format!(
-                    "{id} read {value:?} from {key:?} at {at:?} on {node}, and not {right:?}"
+                    "{id} read {value:?} from {key:?} at {at:?} on {node}, \
+                     but should have read {right:?}"
                 ));
             }
         }
@@ -47,7 +48,8 @@ impl Invariant<Mvcc> for SnapshotReads {
     }
 }
 
-/// `first_committer_wins`: no transaction writes a key that another one has written since its start.
+/// `first_committer_wins`: no transaction commits a write to a key that another transaction has
+/// written since it began.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstCommitterWins {
     known: usize,
@@ -62,7 +64,8 @@ impl Invariant<Mvcc> for FirstCommitterWins {
                 if last > commit.start {
                     let Commit { id, start, at, .. } = commit;
                     return Err(format!(
-                        "{id} began at {start:?} and wrote {key:?} at {at:?}, though it was written at {last:?}"
+                        "{id} began at {start:?} and wrote {key:?} at {at:?}, although \
+                         another transaction wrote it at {last:?}"
                     ));
                 }
             }
@@ -71,7 +74,8 @@ impl Invariant<Mvcc> for FirstCommitterWins {
     }
 }
 
-/// `no_false_conflict`: a transaction is refused only for a key that another one has written since its start.
+/// `no_false_conflict`: a commit is refused as a conflict only if another transaction has written
+/// one of its keys since it began.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoFalseConflict {
     known: usize,
@@ -92,7 +96,7 @@ impl Invariant<Mvcc> for NoFalseConflict {
             let mut last = self.last.get(key).into_iter().flatten().flatten();
             if !last.any(|(at, other)| at > start && *other != id) {
                 return Err(format!(
-                    "{id} was refused, and no other transaction wrote {key:?} since {start:?}"
+                    "{id} was refused, but no other transaction has written {key:?} since {start:?}"
                 ));
             }
         }
@@ -100,7 +104,7 @@ impl Invariant<Mvcc> for NoFalseConflict {
     }
 }
 
-/// `open_snapshots_are_kept`: no version that an open transaction may read is collected.
+/// `open_snapshots_are_kept`: no version that an open transaction may read is garbage collected.
 ///
 /// A transaction is open from the first reply to its `Begin` until it ends, the primary crashes, or `patience` is over.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -136,7 +140,8 @@ impl Invariant<Mvcc> for OpenSnapshotsAreKept {
         for (client, (_, start, began)) in &self.open {
             if *start < horizon && step.time.since(*began) < patience {
                 return Err(format!(
-                    "{client} reads as of {start:?}, and the versions before {horizon:?} are collected"
+                    "{client} is reading as of {start:?}, but the versions before \
+                     {horizon:?} have been garbage collected"
                 ));
             }
         }
@@ -163,11 +168,15 @@ impl Accountable for Mvcc {
             _ => false,
         };
         let (oldest, latest) = (versions.horizon(), versions.latest());
-        if is_right { Ok(()) } else { Err(format!("it has all from {oldest:?} to {latest:?}")) }
+        if is_right {
+            Ok(())
+        } else {
+            Err(format!("the node has all versions from {oldest:?} to {latest:?}"))
+        }
     }
 }
 
-/// `collected`: in the end no node has versions that no transaction needs.
+/// `collected`: eventually every version that no transaction needs is garbage collected.
 ///
 /// No node has versions or tombstones that no transaction needs, nor reads that it could answer, and that remains so.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -20,8 +20,8 @@ impl Subject for MultiVersionStore {
     type Client = Session;
 
     const NAME: &'static str = "mvcc";
-    const PROMISE: &'static str =
-        "transactions that read from snapshots; of two that write one key, the second is refused";
+    const PROMISE: &'static str = "snapshot isolation: transactions read from snapshots, and the \
+         first of two conflicting writers to commit wins";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["primary", "replica"];
@@ -37,15 +37,24 @@ impl Subject for MultiVersionStore {
 }
 
 const POINTS: &[Point] = &[
-    point("read_the_past", "a read returned the value of an older time than the last commit"),
-    point("read_waited", "a replica had not reached the time of a read"),
-    point("conflict", "a transaction was refused, because another one had written the same key"),
-    point("committed_before", "the primary got a commit again that it had answered"),
+    point("read_the_past", "a read returned a value from a snapshot older than the latest commit"),
+    point(
+        "read_waited",
+        "a read waited because its replica had not yet reached the requested snapshot",
+    ),
+    point("conflict", "a transaction was refused because another one had written the same key"),
+    point(
+        "committed_before",
+        "the primary received a retry of a commit that it had already answered",
+    ),
     point("aborted", "a client aborted its transaction"),
-    point("expired", "a read or a commit came too late for its snapshot"),
-    point("too_old", "a transaction lasted so long that its snapshot is not kept for it any more"),
+    point("expired", "a read or a commit arrived after its snapshot had expired"),
+    point(
+        "too_old",
+        "a transaction stayed open for so long that its snapshot was no longer retained",
+    ),
     point("primary_back", "the primary restarted after a crash"),
-    point("replica_back", "a replica restarted with commits from its disk"),
+    point("replica_back", "a replica restarted and recovered commits from its disk"),
 ];
 
 const PROPERTIES: &[Property<MultiVersionStore>] = &[
@@ -55,7 +64,7 @@ const PROPERTIES: &[Property<MultiVersionStore>] = &[
     Property::invariant::<OpenSnapshotsAreKept>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
-        "each reply is what the node has in that snapshot, or the outcome of the transaction",
+        "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
     Property::goal::<Collected>(),
 ];

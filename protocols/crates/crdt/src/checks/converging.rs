@@ -63,7 +63,8 @@ impl Replicas {
     }
 }
 
-/// `same_updates_same_state`: replicas that have heard of the same updates show the same, in whatever order they came.
+/// `same_updates_same_state`: replicas that have received the same updates have the same state,
+/// whatever the order of arrival.
 ///
 /// This is *strong eventual consistency* (Shapiro et al. 2011).
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -82,19 +83,19 @@ impl Invariant<Replica> for SameUpdatesSameState {
             return Ok(());
         }
         let same = if node == *other {
-            format!("{node} has heard of nothing new")
+            format!("{node} has received no new update")
         } else {
-            format!("{node} and {other} have heard of the same updates")
+            format!("{node} and {other} have received the same updates")
         };
         if first.members == shown.members {
-            Err(format!("{same}, and there is {shown:?} and {first:?}"))
+            Err(format!("{same}, but the states differ: {shown:?} and {first:?}"))
         } else {
-            Err(format!("{same}, and there are two different sets"))
+            Err(format!("{same}, but the sets differ"))
         }
     }
 }
 
-/// `same_state`: all replicas that are up have heard of the same updates, and show the same.
+/// `same_state`: all running replicas have received the same updates and have the same state.
 #[derive(Default, Debug, Described)]
 pub struct SameState {
     replicas: Replicas,
@@ -147,7 +148,7 @@ impl Goal<Replica> for SameState {
                 1 => "1 update".into(),
                 updates => format!("{updates} updates"),
             };
-            format!("{node} has heard of {updates}: {shown:?}, elements {elements}")
+            format!("{node} has received {updates}: {shown:?}, set size {elements}")
         };
         self.up.iter().map(shown).join("; ")
     }
@@ -174,7 +175,7 @@ mod tests {
             (
                 Some(Flaw::TieByArrival),
                 Some(
-                    "n0 and n1 have heard of the same updates, and there is count 0, register 7 @0/n0 and count 0, register 8 @0/n1",
+                    "n0 and n1 have received the same updates, but the states differ: count 0, register 7 @0/n0 and count 0, register 8 @0/n1",
                 ),
             ),
         ] {
@@ -192,7 +193,7 @@ mod tests {
         watched.ask(0, Command::Add(X)).expect("it is there");
         watched.tell(0, 1).expect("and here");
         watched.ask(0, Command::Remove(X)).expect("it is gone");
-        let says = "n0 has heard of nothing new, and there are two different sets";
+        let says = "n0 has received no new update, but the sets differ";
         assert_eq!(watched.tell(1, 0), Err(says.into()));
     }
 
@@ -207,7 +208,7 @@ mod tests {
         assert_eq!((goal.since, goal.alike.len()), (None, 2));
         assert_eq!(
             goal.waiting_for(),
-            "n0 has heard of 0 updates: count 5, elements 0; n1 has heard of 0 updates: count 3, elements 0"
+            "n0 has received 0 updates: count 5, set size 0; n1 has received 0 updates: count 3, set size 0"
         );
         goal.set(at(3), NodeId(1), shown(5));
         goal.set(at(4), NodeId(0), shown(5));

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use crate::{Command, Dot, Dots, Replica, Reply};
 
-/// `one_update_per_dot`: no two updates have the same name.
+/// `one_update_per_dot`: no two updates have the same dot (node and sequence number).
 ///
 /// Two replicas that count under one name lose the lower number.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -19,14 +19,16 @@ impl Invariant<Replica> for OneUpdatePerDot {
             let (node, id, dot) = (step.node, update.id, update.dot);
             let first = *self.updates.entry(dot).or_insert(id);
             if first != id {
-                return Err(format!("{node} names {id} {dot:?}, which is the name of {first}"));
+                return Err(format!(
+                    "{node} gives {id} the dot {dot:?}, which already belongs to {first}"
+                ));
             }
         }
         Ok(())
     }
 }
 
-/// `counted_once`: a request updates the data once, however often its client sends it.
+/// `counted_once`: a request is applied once, no matter how often its client retries it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountedOnce {
     done: BTreeSet<RequestId>,
@@ -36,15 +38,15 @@ impl Invariant<Replica> for CountedOnce {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         for update in step.records().filter_map(|record| record.update) {
             if !self.done.insert(update.id) {
-                return Err(format!("{} does {} a second time", step.node, update.id));
+                return Err(format!("{} applies {} a second time", step.node, update.id));
             }
         }
         Ok(())
     }
 }
 
-/// `nothing_is_forgotten`: a replica that restarts knows every update that it knew before, so no acknowledged one is
-/// lost.
+/// `nothing_is_forgotten`: a restarted replica still has every update that it had before, so no
+/// acknowledged update is lost.
 ///
 /// So a counter that only grows does not fall for the clients that read it here.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -61,9 +63,7 @@ impl Invariant<Replica> for NothingIsForgotten {
             let known_now = &state.state().known;
             if let Some(dot) = known.missing_in(known_now).next() {
                 let node = step.node;
-                return Err(format!(
-                    "{node} knew {dot:?} before its crash, and does not know it now"
-                ));
+                return Err(format!("{node} had update {dot:?} before its crash, but has lost it"));
             }
             (*incarnation, *known) = (step.incarnation, known_now.clone());
         }
@@ -106,7 +106,8 @@ impl Judge<Command, Reply> for WithinWhatWasAsked {
             }
             if !(least..=most).contains(&value) {
                 return Judgement::Violated(format!(
-                    "{id} reads {value}, and all that was asked for until then is between {least} and {most}"
+                    "{id} read {value}, but the updates requested by then allow \
+                     only values from {least} to {most}"
                 ));
             }
         }
@@ -127,7 +128,10 @@ mod tests {
     fn a_name_is_given_once_and_by_one_replica() {
         for (flaw, says) in [
             (None, None),
-            (Some(Flaw::SharesAnIdentity), Some("n1 names c1#2 1/n0, which is the name of c1#1")),
+            (
+                Some(Flaw::SharesAnIdentity),
+                Some("n1 gives c1#2 the dot 1/n0, which already belongs to c1#1"),
+            ),
         ] {
             let mut watched = Watched::<OneUpdatePerDot>::new(flaw);
             watched.ask(0, Command::Increment(4)).expect("one update");
@@ -138,7 +142,7 @@ mod tests {
     #[test]
     fn a_request_that_is_sent_again_is_done_once() {
         for (flaw, says) in
-            [(None, None), (Some(Flaw::CountsRetries), Some("n0 does c1#1 a second time"))]
+            [(None, None), (Some(Flaw::CountsRetries), Some("n0 applies c1#1 a second time"))]
         {
             let mut watched = Watched::<CountedOnce>::new(flaw);
             watched.ask(0, Command::Increment(4)).expect("one update");
@@ -151,7 +155,7 @@ mod tests {
         let mut watched = Watched::<NothingIsForgotten>::new(None);
         watched.forget(0).expect("there was nothing");
         watched.ask(0, Command::Increment(4)).expect("one update");
-        let says = "n0 knew 1/n0 before its crash, and does not know it now";
+        let says = "n0 had update 1/n0 before its crash, but has lost it";
         assert_eq!(watched.forget(0), Err(says.into()));
     }
 
@@ -168,7 +172,7 @@ mod tests {
             within_what_was_asked().judge(&history)
         };
         assert_eq!([0, 5].map(judge), [Judgement::Holds, Judgement::Holds]);
-        let says = "c1#2 reads 6, and all that was asked for until then is between 0 and 5";
+        let says = "c1#2 read 6, but the updates requested by then allow only values from 0 to 5";
         assert_eq!(judge(6), Judgement::Violated(says.into()));
         assert_ne!(judge(-1), Judgement::Holds);
     }

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use super::heard::{Heard, asked};
 use crate::{Command, Dot, Register, Replica};
 
-/// `counts_what_it_knows`: a counter is the sum of the updates that its replica has heard of.
+/// `counts_what_it_knows`: a counter equals the sum of the updates that its replica has received.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsWhatItKnows {
     heard: Heard,
@@ -24,15 +24,16 @@ impl Invariant<Replica> for CountsWhatItKnows {
         }
         let (node, sum) = (step.node, *sum);
         match step.state.map(|state| state.state().counter.value()) {
-            Some(value) if value != sum => {
-                Err(format!("{node} counts {value}, and the updates that it knows make {sum}"))
-            }
+            Some(value) if value != sum => Err(format!(
+                "{node} has a count of {value}, but the updates that it has received sum to {sum}"
+            )),
             _ => Ok(()),
         }
     }
 }
 
-/// `additions_win`: an element is in the set as long as an addition is known that no known removal had seen.
+/// `additions_win`: an element is in the set exactly when the replica has an addition of it that no
+/// received removal had observed.
 ///
 /// The converse holds too.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -98,11 +99,14 @@ impl Invariant<Replica> for AdditionsWin {
             match stands {
                 Some(dot) if !is_member => {
                     return Err(format!(
-                        "{node} does not have {element:?}, and knows of no removal that had seen {dot:?}, which added it"
+                        "{node} does not have {element:?}, although it has received no \
+                         removal that observed the addition {dot:?}"
                     ));
                 }
                 None if is_member => {
-                    return Err(format!("{node} has {element:?}, and knows that it was removed"));
+                    return Err(format!(
+                        "{node} still has {element:?}, although it has received its removal"
+                    ));
                 }
                 _ => {}
             }
@@ -111,7 +115,7 @@ impl Invariant<Replica> for AdditionsWin {
     }
 }
 
-/// `last_write_wins`: the register has the latest write that its replica has heard of.
+/// `last_write_wins`: the register holds the latest write that its replica has received.
 ///
 /// The latest write is the one with the latest stamp.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -131,15 +135,16 @@ impl Invariant<Replica> for LastWriteWins {
             last.0 = last.0.max(record.delta.register.0);
         }
         match step.state.map(|state| state.state().register) {
-            Some(has) if has != *last => {
-                Err(format!("{} has {has:?}, and has heard of {last:?}, which is later", step.node))
-            }
+            Some(has) if has != *last => Err(format!(
+                "{} holds {has:?}, but has received the later write {last:?}",
+                step.node
+            )),
             _ => Ok(()),
         }
     }
 }
 
-/// `writes_take_effect`: a write takes the place of the value that its replica had.
+/// `writes_take_effect`: a write replaces the value that its replica held.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WritesTakeEffect;
 
@@ -169,9 +174,12 @@ mod tests {
             (None, None),
             (
                 Some(Flaw::DecrementsInPlace),
-                Some("n1 counts 5, and the updates that it knows make 3"),
+                Some("n1 has a count of 5, but the updates that it has received sum to 3"),
             ),
-            (Some(Flaw::MergesBalances), Some("n1 counts 5, and the updates that it knows make 3")),
+            (
+                Some(Flaw::MergesBalances),
+                Some("n1 has a count of 5, but the updates that it has received sum to 3"),
+            ),
         ] {
             let mut watched = Watched::<CountsWhatItKnows>::new(flaw);
             watched.ask(0, Command::Increment(5)).expect("one update");
@@ -208,7 +216,10 @@ mod tests {
     fn a_removed_element_stays_away() {
         for (flaw, says) in [
             (None, None),
-            (Some(Flaw::RemovedComesBack), Some("n0 has x, and knows that it was removed")),
+            (
+                Some(Flaw::RemovedComesBack),
+                Some("n0 still has x, although it has received its removal"),
+            ),
         ] {
             let mut watched = Watched::<AdditionsWin>::new(flaw);
             watched.ask(0, Command::Add(X)).expect("it is there");

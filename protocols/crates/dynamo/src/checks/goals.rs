@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use crate::{Dynamo, Placement, Record, Siblings};
 
-/// `replicated`: all replicas of a key that are up have the same copy, and no other node has one.
+/// `replicated`: all running replicas of a key have the same copy, and no other node has a copy.
 ///
 /// A step changes the verdict on the keys that it writes. All keys are looked at only when the ring changes, or a node
 /// crashes or restarts.
@@ -109,7 +109,7 @@ impl Goal<Dynamo> for Replicated {
         let mut keys = self.wrong.iter().take(3).map(|key| {
             let replicas = self.placement.as_ref().map(|placement| placement.replicas(*key));
             format!(
-                "{key:?} belongs to {:?}, and is {:?}",
+                "{key:?} belongs on {:?}, but its copies are {:?}",
                 replicas.unwrap_or_default(),
                 self.copies.get(key)
             )
@@ -118,7 +118,7 @@ impl Goal<Dynamo> for Replicated {
     }
 }
 
-/// `members_are_up`: no member of the ring is down, so each key has all of its replicas.
+/// `members_are_up`: every member of the ring is up, so each key has all of its replicas.
 ///
 /// No change of the ring may be under way either.
 #[derive(Clone, Default, Debug, Described)]
@@ -166,9 +166,9 @@ impl Goal<Dynamo> for MembersAreUp {
     fn waiting_for(&self) -> String {
         let next = self.placement.as_ref().and_then(|it| it.membership().next.as_ref());
         match (self.down(), next) {
-            (Some(down), _) => format!("{down:?} are members and down"),
+            (Some(down), _) => format!("{down:?} are down but still members of the ring"),
             (None, Some(next)) => {
-                format!("the ring still changes, to the members {:?}", next.keys())
+                format!("the ring is still changing to the members {:?}", next.keys())
             }
             (None, None) => "no node has a ring".into(),
         }

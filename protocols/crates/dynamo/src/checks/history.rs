@@ -42,7 +42,8 @@ impl Judge<Request, Told> for UpToDate {
             if both != told.copy {
                 let id = operation.id;
                 return Judgement::Violated(format!(
-                    "{id} read {key:?} = {:?}, although {known:?} was known at a quorum before",
+                    "{id} read {key:?} = {:?}, although an earlier quorum \
+                     operation had seen {known:?}",
                     told.copy
                 ));
             }
@@ -82,7 +83,7 @@ impl Judge<Request, Told> for RefusedHasNoEffect {
                 if let Some(write) = refused.get(&(key, *value)) {
                     let id = operation.id;
                     return Judgement::Violated(format!(
-                        "{id} read {key:?} = {value}, which {write} was refused"
+                        "{id} read {key:?} = {value}, although its write {write} was refused"
                     ));
                 }
             }

@@ -17,7 +17,7 @@ impl Epochs {
     }
 }
 
-/// `same_ring`: nodes in the same epoch place each key on the same nodes.
+/// `same_ring`: nodes in the same ring epoch agree on the replicas of every key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SameRing {
     epochs: Epochs,
@@ -32,14 +32,14 @@ impl Invariant<Dynamo> for SameRing {
         match *self.rings.entry(epoch).or_insert(digest) == digest {
             true => Ok(()),
             false => Err(format!(
-                "{} places keys on other nodes than the others do in epoch {epoch}",
+                "{} disagrees with the other nodes about the placement of keys in epoch {epoch}",
                 step.node
             )),
         }
     }
 }
 
-/// `places_by_weight`: each member has as many places on the ring as its weight says, and at least one.
+/// `places_by_weight`: each member has virtual nodes in proportion to its weight, and at least one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PlacesByWeight {
     epochs: Epochs,
@@ -65,7 +65,9 @@ impl Invariant<Dynamo> for PlacesByWeight {
                 let has = places.get(node).copied().unwrap_or(0);
                 if has != weight.max(1) {
                     let weight = weight.max(1);
-                    return Err(format!("{node} has {has} of its {weight} places on the ring"));
+                    return Err(format!(
+                        "{node} has {has} virtual nodes on the ring, but should have {weight}"
+                    ));
                 }
             }
         }

@@ -6,8 +6,8 @@ use sim_protocol_parts::ring::place;
 
 use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
 
-/// `acknowledged_is_held`: an acknowledged write is on the disks of as many replicas as its level says, until others
-/// have it.
+/// `acknowledged_is_held`: an acknowledged write stays on as many disks as its consistency level
+/// requires, until it has been handed over.
 ///
 /// When a write is acknowledged, as many replicas as its level says have it on disk; and a node drops a key only when
 /// its replicas have all that it knows.
@@ -91,7 +91,7 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                     let Some(copy) = dropped else { continue };
                     if !self.is_handed_over(step, *key, copy.seen()) {
                         return Err(format!(
-                            "{node} drops {key:?} = {copy:?}, which not all replicas have"
+                            "{node} drops {key:?} = {copy:?} before all replicas have it"
                         ));
                     }
                 }
@@ -108,7 +108,8 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                     if write.id == *request && !is_held {
                         let level = write.level.name();
                         return Err(format!(
-                            "{request} was acknowledged at {level}, and too few replicas have {key:?} as of {dot:?}"
+                            "{request} was acknowledged at level {level}, but too few \
+                             replicas have version {dot:?} of {key:?}"
                         ));
                     }
                 }
@@ -119,7 +120,7 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
     }
 }
 
-/// `nothing_is_forgotten`: no replica replaces its copy of a key by one that knows less.
+/// `nothing_is_forgotten`: no replica replaces its copy of a key with one that covers fewer writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingIsForgotten {
     copies: BTreeMap<(NodeId, Key), (u32, Rc<Siblings>)>,
@@ -138,7 +139,7 @@ impl Invariant<Dynamo> for NothingIsForgotten {
                         && !copy.seen().covers(before.seen())
                     {
                         return Err(format!(
-                            "{node} replaces {key:?} = {before:?} by {copy:?}, which knows less"
+                            "{node} replaces {key:?} = {before:?} with {copy:?}, losing writes"
                         ));
                     }
                 }
@@ -150,7 +151,7 @@ impl Invariant<Dynamo> for NothingIsForgotten {
     }
 }
 
-/// `nothing_unseen_is_lost`: a value disappears only if a client that had seen it has replaced it.
+/// `nothing_unseen_is_lost`: a value disappears only when a client that has seen it overwrites it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingUnseenIsLost {
     keys: BTreeMap<Key, KeyHistory>,
@@ -212,7 +213,8 @@ impl Invariant<Dynamo> for NothingUnseenIsLost {
     }
 }
 
-/// `one_version_per_write`: no two writes of a key have the same version, and a retried write gets no second one.
+/// `one_version_per_write`: no two writes of a key have the same version, and a retried write keeps
+/// its version.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneVersionPerWrite {
     writes: BTreeMap<(Key, Dot), RequestId>,
@@ -228,7 +230,7 @@ impl Invariant<Dynamo> for OneVersionPerWrite {
             let first = *self.writes.entry((*key, *dot)).or_insert(*id);
             if first != *id {
                 return Err(format!(
-                    "{id} writes {key:?} as version {dot:?}, which is that of {first}"
+                    "{id} writes {key:?} with version {dot:?}, which already belongs to {first}"
                 ));
             }
             let version = *self.versions.entry(*id).or_insert(*dot);
