@@ -1,7 +1,8 @@
 about: >
-  The first step of the FLP proof: an initial state from which both decisions are possible. A and B propose 0 and C proposes 1,
-  without clocks or chance, and no node crashes. The order of the messages alone decides: half of the runs end with 0, as the
-  script expects, and the others with 1. `sim explore` proves that no run of up to twelve steps ends with both.
+  The first step of the FLP proof: an initial state from which either decision is possible. A and B propose 0
+  and C proposes 1. There are no clocks, no coin tosses and no crashes, so the outcome depends only on the order
+  of the messages: half of the runs decide 0, as the script expects, and the rest decide 1. `sim explore` proves
+  that no run of up to twelve steps decides both values.
 protocol: ben_or
 nodes: [A, B, C]
 config: { escape: none }

@@ -1,6 +1,7 @@
 about: >
-  The first way out of `keep_undecided`, Ben-Or's (1983): a node that receives no votes tosses a coin. The
-  adversarial scheduler cannot predict the toss, so the nodes decide with probability 1.
+  Randomisation gets around the FLP result (Ben-Or 1983): a node that receives no votes tosses a coin. The
+  adversarial scheduler from the `keep_undecided` scenario cannot predict the toss, so the nodes decide with
+  probability 1.
 protocol: ben_or
 nodes: [A, B, C]
 config: { escape: coin }

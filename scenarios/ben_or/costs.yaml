@@ -1,6 +1,7 @@
 about: >
-  The messages and the time of a decision on a single proposal. Each message takes 1 ms. Without a crash, no way of
-  terminating costs time; with one, each costs what it waits for the crashed node.
+  Measures the messages and time needed to decide a single proposal. Each message takes 1 ms. Without a crash,
+  none of the termination methods has to wait for a timer; with a crash, the cost is the time spent waiting for
+  the crashed node.
 protocol: ben_or
 nodes: [A, B, C]
 config: { timeout: 50ms, heartbeat: 10ms }
@@ -9,11 +10,12 @@ script:
   - { at: 0s, through: A, do: propose 0, expect: value 0 }
 matrix:
   case:
-    # Each node reports, votes and announces its decision to two others. The report of A makes a majority at B and C,
-    # so A has their reports and votes after one round trip.
+    # Each node sends its report, its vote and its decision to the two others. A's report gives B and C a
+    # majority, so A has their reports and votes after one round trip.
     coin: { expect.measured: { messages_per_request: 18, latency: 1.9ms..2.1ms } }
     alone: { nodes: [A], expect.measured: { latency: 0ms } }
-    # Nodes that wait for all need one step more, for the reports of B and C to each other. The detector adds one heartbeat of each.
+    # Nodes that wait for everyone need one more step, in which B and C exchange their reports. The failure
+    # detector adds one heartbeat from each node.
     timeout: { config.escape: timeout, expect.measured: { messages_per_request: 18, latency: 2.9ms..3.1ms } }
     detector: { config.escape: detector, expect.measured: { messages_per_request: 24, latency: 2.9ms..3.1ms } }
     # Both phases time out.

@@ -1,6 +1,6 @@
 about: >
-  Nothing that is sent to C arrives, and what C sends does. It cannot get beyond its first report, and A and B decide
-  without it.
+  C can send messages but never receives any. It cannot get past its first report, and A and B decide without
+  it.
 # Fails with --set config.flaw=waits_for_all.
 protocol: ben_or
 nodes: [A, B, C]

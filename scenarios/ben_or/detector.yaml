@@ -1,7 +1,7 @@
 about: >
-  The third way out of `keep_undecided`, a failure detector that is right in the end (Chandra and Toueg 1996):
-  each node waits for all nodes that it does not suspect. At first it suspects slow nodes, and it extends the
-  timeout of each that turns out to be alive.
+  An eventually accurate failure detector gets around the FLP result (Chandra and Toueg 1996). Each node waits
+  for every node that it does not suspect. Under the adversarial scheduler from the `keep_undecided` scenario it
+  suspects slow nodes at first, but it extends the timeout for each one that turns out to be alive.
 protocol: ben_or
 nodes: [A, B, C]
 config: { escape: detector, timeout: 5ms, heartbeat: 1ms }

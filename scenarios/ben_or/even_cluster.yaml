@@ -1,6 +1,6 @@
 about: >
-  Two of four nodes propose 0, and two propose 1. Neither is a majority, so no node votes for a value until the coins
-  have made one.
+  Two of four nodes propose 0, and the other two propose 1. Neither value has a majority, so no node votes for a
+  value until the coin tosses produce one.
 # Fails with --set config.flaw=half_quorum_of_even.
 protocol: ben_or
 nodes: [A, B, C, D]

@@ -1,7 +1,8 @@
 about: >
-  The FLP impossibility (Fischer, Lynch and Paterson 1985): no node crashes, no message is lost, each arrives within 12
-  ms, and a deterministic protocol without clocks is still undecided after a thousand rounds. An adversarial scheduler
-  chooses which messages are delayed. The scenarios `coin`, `timeout` and `detector` show three ways out, against the same
+  The FLP impossibility result (Fischer, Lynch and Paterson 1985): an adversarial scheduler keeps a
+  deterministic protocol from ever deciding. No node crashes and every message arrives within 12 ms, but the
+  scheduler chooses which messages to delay, and the protocol, which has no clocks, is still undecided after a
+  thousand rounds. The scenarios `coin`, `timeout` and `detector` show three ways to terminate against the same
   scheduler.
 protocol: ben_or
 nodes: [A, B, C]

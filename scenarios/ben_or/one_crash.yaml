@@ -1,6 +1,6 @@
 about: >
-  C crashes for good. A and B decide without it, because they wait for two of three nodes. A protocol that
-  waits for all nodes would never decide.
+  C crashes permanently, and A and B decide without it. They wait for only two of the three nodes; a protocol
+  that waited for all nodes would never decide.
 protocol: ben_or
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

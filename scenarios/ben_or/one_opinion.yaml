@@ -1,6 +1,6 @@
 about: >
-  Only A gets a proposal, and the other nodes adopt it. If all nodes hold the same opinion they decide in the
-  first round, whatever is delayed: this needs neither a coin nor a clock.
+  Only A receives a proposal, and the other nodes adopt it. When all nodes start with the same value, they
+  decide in the first round however messages are delayed, without needing a coin or a clock.
 protocol: ben_or
 nodes: [A, B, C]
 config: { escape: none }

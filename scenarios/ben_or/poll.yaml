@@ -1,7 +1,7 @@
 about: >
-  A receives messages in time, but its own are delayed. The majority that A counts in the first phase is no
-  decision: the other nodes lack A's message, and may count another majority. Only votes for that majority
-  decide, and only if there are so many that every node receives one of them.
+  Shows why a majority in the first phase is not enough to decide. A receives messages promptly, but its own
+  messages are delayed, so the other nodes may count a different majority from the one that A sees. A value is
+  decided only in the second phase, when it has so many votes that every node must receive at least one of them.
 protocol: ben_or
 nodes: [A, B, C, D, E]
 network:

@@ -1,7 +1,7 @@
 about: >
-  Each seed draws the size of the cluster, the latency of the network, duplicated and reordered messages,
-  clogs, pauses, and crashes for good, always of fewer than half of the nodes. The others decide, all on the
-  same value.
+  Swarm test: each seed picks the cluster size, the network latency and a random mix of faults. The faults are
+  duplicated and reordered messages, clogged links, pauses, and permanent crashes of fewer than half of the
+  nodes. The remaining nodes all decide the same value.
 protocol: ben_or
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

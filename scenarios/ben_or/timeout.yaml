@@ -1,7 +1,8 @@
 about: >
-  The second way out of `keep_undecided`, partial synchrony (Dwork, Lynch and Stockmeyer 1988): each node
-  waits for all others, in each round a little longer. Message delays have a bound, though no node knows it.
-  Once the timeout exceeds it, all nodes receive the same messages.
+  Partial synchrony gets around the FLP result (Dwork, Lynch and Stockmeyer 1988). Each node waits for all the
+  others, with a timeout that grows in each round. Even under the adversarial scheduler from the
+  `keep_undecided` scenario, message delays have a bound, although no node knows it. Once the timeout exceeds
+  that bound, all nodes receive the same messages.
 protocol: ben_or
 nodes: [A, B, C]
 config: { escape: timeout, timeout: 2ms }

@@ -1,6 +1,6 @@
 about: >
-  D crashes five times and loses its whole state. It numbers its broadcasts from the start again, and echoes
-  again what it has echoed.
+  D crashes five times and loses all of its state each time. It reuses the sequence numbers of its broadcasts,
+  and echoes values that it has already echoed.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

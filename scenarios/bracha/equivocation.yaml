@@ -1,6 +1,7 @@
 about: >
-  D equivocates: it sends one value to some nodes and another to the others, for its own broadcasts and for
-  those of all nodes. Honest nodes never become ready for both, because two echo quorums share an honest node.
+  D equivocates: it sends one value to some nodes and a different value to the rest. It does this both for its
+  own broadcasts and for those of other nodes. Honest nodes never become ready for both values, because any two
+  echo quorums have an honest node in common.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

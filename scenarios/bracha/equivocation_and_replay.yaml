@@ -1,6 +1,6 @@
 about: >
-  D equivocates, and later sends the other value to the first nodes too: two values, two echoes, and the same
-  echo twice. Only the first of each counts.
+  D equivocates, and later replays each value to the nodes that got the other one. Nodes therefore receive two
+  initial values, two different echoes, and duplicate echoes. Only the first of each counts.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

@@ -1,6 +1,7 @@
 about: >
-  One node of four broadcasts, and its messages arrive in any order, or never. A search through the first
-  fourteen steps of all runs, enough for a node to deliver, finds no node that is ready for another value.
+  One of four nodes broadcasts a value, and messages may arrive in any order or not at all. An exhaustive search
+  of the first fourteen steps, which is enough for a node to deliver, finds no run in which a node becomes ready
+  for a different value.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..100ms }

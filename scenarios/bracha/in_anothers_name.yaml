@@ -1,6 +1,6 @@
 about: >
-  C broadcasts in the name of D. It can claim that, but not send the message as D: senders are authenticated,
-  so no honest node accepts it.
+  C sends broadcasts that claim to come from D. Senders are authenticated, so honest nodes can see that the
+  message came from C, and none of them accepts it.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

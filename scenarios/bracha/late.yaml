@@ -1,6 +1,6 @@
 about: >
-  All messages of D are delayed by a second, longer than any reasonable timeout. No quorum needs D, so the
-  delay changes nothing.
+  Every message from D is delayed by a second, which is longer than any reasonable timeout. No quorum needs D,
+  so the delay makes no difference.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

@@ -1,6 +1,6 @@
 about: >
-  D sends nothing at all, as if it had crashed. The three other nodes are enough for every quorum, and deliver
-  each other's broadcasts.
+  D sends nothing at all, as if it had crashed. The other three nodes are enough for every quorum, and they
+  deliver each other's broadcasts.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

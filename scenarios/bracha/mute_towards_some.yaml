@@ -1,6 +1,6 @@
 about: >
-  D sends nothing to C. A and B receive enough messages to deliver D's broadcasts, and C does not even know of
-  them until f + 1 nodes are ready: then it becomes ready too, and delivers.
+  D sends messages to A and B, but never to C. A and B receive enough messages to deliver D's broadcasts. C does
+  not take part until f + 1 nodes are ready; it then becomes ready too, and delivers.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

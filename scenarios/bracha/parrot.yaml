@@ -1,6 +1,6 @@
 about: >
-  D repeats the messages of other nodes as its own. Senders are authenticated, so a message that only the
-  origin of a broadcast may send is not accepted from D.
+  D repeats other nodes' messages as its own. Senders are authenticated, so a message that only the origin of a
+  broadcast may send is rejected when it comes from D.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

@@ -1,6 +1,6 @@
 about: >
-  D is ready for every value that it receives, before any honest node can be. One Byzantine node is fewer than
-  f + 1, so no honest node joins it.
+  D sends `Ready` for every value as soon as it receives it, before any honest node could. It takes f + 1
+  `Ready` messages to persuade an honest node, so one Byzantine node is not enough.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

@@ -1,5 +1,5 @@
 about: >
-  D sends old messages again, at random times and to all nodes. Receivers count each of them once.
+  D replays old messages to all nodes at random times. Receivers count each message only once.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

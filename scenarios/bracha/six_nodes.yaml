@@ -1,6 +1,6 @@
 about: >
-  Six nodes, one of which equivocates. Of four nodes three echoes are enough; here it takes four, or two values may have
-  them.
+  One of six nodes equivocates. Three echoes are a quorum among four nodes, but six nodes need four echoes,
+  because otherwise two different values could both reach a quorum.
 # Fails with --set config.flaw=echo_2f_plus_1.
 protocol: bracha
 nodes: [A, B, C, D, E, F]

@@ -1,6 +1,6 @@
 about: >
-  Each seed draws how many nodes are Byzantine, fewer than a third, and how they behave, on a network that is
-  slow, duplicates and reorders messages, and clogs. All guarantees hold among the honest nodes.
+  Swarm test: each seed picks how many nodes are Byzantine (always fewer than a third) and how they misbehave.
+  The network delays, duplicates and reorders messages. All guarantees hold among the honest nodes.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms }

@@ -1,6 +1,6 @@
 about: >
-  The swarm with one Byzantine node too many: f + 1 of 3f + 1 nodes equivocate. In some seeds two honest nodes
-  deliver different values.
+  A swarm test with one Byzantine node too many: f + 1 of the 3f + 1 nodes equivocate. On some seeds, two honest
+  nodes deliver different values.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms }

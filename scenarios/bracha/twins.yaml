@@ -1,6 +1,6 @@
 about: >
-  Two processes run as D, and each is honest. Both receive the requests for D, but in different orders, so
-  they broadcast different values under the same name and number.
+  Two processes run under the identity D, and each follows the protocol. Both receive the requests for D, but in
+  different orders, so they broadcast different values with the same sender and sequence number.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

@@ -1,7 +1,7 @@
 about: >
-  Why n > 3f is needed: two of four nodes are Byzantine, and equivocate alike. B receives one value, echoed by
-  A, D and itself, and C another, echoed by A, D and itself. Both follow the protocol, and deliver different
-  values.
+  Shows why n > 3f is required: two of four nodes are Byzantine and equivocate in the same way. B sees one value
+  echoed by A, D and itself, while C sees a different value echoed by A, D and itself. Both follow the protocol,
+  yet they deliver different values.
 protocol: bracha
 nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }

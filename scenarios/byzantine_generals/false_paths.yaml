@@ -1,6 +1,7 @@
 about: >
-  Two traitors relay orders on paths that begin at another general or pass one twice, or with signatures that are double or
-  for the other order. No loyal general relays these.
+  Two traitors relay orders with invalid paths or signatures, and no loyal general passes them on. The paths
+  start at the wrong general or visit a general twice; the signatures are duplicated or belong to the opposite
+  order.
 protocol: byzantine_generals
 nodes: [A, B, C, D, E, F, G]
 config: { traitors: 2 }
@@ -15,7 +16,7 @@ matrix:
     oral, three rounds of relays: { nodes: [A, B, C, D, E, F, G, H], config.traitors: 3, run.seeds: 0..10 }
     signed:
       config.messages: signed
-      # Only G has the order, so that the others do not know it when they get its forgery.
+      # Only G receives the order, so the others do not know it yet when they get G's forgery.
       faults:
         - { corrupt: A, how: mute, towards: "B,C,D,E,F", at: 0ms }
         - { corrupt: G, how: false_path, at: 0ms }

@@ -1,6 +1,6 @@
 about: >
-  D claims that the others were ordered to retreat, before they can relay their orders. Senders are
-  authenticated, so no general accepts the forged messages.
+  D impersonates the other lieutenants and claims that they were ordered to retreat. Its messages arrive before
+  they can relay their real orders, but senders are authenticated, so no general accepts the forgeries.
 protocol: byzantine_generals
 nodes: [A, B, C, D]
 network: { latency: 1ms..4ms, duplicate: 5%, reorder: 5% }

@@ -1,6 +1,6 @@
 about: >
-  Two of seven generals are traitors, and relay each order as its opposite. This takes a third round, in which
-  all generals relay what the others relayed.
+  Two of seven generals are traitors who relay the opposite of every order. Tolerating them takes a third round,
+  in which the generals relay what the others have relayed.
 protocol: byzantine_generals
 nodes: [A, B, C, D, E, F, G]
 config: { traitors: 2 }

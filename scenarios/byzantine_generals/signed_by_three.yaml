@@ -1,6 +1,6 @@
 about: >
-  With signatures two loyal generals are enough: the commander is a traitor, orders one to attack and the
-  other to retreat, and they show each other his signed orders.
+  With signatures, three generals can tolerate a traitor. The commander is the traitor and orders one lieutenant
+  to attack and the other to retreat, but they show each other his signed orders.
 protocol: byzantine_generals
 nodes: [A, B, C]
 config: { messages: signed }

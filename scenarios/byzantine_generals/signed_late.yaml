@@ -1,7 +1,7 @@
 about: >
-  The commander is a traitor, and his order arrives as the last round ends: in time for some, and too late for
-  others. With his signature alone it no longer counts by then, because its receiver could not relay it in
-  time.
+  A traitorous commander delays his signed order until the last round is ending. It arrives in time for some
+  lieutenants and too late for others. By then an order with only his signature no longer counts, because the
+  receiver would have no time to relay it.
 protocol: byzantine_generals
 nodes: [A, B, C]
 config: { messages: signed }

@@ -1,7 +1,7 @@
 about: >
-  Signed messages: each seed draws how many generals are traitors, two at most, though there may be only four
-  generals, which ones, and how each of them behaves. The loyal generals all do the same, and follow a loyal
-  commander.
+  Swarm test with signed messages: each seed picks up to two traitors and how each of them misbehaves. There may
+  be as few as four generals. The loyal generals all take the same action, and they obey the commander if he is
+  loyal.
 protocol: byzantine_generals
 nodes: [A, B, C, D]
 config: { messages: signed, traitors: 2 }

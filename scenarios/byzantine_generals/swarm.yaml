@@ -1,6 +1,6 @@
 about: >
-  Each seed draws whether one of the generals is a traitor, which one, and how he behaves. The loyal generals
-  all do the same, and follow a loyal commander.
+  Swarm test: each seed picks whether there is a traitor, who it is, and how he misbehaves. The loyal generals
+  all take the same action, and they obey the commander if he is loyal.
 protocol: byzantine_generals
 nodes: [A, B, C, D]
 network: { latency: 1ms..4ms }

@@ -1,6 +1,6 @@
 about: >
-  Each seed draws how many of seven or eight generals are traitors, two at most, which ones, and how each of them
-  behaves. The loyal generals all do the same, and follow a loyal commander.
+  Swarm test with seven or eight generals: each seed picks up to two traitors and how each of them misbehaves.
+  The loyal generals all take the same action, and they obey the commander if he is loyal.
 protocol: byzantine_generals
 nodes: [A, B, C, D, E, F, G]
 config: { traitors: 2 }

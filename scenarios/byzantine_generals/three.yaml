@@ -1,6 +1,7 @@
 about: >
-  Why n > 3m is needed: the commander orders to attack, and C claims that he was ordered to retreat. B
-  receives both messages, and cannot tell which of the two is the traitor.
+  Shows why oral messages require n > 3m: three generals cannot tolerate one traitor. The commander orders an
+  attack, and C claims that the order was to retreat. B receives both messages and cannot tell which sender is
+  the traitor.
 protocol: byzantine_generals
 nodes: [A, B, C]
 network: { latency: 1ms..20ms }

@@ -1,5 +1,5 @@
 about: >
-  The commander is a traitor, and orders some of three lieutenants to attack and others to retreat. They relay
+  A traitorous commander orders some of his three lieutenants to attack and the others to retreat. They relay
   their orders to each other, and all follow the majority.
 protocol: byzantine_generals
 nodes: [A, B, C, D]

@@ -1,6 +1,6 @@
 about: >
-  The messages and the time of misses, hits and writes, and which entry a full memory drops. Each message takes 1 ms, and
-  each of the three cache nodes is a replica of each key.
+  Measures the messages and latency of cache misses, hits and writes, and checks which entry a full cache
+  evicts. Each message takes 1 ms, and all three cache nodes are replicas of every key.
 protocol: cache
 nodes: [database, A, B, C]
 config: { ttl: 1s }
@@ -10,23 +10,27 @@ script:
   - { at: 100ms, through: A, do: get x }
 matrix:
   case:
-    # A miss asks two other replicas and the database, and fills: 4 + 2 + 4 messages in three round trips. A hit only asks.
+    # A miss queries the two other replicas and the database, then fills the replicas: 4 + 2 + 4 messages in
+    # three round trips. A hit only queries the replicas.
     strong: { expect.measured: { messages_per_request: 7, latency: 3.9ms..4.1ms, hit_rate: 50% } }
-    # The coordinator asks itself alone, and replies before the others have heard of the row: 2 + 4 messages, and none.
+    # The coordinator checks only its own copy, and replies before the others have the row: 2 + 4 messages for
+    # the miss, and none for the hit.
     eventual: { config.level: eventual, expect.measured: { messages_per_request: 3, latency: 0.9ms..1.1ms, hit_rate: 50% } }
-    # The database, and then the other replicas.
+    # A write goes to the database first, and then to the other replicas.
     write:
       script: [{ at: 0s, through: A, do: put x 1 }]
       expect.measured: { messages_per_request: 6, latency: 3.9ms..4.1ms }
-    # At the eventual level a write waits for the database alone, also at the node that is not the one replica.
+    # At the eventual level, a write waits only for the database, even when the coordinator is not the key's
+    # replica.
     eventual write:
       nodes: [database, A, B]
       config: { level: eventual, replicas: 1 }
       script: [{ at: 0s, through: A, do: put x 1 }, { at: 0s, through: B, do: put x 2 }]
       expect.measured: { latency: 1.9ms..2.1ms }
-    # The sweep after the time to live frees the memory.
+    # A periodic clean-up frees the memory after the TTL has expired.
     expired: { run.for: 2100ms, expect.measured: { keys: 0 } }
-    # Of two entries, z replaces y, which was not used for longest. So x is hit twice, and one of three copies is dropped.
+    # The cache holds two entries, and z evicts y, the least recently used. So x is a hit twice, and one of the
+    # three copies is evicted.
     full:
       nodes: [database, A]
       config.capacity: 2
@@ -37,7 +41,8 @@ matrix:
         - { at: 30ms, through: A, do: get z }
         - { at: 40ms, through: A, do: get x }
       expect.measured: { hit_rate: 40%, evictions: 33%..34%, memory: 100% }
-    # The database sends its client on, which tries the next node after 20 ms: a round trip, and a miss.
+    # The database redirects the client, which tries the next node after 20 ms. That adds up to a round trip,
+    # the wait and a miss.
     at the database:
       script: [{ at: 0s, through: database, do: get x }]
       expect.measured: { latency: 27.9ms..28.1ms }

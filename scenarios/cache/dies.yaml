@@ -1,5 +1,5 @@
 about: >
-  One of three cache nodes dies and never restarts. The other two replicas of its keys serve them.
+  One of three cache nodes crashes permanently. The other two replicas continue to serve its keys.
 protocol: cache
 nodes: [database, node1, node2, node3]
 network: { latency: 1ms..5ms }

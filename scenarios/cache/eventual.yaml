@@ -1,6 +1,7 @@
 about: >
-  The opposite of partition.yaml: at the eventual level C answers alone, with a stale value, but for one time
-  to live at most. A write does not wait for the invalidations, so reads may be stale without a partition too.
+  At the eventual level, a partitioned cache node keeps serving a stale value, but for at most one TTL. Compare
+  partition.yaml, where it refuses. Writes do not wait for invalidations, so reads can be stale even without a
+  partition.
 protocol: cache
 nodes: [database, A, B, C]
 config: { level: eventual, ttl: 3s }
@@ -12,8 +13,8 @@ script:
   - { at: 1500ms, through: C, do: get k10, expect: value 1 }
   - { at: 3000ms, through: A, do: put k10 2, expect: ok }
   - { at: 4000ms, through: B, do: get k10, expect: value 2 }
-  - { at: 4000ms, through: C, do: get k10, expect: value 1 }   # a second after it became 2
-  - { at: 5000ms, through: C, do: get k10, expect: not_ok }    # its time to live is over
+  - { at: 4000ms, through: C, do: get k10, expect: value 1 }   # stale: the value became 2 a second ago
+  - { at: 5000ms, through: C, do: get k10, expect: not_ok }    # the TTL has expired
   - { at: 9000ms, through: C, do: get k10, expect: value 2 }
 faults:
   - partition: database,A,B | C

@@ -1,6 +1,6 @@
 about: >
-  Three cache nodes, three clients, and three places on the ring for each node. Every node returns the keys
-  that were written through the others.
+  A basic cache with three nodes, three clients, and three virtual nodes per cache node. Every node returns the
+  values that were written through the others.
 protocol: cache
 nodes: [database, node1, node2, node3]
 config: { places: 3 }

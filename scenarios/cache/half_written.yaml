@@ -1,7 +1,8 @@
 about: >
-  C, D and E are the replicas of y. The database has a new value, C has restarted without a copy, and D and E do not
-  hear of the write for half a second. B reads the new value, but only when a majority has dropped the old one.
-  Otherwise D could still read that one afterwards.
+  A read overlaps a write whose invalidations are lost for half a second. C, D and E are the replicas of y. The
+  database has the new value, C has restarted without a copy, and D and E still have the old value. B may return
+  the new value only after a majority has dropped the old one; otherwise a later read through D could still
+  return the old value.
 protocol: cache
 nodes: [database, A, B, C, D, E]
 config: { ttl: 10s }

@@ -1,6 +1,6 @@
 about: >
-  Five cache nodes on a network that loses, duplicates, delays and reorders messages, and clients that retry
-  soon. Copies arrive late, and two nodes of five are no replicas of a key.
+  Five cache nodes run on a network that loses, duplicates, delays and reorders messages. Clients retry quickly,
+  cache fills arrive late, and each key is on only three of the five nodes.
 protocol: cache
 nodes: [database, A, B, C, D, E]
 config: { ttl: 2s }

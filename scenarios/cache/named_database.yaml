@@ -1,6 +1,6 @@
 about: >
-  The last node names its role, and is the database. So node1, which would be the database by its position, is one of three cache
-  nodes: when it dies, the other two serve its keys.
+  Shows how to choose the database with `role: database` instead of by position. node1, which would otherwise be
+  the database, is one of three cache nodes, and when it crashes the other two serve its keys.
 protocol: cache
 nodes: [node1, node2, node3, { name: db, role: database }]
 network: { latency: 1ms..5ms }

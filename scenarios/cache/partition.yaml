@@ -1,6 +1,6 @@
 about: >
-  C is cut off from the database and from the other two replicas. Through A and B all requests are answered. C
-  refuses to read its own copy, which has become stale.
+  At the strong level, a partitioned cache node refuses to serve its stale copy. C is cut off from the database
+  and from the other two replicas, while A and B continue to answer every request.
 protocol: cache
 nodes: [database, A, B, C]
 config: { ttl: 10s }

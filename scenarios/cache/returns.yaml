@@ -1,6 +1,6 @@
 about: >
-  A cache node dies again and again, and misses invalidations meanwhile. It returns empty, so it serves none
-  of its old entries, and the others serve its keys until then.
+  Cache nodes crash repeatedly and miss invalidations while they are down. Each restarts empty, so it never
+  serves its old entries, and the other replicas serve its keys in the meantime.
 protocol: cache
 nodes: [database, A, B, C]
 config: { ttl: 10s }

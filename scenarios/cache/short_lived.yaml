@@ -1,6 +1,6 @@
 about: >
-  Entries live for a tenth of a second, and copies may take as long to arrive. An entry ends a tenth of a second after
-  the database was read, however late its copy was and however often it is read.
+  The TTL is only 100 ms, and a cache fill can take that long to arrive. An entry expires 100 ms after the
+  database was read, no matter how late the fill arrived or how often the entry is read.
 protocol: cache
 nodes: [database, A, B, C, D, E]
 config: { ttl: 100ms }

@@ -1,6 +1,6 @@
 about: >
-  The statistics of three cache nodes with three clients and a hundred keys: hits, keys, memory and evictions. Memory for
-  fewer keys than the clients read costs hits.
+  Measures the hit rate, key count, memory use and evictions of three cache nodes at different capacities. Three
+  clients use a hundred keys, and the hit rate drops when the cache cannot hold them all.
 protocol: cache
 nodes: [database, node1, node2, node3]
 config: { places: 3, ttl: 10s }

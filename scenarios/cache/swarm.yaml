@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of cache nodes, their places on the ring, the time to live, the
-  load, the kinds of faults and their rates. The cache is linearizable, and once the faults end all copies are
-  those of the database.
+  Swarm test: each seed picks the number of cache nodes and virtual nodes, the TTL, the load, and the kinds and
+  rates of faults. The cache stays linearizable, and once the faults stop, every cached copy matches the
+  database.
 protocol: cache
 nodes: [database, A, B, C]
 network: { latency: 1ms..10ms }

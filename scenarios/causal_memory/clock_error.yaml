@@ -1,6 +1,7 @@
 about: >
-  How many acknowledged writes are lost, by how the store resolves conflicts and by how wrong the clocks are. If the
-  last writer wins, wrong clocks lose no more writes, but other ones: an earlier write wins over a later one.
+  Measures how many acknowledged writes are lost for each conflict resolver and amount of clock skew. With
+  last-writer-wins, skew does not increase the number of lost writes, but it changes which ones are lost: an
+  earlier write can win over a later one.
 protocol: causal_memory
 nodes: [A, B, C]
 network: { latency: 100ms }

@@ -1,6 +1,6 @@
 about: >
-  Ann asks a question at A. Bob reads it at B and answers. C hears of the answer a second before the question, and
-  shows neither until it has both.
+  A reply to a comment never becomes visible before the comment itself. Ann posts a question at A, and Bob reads
+  it at B and answers. C receives the answer a second before the question, and shows neither until it has both.
 protocol: causal_memory
 nodes: [A, B, C]
 config: { anti_entropy: 5s }

@@ -1,6 +1,6 @@
 about: >
-  The messages and the time of a write, of a read at a node that is behind, and of a retirement. Each message takes 1 ms,
-  and the nodes compare their writes only at their start, so no later comparison makes up for a missing message.
+  Measures the messages and latency of a write, a read at a lagging node, and retiring a node. Each message
+  takes 1 ms. Anti-entropy runs only at start-up, so it cannot hide a missing message.
 protocol: causal_memory
 nodes: [A, B]
 config: { anti_entropy: 1h }
@@ -10,21 +10,22 @@ script:
   - { at: 10ms, through: A, do: put x 1 }
 matrix:
   case:
-    # Two messages at the start, and the write to B.
+    # Two messages at start-up, plus the write sent to B.
     write: { expect.measured: { messages_per_request: 3, latency: 0ms } }
-    # B missed the write. The retry of the read reaches it, and it asks A in one round trip: (2 + 104) / 2 ms.
+    # B missed the write. The retried read goes to B, which fetches the write from A in one round trip: (2 +
+    # 104) / 2 ms.
     behind:
       clients.count: 1
       script: [{ at: 10ms, by: c1, do: put x 1 }, { at: 50ms, by: c1, do: get x }]
       faults: [{ drop: true, when: { message: Writes, until: 20ms } }, { cut: c1 -> A, at: 40ms, until: 100ms }]
       expect.measured: { messages_per_request: 2.5, latency: 52.9ms..53.1ms }
-    # B restarts and compares. Each node gets the write that it missed: Known, Missing, Writes.
+    # B restarts and runs anti-entropy. Each node gets the write that it missed: Known, Missing, Writes.
     both ways:
       script: [{ at: 10ms, through: A, do: put x 1 }, { at: 10ms, through: B, do: put y 2 }]
       faults: [{ partition: A | B, at: 5ms, until: 20ms }, { crash: B, at: 30ms, until: 40ms }]
       expect.measured: { messages_per_request: 3.5 }
-    # The first attempt gives B the retirement. The retry learns of that, together with a write that A has missed:
-    # (102 + 0) / 2 ms.
+    # The first attempt tells B that A is retiring. On the retry, A learns that B knows, and also gets a write
+    # that it had missed: (102 + 0) / 2 ms.
     retire:
       script: [{ at: 10ms, through: A, do: retire, expect: ok }, { at: 50ms, through: B, do: put x 1 }]
       faults: [{ cut: B -> A, at: 40ms, until: 60ms }]

@@ -1,6 +1,6 @@
 about: >
-  Two people choose a theme, dark (1) and light (2), while their nodes are cut off from each other. Both then read both
-  choices, until one of them, who has read them, makes a new one in their place.
+  Two users choose different themes, dark (1) and light (2), while their nodes are partitioned. Afterwards both
+  users read both values, until one of them writes a new value that replaces the two.
 protocol: causal_memory
 nodes: [A, B]
 network: { latency: 10ms }

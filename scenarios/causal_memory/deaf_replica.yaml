@@ -1,6 +1,6 @@
 about: >
-  C stays able to send, and receives nothing for two seconds. A client that comes to it with newer knowledge goes on
-  at another node, and in the end C has all that it missed.
+  For two seconds, C can send messages but not receive them. A client that has seen newer writes than C has
+  moves on to another node, and C eventually receives everything that it missed.
 # Fails with --set config.flaw=forgets_the_causes.
 protocol: causal_memory
 nodes: [A, B, C]

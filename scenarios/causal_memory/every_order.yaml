@@ -1,5 +1,5 @@
 about: >
-  A question at A, its answer at B, and a reader at C, in every order in which messages can arrive.
+  A question is written at A, answered at B and read at C, with messages arriving in every possible order.
 protocol: causal_memory
 nodes: [A, B, C]
 network: { latency: 1ms..100ms }

@@ -1,6 +1,7 @@
 about: >
-  D joins while clients write, and has all writes soon after. A is to leave: it takes no more writes, hands over those
-  that it has, and is shut down when it says so. Its clients go on at other nodes.
+  One node joins and another retires while clients are writing. D joins and soon has every write. A then
+  retires: it stops accepting writes, hands over those that it has, and is shut down once it reports that it is
+  done. Its clients move to other nodes.
 protocol: causal_memory
 nodes: [A, B, C, { name: D, start: later }]
 network: { latency: 1ms..20ms, loss: 5% }

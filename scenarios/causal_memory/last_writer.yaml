@@ -1,6 +1,6 @@
 about: >
-  How many acknowledged writes are lost if the last writer wins: those that another client overwrites without having read
-  them. The fewer the keys, the more there are. A faster network saves hardly any.
+  Measures how many acknowledged writes are lost under last-writer-wins. A write is lost when another client
+  overwrites it without having read it. Fewer keys mean more lost writes, and a faster network barely helps.
 protocol: causal_memory
 nodes: [A, B, C]
 config: { resolve: last_writer }

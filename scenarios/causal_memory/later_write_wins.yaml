@@ -1,6 +1,7 @@
 about: >
-  The last writer wins: A and B write x while they are cut off from each other, B 200 ms later than A. After the partition
-  both read the later value, and the earlier one is lost, though its client was told that it is stored.
+  Under last-writer-wins, an acknowledged write is silently lost. A and B both write x during a partition, B
+  200 ms after A. Once the partition heals, both read the later value, although the client of the earlier write
+  was told that it had been stored.
 protocol: causal_memory
 nodes: [A, B]
 config: { resolve: last_writer }

@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated, delayed and reordered, so that answers overtake questions all the time. No reader
-  notices, and each write takes effect once.
+  Messages are lost, duplicated, delayed and reordered, so writes often arrive before their dependencies. No
+  reader can tell, and each write takes effect once.
 protocol: causal_memory
 nodes: [A, B, C, D]
 network: { latency: 1ms..50ms, loss: 10%, duplicate: 10%, reorder: 20% }

@@ -1,6 +1,6 @@
 about: >
-  Nodes are cut off from each other and crash, and their clients go on at other nodes. Each of them finds there all that
-  it knows, or waits for it.
+  Nodes are partitioned and crash, so their clients move to other nodes. The new node either has every write
+  that the client has seen, or makes the client wait until it does.
 protocol: causal_memory
 nodes: [A, B, C]
 network: { latency: 10ms..50ms }

@@ -1,6 +1,6 @@
 about: >
-  A has handed over its writes and may be shut down, but first it crashes and restarts. It still takes no writes, which
-  would be lost with it.
+  A node that has retired still refuses writes after a restart. A hands over its writes, then crashes and
+  restarts before it is shut down. Any write that it accepted now would be lost with it.
 protocol: causal_memory
 nodes: [A, B]
 network: { latency: 1ms..10ms }

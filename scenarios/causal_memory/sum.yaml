@@ -1,7 +1,8 @@
 about: >
-  Two branches count their sales while they are cut off, and the sum of both is right. Then both write a new total at the
-  same time: each of them includes the 5 of before, which the sum counts twice. 12 were sold, and the store says 17. A
-  counter that is never wrong is a CRDT.
+  Resolving conflicts by summing works for independent amounts, but double-counts running totals. Two shops
+  count their sales during a partition, and the sum is correct. Then both write a new total at the same time.
+  Each total includes the earlier 5, which the sum counts twice, so the store says 17 when 12 were sold. A CRDT
+  counter does not have this problem.
 protocol: causal_memory
 nodes: [A, B]
 config: { resolve: sum }
@@ -12,8 +13,8 @@ script:
   - { at: 1s, through: B, do: put x 3, expect: value 3 }
   - { at: 3s, through: A, do: get x, expect: value 5 }
   - { at: 3s, through: B, do: get x, expect: value 5 }
-  - { at: 4s, through: A, do: put x 9, expect: value 9 }     # 4 more
-  - { at: 4s, through: B, do: put x 8, expect: value 8 }     # 3 more
+  - { at: 4s, through: A, do: put x 9, expect: value 9 }     # 4 more sales
+  - { at: 4s, through: B, do: put x 8, expect: value 8 }     # 3 more sales
   - { at: 5s, through: A, do: get x, expect: value 17 }
   - { at: 5s, through: B, do: get x, expect: value 17 }
 faults:

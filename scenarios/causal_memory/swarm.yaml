@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, the load, the resolver, the kinds of faults and their rates. No
-  client ever sees a write without those that led to it, and once the faults end all replicas are equal. Near the end
-  of the faults A is to leave, and hands over its writes.
+  Swarm test: each seed picks the number of nodes, the load, the conflict resolver, and the kinds and rates of
+  faults. No client ever sees a write without its dependencies, and once the faults stop, all replicas converge.
+  Shortly before the faults stop, A retires and hands over its writes.
 protocol: causal_memory
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  A client writes x and then y through A, and B hears of y first. A reader at B finds neither, or x with y. The store
-  that orders each key alone, causal_store, shows y = 2 and no x.
+  A client writes x and then y through A, but B receives y first. A reader at B sees either neither write or
+  both. By contrast, causal_store orders each key separately, and would show y = 2 without x.
 protocol: causal_memory
 nodes: [A, B]
 config: { anti_entropy: 5s }

@@ -1,6 +1,6 @@
 about: >
-  A and B are to leave, while neither reaches C. Each has all writes of the other one, which is not enough: both wait for
-  C, and then may be shut down.
+  A and B both retire while they are partitioned from C. Each has all of the other's writes, but that is not
+  enough because both are leaving, so they wait for C before they can be shut down.
 protocol: causal_memory
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

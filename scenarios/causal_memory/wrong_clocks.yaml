@@ -1,6 +1,6 @@
 about: >
-  The last writer wins, and the clocks are up to five seconds off. They decide between writes that did not know of each
-  other. A write that knew of another one wins over that, so each client reads its own writes.
+  Last-writer-wins with clocks that are up to five seconds off. The clocks only decide between concurrent
+  writes. A write always wins over the writes that it depends on, so each client still reads its own writes.
 protocol: causal_memory
 nodes: [A, B, C]
 config: { resolve: last_writer }

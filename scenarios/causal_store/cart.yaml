@@ -1,7 +1,7 @@
 about: >
-  A shopping cart with three replicas. While A is partitioned from the others, clients change the cart on both
-  sides without waiting. Afterwards both carts exist side by side, until a client that has read both writes
-  one in their place.
+  A shopping cart with three replicas is updated on both sides of a partition. Neither side has to wait.
+  Afterwards both versions of the cart exist as siblings, until a client that has read both replaces them with
+  one.
 protocol: causal_store
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

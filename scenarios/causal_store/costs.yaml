@@ -1,6 +1,6 @@
 about: >
-  The messages and the time of a write, of a read at a node that is behind, and of a comparison. Each message takes 1 ms,
-  and the nodes compare only at their start, so no later comparison makes up for a missing message.
+  Measures the messages and latency of a write, a read at a lagging node, and an anti-entropy exchange. Each
+  message takes 1 ms. Anti-entropy runs only at start-up, so it cannot hide a missing message.
 protocol: causal_store
 nodes: [A, B]
 config: { anti_entropy: 1h }
@@ -10,21 +10,23 @@ script:
   - { at: 10ms, through: A, do: put x 1 }
 matrix:
   case:
-    # Two hashes at the start, and the copy for B.
+    # Two hashes at start-up, plus the copy sent to B.
     write: { expect.measured: { messages_per_request: 3, latency: 0ms } }
-    # B missed the write. The retry of the read reaches it. Root, parts, an empty leaf and the copy: (2 + 106) / 2 ms.
+    # B missed the write, and the retried read goes to B. The nodes exchange the root hash, its children, an
+    # empty leaf and the copy: (2 + 106) / 2 ms.
     behind:
       clients.count: 1
       script: [{ at: 10ms, by: c1, do: put x 1 }, { at: 50ms, by: c1, do: get x }]
       faults: [{ drop: true, when: { message: Copies, until: 20ms } }, { cut: c1 -> A, at: 40ms, until: 100ms }]
       expect.measured: { latency: 53.9ms..54.1ms, messages_per_request: 3.5 }
-    # B restarts and compares. Both have the one key: root, parts, the copy of B, and both values for B.
+    # B restarts and runs anti-entropy. Both nodes have the same key, so they exchange the root hash, its
+    # children, B's copy, and the merged copy for B.
     both ways:
       script: [{ at: 10ms, through: A, do: put x 1 }, { at: 10ms, through: B, do: put x 2 }]
       faults: [{ partition: A | B, at: 5ms, until: 20ms }, { crash: B, at: 30ms, until: 40ms }]
       expect.measured: { messages_per_request: 4 }
-    # B starts empty: after root and parts, each of the four parts is an empty leaf and the copies in it. With the first
-    # hash of A and its five writes, these are 16 messages.
+    # B starts empty. After the root hash and its children, each of the four children takes an empty leaf and a
+    # reply with its copies. With A's first hash and its five writes, that makes 16 messages.
     empty:
       nodes: [A, { name: B, start: later }]
       script:

@@ -1,6 +1,6 @@
 about: >
-  C stays able to send, and receives nothing for two seconds. It serves its clients from what it has, the others have
-  all its writes, and in the end it has theirs.
+  For two seconds, C can send messages but not receive them. It serves its clients from its own copy, the others
+  receive all of its writes, and it eventually receives theirs.
 # Fails with --set config.flaw=hashes_the_keys.
 protocol: causal_store
 nodes: [A, B, C]

@@ -1,6 +1,6 @@
 about: >
-  Two clients write the same key at the same time, and one of them deletes it, in every order in which
-  messages can arrive, while a node may crash at any step.
+  Two clients write the same key concurrently and one of them deletes it, with messages arriving in every
+  possible order. A node may also crash at any step.
 protocol: causal_store
 nodes: [A, B]
 network: { latency: 1ms..100ms }

@@ -1,6 +1,7 @@
 about: >
-  Anti-entropy with Merkle trees: two replicas have the same hundred keys, but for one that changed while they were cut off
-  from each other. They compare the hashes of their trees from the root down, and exchange that key alone.
+  Anti-entropy with Merkle trees finds the one key in a hundred that differs between two replicas. The key
+  changed during a partition. The replicas compare the hashes of their trees from the root down, and exchange
+  only that key.
 protocol: causal_store
 nodes: [A, B]
 config: { anti_entropy: 200ms }
@@ -8,7 +9,7 @@ network: { latency: 1ms }
 disk: { fsync: 1ms }
 clients: { count: 1, think: 1ms..2ms, keys: 100, until: 2s, mix: { put: 100% } }
 script:
-  # Only a client that has read a value replaces it.
+  # A client must read a value before it can replace it.
   - { at: 2400ms, through: A, do: get k77 }
   - { at: 3s, through: A, do: put k77 7, expect: ok }
   - { at: 6s, through: B, do: get k77, expect: value 7 }

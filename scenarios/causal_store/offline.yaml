@@ -1,6 +1,6 @@
 about: >
-  Three replicas are partitioned and crash from time to time, and each of them serves clients by itself. A
-  client whose replica is down continues at another one, which has its writes or waits for them.
+  Three replicas are partitioned and crash from time to time, and each keeps serving clients on its own. A
+  client whose replica is down moves to another one, which either has the client's writes or waits for them.
 protocol: causal_store
 nodes: [A, B, C]
 network: { latency: 10ms..50ms }

@@ -1,6 +1,6 @@
 about: >
-  Some messages are lost, so that now and then two replicas differ in a few keys. How much do comparisons by hashes
-  (Merkle trees) send, beside nodes that always send all their copies?
+  Measures how much data Merkle-tree anti-entropy sends, compared with always sending every copy. Some messages
+  are lost, so two replicas occasionally differ in a few keys.
 protocol: causal_store
 nodes: [A, B, C]
 config: { anti_entropy: 50ms }

@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, the load, the kinds of faults and their rates. A value
-  disappears only if a client that has seen it overwrites it, and once the faults end all replicas are equal.
+  Swarm test: each seed picks the number of nodes, the load, and the kinds and rates of faults. A value
+  disappears only when a client that has seen it overwrites it, and once the faults stop, all replicas converge.
 protocol: causal_store
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

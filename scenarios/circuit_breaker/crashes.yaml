@@ -1,6 +1,6 @@
 about: >
-  The service crashes and loses its queue of calls, but not the payments that it has confirmed: those are on
-  its disk. Callers retry.
+  The service crashes and loses its queue of calls, but confirmed payments survive because they are on disk.
+  Callers retry the lost calls.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 network: { latency: 1ms..20ms, loss: 5% }

@@ -1,6 +1,6 @@
 about: >
-  The service hears all callers, and Shop receives no answer for three seconds. Shop's circuit opens, each of its
-  payments is made once at most, and all are served again soon after the cut.
+  For three seconds, the service's answers to one caller, Shop, are lost. Shop's circuit opens, each of its
+  payments is made at most once, and all callers are served again soon after the link is restored.
 # Fails with --set config.flaw=tries_once.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]

@@ -1,6 +1,7 @@
 about: >
-  The service is down. After five failed calls in a row the circuit opens, and for sixty seconds no call is made, though the
-  service is back long before. Then a single call probes it, is answered, and closes the circuit.
+  A circuit opens after five consecutive failures and stays open for sixty seconds. No calls are made during
+  that time, although the service comes back much earlier. Then a single probe call succeeds and closes the
+  circuit.
 protocol: circuit_breaker
 nodes: [Service, Caller]
 config: { failures: 5, rest: 60s }

@@ -1,6 +1,6 @@
 about: >
-  Some requests are invalid, and the caller turns them away. That says nothing about the service, so the circuit stays closed,
-  though two failed calls in a row would open it.
+  Invalid requests, which the caller rejects itself, do not open the circuit. They say nothing about the health
+  of the service, so the circuit stays closed even though two consecutive failed calls would open it.
 protocol: circuit_breaker
 nodes: [Service, Caller]
 config: { failures: 2 }

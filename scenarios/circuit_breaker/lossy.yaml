@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated and delayed. One call in four fails, though the service is not overloaded:
-  from time to time enough calls fail in a row to open a circuit, which closes again.
+  Messages are lost, duplicated and delayed, so one call in four fails although the service is not overloaded.
+  Occasionally enough calls fail in a row to open a circuit, which later closes again.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 network: { latency: 1ms..20ms, loss: 15%, duplicate: 10%, reorder: 20% }

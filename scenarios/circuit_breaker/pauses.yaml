@@ -1,6 +1,6 @@
 about: >
-  Nodes pause from time to time, and some messages are lost. A single failed call opens a circuit. Late
-  answers to earlier calls say nothing about the service now.
+  Nodes pause from time to time, some messages are lost, and a single failed call opens a circuit. Late answers
+  to earlier calls say nothing about the current health of the service.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 config: { failures: 1, rest: 200ms }

@@ -1,7 +1,7 @@
 about: >
-  The bank can make ninety payments a second, and gets sixty requests. Then its disk is slow for two seconds,
-  and callers retry again and again. Without circuit breakers the bank would work only for callers that have
-  given up from then on.
+  Circuit breakers let a bank recover from a retry storm. The bank can make ninety payments a second and
+  receives sixty requests a second. Its disk is then slow for two seconds, and callers retry repeatedly. Without
+  circuit breakers, the bank would from then on work only on calls that have already timed out.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 network: { latency: 1ms..5ms }

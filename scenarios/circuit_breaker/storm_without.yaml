@@ -1,6 +1,7 @@
 about: >
-  The same retry storm without circuit breakers. The bank is still overloaded long after its disk has
-  recovered: it works only for callers that have given up, and they retry.
+  Without circuit breakers, a retry storm keeps the bank overloaded long after its slow disk has recovered. The
+  load and the fault are the same as in storm.yaml. The bank works only on calls that have already timed out,
+  and their callers keep retrying.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 config: { failures: 1_000_000 }

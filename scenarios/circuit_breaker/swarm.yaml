@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of callers, the kinds of faults and their rates. No payment is
-  made twice, and once the faults end the service recovers.
+  Swarm test: each seed picks the number of callers and the kinds and rates of faults. No payment is made twice,
+  and once the faults stop, the service recovers.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 network: { latency: 1ms..10ms }

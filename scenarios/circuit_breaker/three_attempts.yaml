@@ -1,6 +1,6 @@
 about: >
-  The service is down. A caller makes three attempts, with a random pause of up to one second before the second and of up to
-  two before the third, and then gives up.
+  A caller makes three attempts to reach a service that is down, and then gives up. It backs off for a random
+  time of up to one second before the second attempt, and up to two seconds before the third.
 protocol: circuit_breaker
 nodes: [Service, Caller]
 config: { attempts: 3, pause: 1s, failures: 5 }

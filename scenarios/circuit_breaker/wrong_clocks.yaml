@@ -1,6 +1,6 @@
 about: >
-  The service pauses, and meanwhile the wall clocks of two callers are set forward and back. Callers measure
-  how long a circuit is open by another clock, which is monotonic.
+  The wall clocks of two callers jump forward and back while the service is paused. This does no harm, because
+  callers time their open circuits with a monotonic clock.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 network: { latency: 1ms..5ms }

@@ -1,7 +1,8 @@
 about: >
-  A sends a message to B, and B then one to C, while C works. The clock of B is 50 ms behind, so by wall clocks B
-  receives the message before A sends it. By each logical clock the order is right. The first event of C is
-  concurrent with all of this: its vector says so, and its Lamport time does not.
+  Compares wall clocks with three logical clocks on a short chain of messages. A sends a message to B, and B
+  then sends one to C, which has meanwhile done some local work. B's clock is 50 ms behind, so according to the
+  wall clocks B receives the message before A sends it. Every logical clock gets the order right. C's first
+  event is concurrent with the others, which its vector time shows but its Lamport time does not.
 protocol: clocks
 nodes: [A, { name: B, clock: { skew: -50ms } }, C]
 network: { latency: 5ms }

@@ -1,5 +1,6 @@
 about: >
-  An event costs one sync, and a retry none: it gets the same event, and no message is sent again. Each message takes 1 ms.
+  Checks that an event costs one disk sync and that a retry costs none. A retry returns the same event and does
+  not resend the message. Each message takes 1 ms.
 protocol: clocks
 nodes: [A, B]
 network: { latency: 1ms }
@@ -15,7 +16,7 @@ matrix:
     lost reply:
       faults: [{ cut: A -> c1, at: 0s, until: 50ms }]
       expect.measured: { messages_per_request: 1, latency: 52.9ms..53.1ms }
-    # A message is 3 ms old when it arrives. It is accepted if it is `max_offset` ahead then, and no more.
+    # A message is 3 ms old when it arrives. It is accepted if it is then at most `max_offset` ahead.
     just in time:
       nodes: [{ name: A, clock: { skew: +503ms } }, B]
       expect.measured: { too_far_ahead: 0% }

@@ -1,6 +1,7 @@
 about: >
-  The wall clock of A is an hour ahead. The other nodes drop its messages, so their hybrid times stay near their
-  wall clocks. If they accepted them, all hybrid clocks would stand an hour ahead, and could not be set back.
+  A's wall clock is an hour ahead, so the other nodes drop its messages. This keeps their hybrid times close to
+  their wall clocks. If they accepted the messages, every hybrid clock would jump an hour ahead and could not be
+  set back.
 protocol: clocks
 nodes: [{ name: A, clock: { skew: +1h } }, B, C]
 config: { max_offset: 500ms }

@@ -1,6 +1,6 @@
 about: >
-  D and E join while the others work, and A leaves. A vector clock has no entry for a node that it has not heard
-  of. That counts as zero, so old and new times are comparable.
+  D and E join a running cluster, and A leaves. A vector clock has no entry for a node that it has not heard of.
+  A missing entry counts as zero, so old and new vector times remain comparable.
 protocol: clocks
 nodes: [A, B, C, { name: D, start: later }, { name: E, start: later }]
 network: { latency: 1ms..10ms }

@@ -1,7 +1,8 @@
 about: >
-  Two events are a millisecond apart, and a message leads from the first to the second. If clocks agree to a
-  microsecond, their readings tell which came first. If each is wrong by up to 2 ms, they often tell the opposite. If
-  the message takes 5 ms, the order is certain again, because two such clocks differ by 4 ms at most.
+  Shows when wall clocks can order two events that are a millisecond apart. A message leads from the first event
+  to the second. If the clocks are accurate to a microsecond, their readings give the right order. If each is
+  off by up to 2 ms, they often give the wrong one. If the message takes 5 ms, the order is always right again,
+  because two such clocks differ by at most 4 ms.
 protocol: clocks
 nodes: [A, B]
 network: { latency: 1ms }

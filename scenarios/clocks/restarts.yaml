@@ -1,6 +1,6 @@
 about: >
-  Nodes crash between any two effects, and the wall clock of A shows an earlier time after its restart. The clocks
-  go on from the last event in the journal, so no time is given twice.
+  Nodes crash in the middle of a step, and A's wall clock is set back while it restarts. The logical clocks
+  continue from the last event in the journal, so no timestamp is issued twice.
 protocol: clocks
 nodes: [A, B, C]
 network: { latency: 1ms..10ms, loss: 5% }

@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, the load, the kinds of faults and their rates. Wall clocks
-  are wrong, drift, stop and jump, and still all three logical clocks keep the order of causes, also when nodes
-  crash between any two effects.
+  Swarm test: each seed picks the number of nodes, the load, and the kinds and rates of faults. Wall clocks are
+  skewed, drift, stop and jump, and nodes crash in the middle of a step, but all three logical clocks still
+  respect causal order.
 protocol: clocks
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

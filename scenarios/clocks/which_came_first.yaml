@@ -1,8 +1,8 @@
 about: >
-  How often wall clocks put an effect before its cause: the share of messages that are received before they are sent,
-  by the delay of the network and by the error of the clocks. It never happens where a message takes longer than two
-  clocks can differ. Where the clocks are wrong by much more, it happens to nearly every second message. A long delay
-  does not make the order uncertain: it helps.
+  Measures how often wall clocks show a message being received before it was sent, for different network delays
+  and clock skews. This never happens when the delay is greater than the largest possible difference between two
+  clocks. When the skew is much greater than the delay, it happens to almost half of all messages. A longer
+  delay therefore makes the order more certain, not less.
 protocol: clocks
 nodes: 5
 network: { latency: 4ms }

@@ -1,6 +1,6 @@
 about: >
-  No clock is wrong by more than 100 ms, though each drifts, and two of them jump. So no hybrid time is more than
-  200 ms ahead of the wall clock of its node, and all three logical clocks keep the order of causes.
+  Wall clocks drift and jump, but none is ever off by more than 100 ms. As a result, no hybrid time is more than
+  200 ms ahead of its node's wall clock, and all three logical clocks respect causal order.
 protocol: clocks
 nodes:
   - { name: A, clock: { skew: +60ms, drift: +200ppm } }

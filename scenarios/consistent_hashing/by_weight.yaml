@@ -1,6 +1,7 @@
 about: >
-  With one replica, servers with weights 1, 2 and 0.5 get 2,792, 5,865 and 1,343 of 10,000 keys: near their shares of 2/7, 4/7
-  and 1/7. A fourth server takes 2,328 keys, and no other key moves.
+  Servers receive keys in proportion to their weights. With one replica, servers with weights 1, 2 and 0.5 get
+  2,792, 5,865 and 1,343 of 10,000 keys, close to their ideal shares of 2/7, 4/7 and 1/7. A fourth server takes
+  over 2,328 keys, and no other key moves.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { virtual_nodes: 150, replicas: 1, keys: 10_000 }

@@ -1,5 +1,6 @@
 about: >
-  Servers of different weights come and go. Each key always has two different ones, and no copy moves between servers that stay.
+  Servers with different weights are repeatedly added and removed. Each key is always on two distinct servers,
+  and no copy moves between servers that stay.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { virtual_nodes: 10, replicas: 2, keys: 100 }

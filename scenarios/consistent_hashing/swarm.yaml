@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the numbers of replicas and virtual nodes, lost and reordered requests, and crashes of
-  the keeper, which rebuilds the ring from its disk.
+  Swarm test: each seed picks the numbers of replicas and virtual nodes, and how often requests are lost or
+  reordered. The node that stores the ring also crashes, and rebuilds the ring from its disk.
 protocol: consistent_hashing
 nodes: [Ring, A]
 config: { virtual_nodes: 10, keys: 50 }

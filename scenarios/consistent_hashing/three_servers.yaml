@@ -1,6 +1,7 @@
 about: >
-  Three servers with weights 1, 2 and 0.5, 150 virtual nodes for weight 1, three replicas, MD5 and 10,000 keys. Each server has
-  every key, whatever its weight: there are as many replicas as servers. A fourth server gets 8,022 of the 30,000 copies.
+  With three servers and three replicas, every server has every key, whatever its weight. The servers have
+  weights 1, 2 and 0.5, with 150 virtual nodes per unit of weight, and 10,000 keys are hashed with MD5. A fourth
+  server takes over 8,022 of the 30,000 copies.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { virtual_nodes: 150, replicas: 3, keys: 10_000 }
@@ -16,7 +17,7 @@ script:
   - { at: 80ms, through: Ring, do: distribution, expect: "value server1 has 7886, server2 has 9564, server3 has 4528, server4 has 8022" }
   - { at: 90ms, through: Ring, do: remove server3, expect: value affects 4528 keys }
   - { at: 100ms, through: Ring, do: remove server3, expect: value unknown }
-  # Fewer servers than replicas are left.
+  # This leaves fewer servers than replicas.
   - { at: 110ms, through: Ring, do: remove server4, expect: value affects 10000 keys }
   - { at: 120ms, through: Ring, do: "replicas user:12345", expect: "value on server2, server1" }
 run: { for: 200ms, seeds: 0..1 }

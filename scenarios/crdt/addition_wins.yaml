@@ -1,7 +1,7 @@
 about: >
-  Milk (x) is on a shared shopping list. Two people are offline: one buys it and takes it off the list, the other one puts
-  it on the list once more. The removal had not seen the second addition, so milk stays on both lists. Then it is bought
-  again, and is gone for good.
+  In an OR-set, an addition wins over a concurrent removal. Milk (x) is on a shared shopping list. While two
+  people are offline, one buys it and removes it, and the other adds it again. The removal did not observe the
+  second addition, so milk stays on both lists. When it is removed again, it stays removed.
 protocol: crdt
 nodes: [A, B]
 config: { type: or_set }

@@ -1,6 +1,6 @@
 about: >
-  Three people keep a shopping list. One of them is offline for a while, and one phone restarts. Messages are lost on their
-  way, and deltas with a crash; still all have the same list in the end.
+  Three people share a shopping list while one of them is offline for a while and one phone restarts. Messages
+  are lost in transit and deltas are lost in the crash, but everyone ends up with the same list.
 protocol: crdt
 nodes: [A, B, C]
 config: { type: or_set, anti_entropy: 100ms }

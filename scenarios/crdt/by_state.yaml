@@ -1,6 +1,7 @@
 about: >
-  The same as lossy, with whole states in place of deltas. No replica has to remember what the others have, and nearly all
-  that is sent is known to the receiver already.
+  Replicas exchange full states instead of deltas over a lossy network. The network is the same as in
+  lossy.yaml. No replica has to track what the others have, but the receiver already knows almost everything
+  that it is sent.
 protocol: crdt
 nodes: [A, B, C, D]
 config: { spread: state, anti_entropy: 50ms }

@@ -1,6 +1,6 @@
 about: >
-  C stays able to send, and receives nothing for two seconds. It acknowledges nothing, so all that it missed is sent
-  to it again, and in the end all replicas are equal.
+  For two seconds, C can send messages but not receive them. It acknowledges nothing, so everything that it
+  missed is resent, and all replicas eventually converge.
 # Fails with --set config.flaw=counts_sent_as_received.
 protocol: crdt
 nodes: [A, B, C]

@@ -1,7 +1,7 @@
 about: >
-  How much of what replicas send each other is known to the receiver already. A replica that sends its whole state repeats
-  nearly everything; deltas are repeated only until they are acknowledged, and where two replicas have the same news for a
-  third one.
+  Measures how much of the data that replicas exchange is already known to the receiver. A replica that sends
+  its full state repeats almost everything. A delta is repeated only until it is acknowledged, or when two
+  replicas both forward it to a third.
 protocol: crdt
 nodes: [A, B, C, D, E]
 config: { type: or_set, anti_entropy: 100ms }

@@ -1,6 +1,7 @@
 about: >
-  Three nodes count 5, 3 and 2 while none of them reaches another. Each reads its own count, and one counts on while they
-  are connected again. In the end each of them reads 11.
+  Three partitioned nodes increment a counter by 5, 3 and 2, and it converges after they reconnect. During the
+  partition each node reads only its own count. One node adds 1 more just after the partition heals, and in the
+  end all three read 11.
 protocol: crdt
 nodes: [node1, node2, node3]
 config: { type: g_counter, spread: state, anti_entropy: 100ms }

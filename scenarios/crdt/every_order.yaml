@@ -1,6 +1,6 @@
 about: >
-  Two replicas count and change a set, in every order in which requests and messages can arrive, while one of them may
-  crash at any place.
+  Two replicas update a counter and a set, with requests and messages arriving in every possible order. One of
+  them may also crash at any point.
 protocol: crdt
 nodes: [A, B]
 network: { latency: 1ms..100ms }

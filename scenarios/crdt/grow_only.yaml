@@ -1,6 +1,6 @@
 about: >
-  A grow-only counter keeps the highest number that it has heard of from each node, so it could not tell a decrement from
-  old news. It refuses one. A counter of type pn_counter has a second number for decrements.
+  A grow-only counter refuses decrements. It keeps the highest count that it has seen from each node, so it
+  could not tell a decrement from an outdated value. A `pn_counter` keeps a second count for decrements.
 protocol: crdt
 nodes: [A, B]
 config: { type: g_counter }

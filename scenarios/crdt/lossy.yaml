@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated, late and reordered, and clients send a request again when its reply is lost. Each update
-  counts once, and replicas that have heard of the same updates have the same state.
+  Messages are lost, duplicated, delayed and reordered, and clients retry when a reply is lost. Each update
+  counts once, and replicas that have received the same updates have the same state.
 protocol: crdt
 nodes: [A, B, C, D]
 config: { spread: delta, anti_entropy: 50ms }

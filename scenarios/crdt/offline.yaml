@@ -1,6 +1,6 @@
 about: >
-  Three nodes are now connected, now not, and now crash. Their clients are served all the time, and when the nodes are
-  connected again they come to the same state.
+  Three nodes are partitioned and crash from time to time. Clients are served throughout, and the nodes converge
+  once they are reconnected.
 protocol: crdt
 nodes: [A, B, C]
 config: { anti_entropy: 100ms }

@@ -1,6 +1,6 @@
 about: >
-  Two people write to one register at the same millisecond, on machines that are not connected. One of the writes is lost,
-  for a register can keep only one, and the name of the node decides which: both read the same in the end.
+  Two partitioned nodes write to a register in the same millisecond. A register can keep only one value, so one
+  write is lost. The node name breaks the tie, and both nodes end up with the same value.
 protocol: crdt
 nodes: [A, B]
 config: { type: lww_register }

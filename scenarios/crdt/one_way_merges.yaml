@@ -1,6 +1,7 @@
 about: >
-  A distributed counter with partial synchronisation: node1 merges the state of node2, node2 that of node3, and node3 that
-  of node1, one after the other. They read 8, 5 and 10. After another increment and a full synchronisation all read 11.
+  A distributed counter is synchronised in one direction at a time, so its replicas temporarily disagree. In
+  turn, node1 merges the state of node2, node2 merges that of node3, and node3 merges that of node1. They then
+  read 8, 5 and 10. After another increment and a full synchronisation, all of them read 11.
 protocol: crdt
 nodes: [node1, node2, node3]
 config: { type: g_counter, spread: state, anti_entropy: 100ms }
@@ -18,7 +19,8 @@ script:
   - { at: 8s, through: node2, do: count, expect: value 11 }
   - { at: 8s, through: node3, do: count, expect: value 11 }
 faults:
-  # Three links never work until the fifth second, and each of the others for a second.
+  # For the first five seconds, three links are down throughout, and each of the others is up for about a
+  # second.
   - { cut: "node1 -> node2", at: 0s, until: 5s }
   - { cut: "node2 -> node3", at: 0s, until: 5s }
   - { cut: "node3 -> node1", at: 0s, until: 5s }

@@ -1,7 +1,7 @@
 about: >
-  An account with a balance of 100 has a replica in each of two branches. While they are cut off from each other, both pay
-  out 80. Every update is kept, all replicas agree, and the account is overdrawn: a CRDT cannot keep a counter above zero,
-  because each branch decides alone.
+  A CRDT counter cannot prevent an overdraft, because each replica decides on its own. An account with a balance
+  of 100 is replicated in two branches, and during a partition each pays out 80. Every update is kept and the
+  replicas agree, but the account is overdrawn.
 protocol: crdt
 nodes: [A, B]
 config: { type: pn_counter }

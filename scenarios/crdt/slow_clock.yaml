@@ -1,7 +1,8 @@
 about: >
-  The clock of B is three seconds slow. B has read 1 when 2 is written there, and that takes the place of 1 all the same: a
-  write is later than all that its node has heard of. Only of writes that did not know of each other the clocks decide,
-  and then the later one may be lost: of 3 and 4 the 3 remains, though 4 was written half a second after it.
+  A last-writer-wins register loses the later of two concurrent writes when one clock is slow. B's clock is
+  three seconds behind. When 2 is written at B, it still replaces 1, because a write is always ordered after
+  everything that its node has seen. The clocks decide only between concurrent writes: 3 wins over 4, although 4
+  was written half a second later.
 protocol: crdt
 nodes:
   - A

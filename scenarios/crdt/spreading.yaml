@@ -1,6 +1,6 @@
 about: >
-  How long an update takes to reach all replicas, if each of them tells a random other one at random times, ten times a
-  second. The time grows with the logarithm of their number.
+  Measures how long an update takes to reach all replicas. Each replica contacts a random peer at random times,
+  ten times a second on average. The time grows logarithmically with the number of replicas.
 protocol: crdt
 nodes: 3
 config: { type: g_counter, anti_entropy: { mean: 100ms, max: 1min } }

@@ -1,7 +1,7 @@
 about: >
-  Random faults: each seed draws how many nodes there are, what they send each other, how much clients ask, which kinds of
-  faults exist, and how severe they are. No acknowledged update is ever lost, replicas that have heard of the same updates
-  have the same state, and in the calm all of them have.
+  Swarm test: each seed picks the number of nodes, state or delta replication, the load, and the kinds and rates
+  of faults. No acknowledged update is ever lost, replicas that have received the same updates have the same
+  state, and once the faults stop, all replicas converge.
 protocol: crdt
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
@@ -17,7 +17,7 @@ swarm:
   config:
     spread: [state, delta]
     anti_entropy: [20ms, 200ms]
-    type: [~, ~, ~, pn_counter]     # a quarter of the runs has a counter alone, and refuses the other operations
+    type: [~, ~, ~, pn_counter]     # a quarter of the runs have only a counter, and refuse the other operations
   faults:
     partition:
       every: 500ms..4s

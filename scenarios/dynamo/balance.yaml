@@ -1,6 +1,7 @@
 about: >
-  How much of the ring the fullest of ten nodes owns, by the number of places (virtual nodes) of each. With three places
-  it owns nearly twice its share, with 150 hardly more than a tenth.
+  Measures the largest share of the ring owned by any of ten nodes, for different numbers of virtual nodes. With
+  three virtual nodes each, the fullest node owns nearly twice its fair share; with 150, it owns barely more
+  than a tenth of the ring.
 protocol: dynamo
 nodes: 10
 config: { random_places: true }

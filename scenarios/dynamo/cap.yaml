@@ -1,7 +1,8 @@
 about: >
-  The CAP theorem in one run: the network splits A,B | C, then B crashes too, then all faults heal. At `quorum` the store is
-  consistent: the minority is refused. At `one` it is available: each side goes on alone, and A still reads when it is alone.
-  Both sides write x, both values are there after the partition, and a client that has read them writes one in their place.
+  The CAP theorem in one run: the network splits into A,B | C, then B crashes, and then all faults heal. At
+  `quorum` the store is consistent, because the minority side refuses requests. At `one` it is available: each
+  side carries on independently, and A serves reads even when it is alone. Both sides write x, both values
+  survive the partition, and a client that has read them replaces them with one value.
 protocol: dynamo
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
@@ -11,16 +12,16 @@ script:
   - { at: 1000ms, through: A, do: put k11 1 at quorum, expect: ok }
   - { at: 1000ms, through: B, do: put k12 2 at quorum, expect: ok }
   - { at: 1500ms, through: C, do: get k11 at quorum, expect: value 1 }
-  # 2. A,B | C. The consistent store: two of three are a quorum, and one is none.
+  # 2. A,B | C. At `quorum`, two of three replicas are enough, but one is not.
   - { at: 3000ms, through: A, do: put k13 3 at quorum, expect: ok }
   - { at: 3000ms, through: C, do: put k14 4 at quorum, expect: not_ok }
-  # The available store answers on both sides.
+  # At `one`, both sides accept writes.
   - { at: 4500ms, through: A, do: put x 2 at one, expect: ok }
   - { at: 4500ms, through: C, do: put x 3 at one, expect: ok }
-  # 3. B is down too. A must not write, and reads still work.
+  # 3. B is down too. A must not acknowledge a quorum write, but reads at `one` still work.
   - { at: 5500ms, through: A, do: put k15 5 at quorum, expect: not_ok }
   - { at: 7000ms, through: A, do: get k11 at one, expect: value 1 }
-  # 4. All faults are over. C reads both values, and settles the conflict.
+  # 4. All faults have healed. C reads both values and resolves the conflict.
   - { at: 10s, through: A, do: put k16 6 at quorum, expect: ok }
   - { at: 10s, through: C, do: get x at one, expect: value 2 and 3 }
   - { at: 11s, through: C, do: put x 5 at quorum, expect: ok }

@@ -1,6 +1,7 @@
 about: >
-  A stays able to send, and receives nothing more. The keeper hears it, and it remains a member that no request
-  reaches. Each key has two more replicas, which are a quorum, and everything is answered.
+  A can send messages but stops receiving them. The keeper (the node that manages membership) still hears from
+  A, so A remains a member although no request reaches it. Each key has two other replicas, which form a quorum,
+  so every request is answered.
 # Fails with --set config.flaw=counts_substitutes.
 protocol: dynamo
 nodes: [K, A, B, C, D]

@@ -1,6 +1,7 @@
 about: >
-  D misses a write of x, which A and C have. Then A dies and leaves the ring, and B takes its place. B asks C for its keys before
-  C has heard of the new ring. C does not know yet which keys move, so it does not answer, and B goes on waiting for it.
+  A new replica asks an old replica for its keys before the old one knows about the new ring. D misses a write
+  of x that A and C have. A then crashes and is removed from the ring, and B takes its place. When B asks C, C
+  does not yet know which keys move, so it does not answer, and B keeps waiting for it.
 protocol: dynamo
 nodes: [{ name: Keeper, config: { member: false } }, A, B, C, D]
 config: { interval: 1s, patience: 500ms }

@@ -1,12 +1,13 @@
 about: >
-  C dies and never restarts. Clients are served throughout, since each key has two more replicas. After a second of silence
-  the keeper takes C off the ring, and the copies that it had are made anew on the others.
+  C crashes permanently and is replaced automatically. Clients are served throughout, because each key has two
+  other replicas. After a second of silence, C is removed from the ring and its copies are recreated on the
+  other nodes.
 protocol: dynamo
 nodes: [A, B, C, D, E]
 config: { failover: 1s }
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms }
-# A write that meets the dead node has no answer, so each client learns of it once.
+# A write sent to the dead node gets no reply, so each client runs into the failure once.
 clients: { count: 3, rate: 60/s, queue: true, timeout: 1s, keys: 30, until: 8s, mix: { put: 50%, get: 50% } }
 faults:
   - { crash: C, at: 3s }

@@ -1,6 +1,6 @@
 about: >
-  Five of eight nodes are down. With sloppy quorums the three others serve all keys: the next node that is up stands in for a
-  replica that is down, however far away on the ring.
+  With sloppy quorums, three nodes serve every key while the other five are down. The next running node on the
+  ring stands in for a replica that is down, however far away it is.
 protocol: dynamo
 nodes: [A, B, C, D, E, F, G, H]
 config: { sloppy: true }

@@ -1,6 +1,6 @@
 about: >
-  Half of all writes are delayed, so that often a single replica has them. A read that finds such a write gives it to a quorum
-  before it replies; otherwise the next read could miss it.
+  Half of all write messages are delayed, so a write is often on only one replica. A read that finds such a
+  write copies it to a quorum before replying; otherwise the next read could miss it.
 protocol: dynamo
 nodes: [A, B, C, D, E]
 config: { places: 8, interval: 1s }

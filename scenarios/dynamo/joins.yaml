@@ -1,6 +1,6 @@
 about: >
-  Four servers with 150 places each, and a fifth one joins: it takes a fifth of the copies, and becomes a replica of three
-  fifths of the keys. Nothing else moves.
+  A fifth server joins a ring of four, each with 150 virtual nodes. It takes over a fifth of the copies and
+  becomes a replica of three fifths of the keys. Nothing else moves.
 protocol: dynamo
 nodes: [server1, server2, server3, server4, { name: server5, config: { member: false } }]
 config: { places: 150, replicas: 3, random_places: true }

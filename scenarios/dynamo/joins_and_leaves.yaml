@@ -1,5 +1,6 @@
 about: >
-  Nodes join and leave all the time, and crash and are cut off while keys are on their way. Reads at quorum miss nothing.
+  Nodes constantly join and leave, and they crash or are partitioned while keys are being transferred. Quorum
+  reads never miss a write.
 protocol: dynamo
 nodes: [A, B, C, D, E, F]
 config: { places: 4 }

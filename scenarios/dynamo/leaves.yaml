@@ -1,6 +1,6 @@
 about: >
-  Consistent hashing with 150 virtual nodes for each of five servers, and three replicas of each key. A server leaves: the
-  fifth of the copies that it had moves to the other four, and nothing else.
+  One of five servers leaves the ring, and only its copies move. Each server has 150 virtual nodes and each key
+  has three replicas. The fifth of the copies that the server held is spread over the other four.
 protocol: dynamo
 nodes: [server1, server2, server3, server4, server5]
 config: { places: 150, replicas: 3, random_places: true }

@@ -1,6 +1,7 @@
 about: >
-  Five nodes, and three replicas of each key. A client chooses for each request how many of them take part: one, a quorum
-  or all. While node4, a replica of x, is down, x can be read and written at one and at quorum, but not at all.
+  Shows the three consistency levels, `one`, `quorum` and `all`, while a replica is down. There are five nodes,
+  and each key has three replicas. While node4, a replica of x, is down, x can be read and written at `one` and
+  `quorum`, but not at `all`.
 protocol: dynamo
 nodes: [node1, node2, node3, node4, node5]
 config: { replicas: 3, patience: 500ms }

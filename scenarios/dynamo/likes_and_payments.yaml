@@ -1,7 +1,8 @@
 about: >
-  The loss at each consistency level if clients read a number and then store one more: the likes of one post, or
-  the balances of a hundred accounts into which they pay. No level prevents it, because two clients may read the same
-  number. A partition lasts for a third of the run, and the higher levels then refuse some of the requests.
+  Measures lost updates at each consistency level when clients read a number and write it back incremented. The
+  numbers are either the likes of a single post or the balances of a hundred accounts. No level prevents lost
+  updates, because two clients can read the same number. A partition lasts for a third of the run, during which
+  the stronger levels refuse some requests.
 protocol: dynamo
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

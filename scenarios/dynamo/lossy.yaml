@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated and delayed, and nodes crash and are cut off. A read at quorum shows all that clients were
-  told at quorum before.
+  Messages are lost, duplicated and delayed, and nodes crash and are partitioned. A quorum read still reflects
+  every earlier quorum read and write.
 protocol: dynamo
 nodes: [A, B, C, D, E]
 config: { places: 8 }

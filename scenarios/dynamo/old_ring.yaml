@@ -1,6 +1,7 @@
 about: >
-  A is cut off while it leaves the ring, and B takes its place. Later A still takes itself, C and D for the replicas of x, but
-  the latest write is on B and C. D refuses A and sends it the new ring, on which A finds the write.
+  A coordinator with an outdated ring is corrected by a replica. A is partitioned while it is removed from the
+  ring, and B takes its place. A later still believes that the replicas of x are A, C and D, but the latest
+  write is on B and C. D rejects A's request and sends it the new ring, which leads A to the write.
 protocol: dynamo
 nodes: [{ name: Keeper, config: { member: false } }, A, B, C, D]
 config: { interval: 1s }

@@ -1,6 +1,7 @@
 about: >
-  D misses a write of x, which A and C have. Then A dies and leaves the ring, and B takes its place. At first B gets the keys
-  of D alone, and waits for those of C too: a majority of the old replicas has every write.
+  A new replica must fetch its keys from a majority of the old replicas, because a single one may have missed a
+  write. D misses a write of x that A and C have. A then crashes and is removed from the ring, and B takes its
+  place. At first B receives only D's keys, so it waits for C's as well.
 protocol: dynamo
 nodes: [{ name: Keeper, config: { member: false } }, A, B, C, D]
 config: { interval: 1s, patience: 500ms }

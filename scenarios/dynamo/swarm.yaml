@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, their places on the ring, the load, the kinds of faults and their rates.
-  No read at quorum misses a write, and once the faults end each key is on its replicas.
+  Swarm test: each seed picks the numbers of nodes and virtual nodes, the load, and the kinds and rates of
+  faults. No quorum read misses a write, and once the faults stop, each key is on all of its replicas.
 protocol: dynamo
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  Virtual nodes with weights: the second server has twice the usual number of places on the ring, the third half of it,
-  and a small one still has one.
+  Servers get virtual nodes in proportion to their weights. The second server has twice the usual number, the
+  third has half, and a very small server still has one.
 protocol: dynamo
 nodes:
   - server1

@@ -1,5 +1,5 @@
 about: >
-  The messages and the time of writes and reads on four disks. Each message takes 1 ms.
+  Measures the messages and latency of writes and reads on four disks. Each message takes 1 ms.
 protocol: erasure_code
 nodes: [A, B, C, D]
 config: { heal: 1h }
@@ -8,10 +8,10 @@ script:
   - { at: 0s, through: A, do: put x 1, expect: ok }
 matrix:
   case:
-    # Two round trips to three other disks, and the news that the version is complete: 5 × 3 messages.
+    # Two round trips to the three other disks, plus a notice that the version is complete: 5 × 3 messages.
     write: { expect.measured: { messages_per_request: 15, latency: 3.9ms..4.1ms } }
-    # A complete version is read in one round trip, also after all disks have restarted. The write of y syncs the record
-    # that says so: (15 + 15 + 6) / 3 messages.
+    # A complete version is read in one round trip, even after all disks have restarted. The write of y also
+    # syncs the record that x is complete: (15 + 15 + 6) / 3 messages.
     read after a restart:
       script:
         - { at: 0s, through: A, do: put x 1 }
@@ -19,9 +19,10 @@ matrix:
         - { at: 500ms, through: B, do: get x, expect: value 1 }
       faults: [{ crash: "A,B,C,D", at: 100ms, until: 200ms }]
       expect.measured: { messages_per_request: 12 }
-    # Each disk sends four lists of its objects, and none has anything to restore.
+    # Each disk sends its list of objects four times, and none has anything to rebuild.
     nothing to heal: { config.heal: 220ms, expect.measured: { messages_per_request: 31 } }
-    # D misses its shard, but hears that the version is complete. It is healed all the same, so C and D alone restore x.
+    # D misses its shard, but learns that the version is complete. Its shard is still rebuilt, so C and D alone
+    # can reconstruct x.
     complete without a shard:
       config.heal: 20ms
       script:

@@ -1,6 +1,7 @@
 about: >
-  How many disks may fail? An object on six disks has three data shards and three parity shards. With two disks dead
-  it is read and written, with three it is only read, and with four neither, until one of them returns.
+  Shows how many of six disks can fail when each object has three data shards and three parity shards. With two
+  dead disks, objects can be read and written. With three they can only be read, and with four they can be
+  neither read nor written until a disk comes back.
 protocol: erasure_code
 nodes: [A, B, C, D, E, F]
 network: { latency: 1ms..5ms }

@@ -1,10 +1,11 @@
 about: >
-  Do clients notice when a disk dies for good? No: they read values that are computed from parity, and go on to write.
+  One disk fails permanently, and clients carry on as before. They read values that are reconstructed from
+  parity, and they continue to write.
 protocol: erasure_code
 nodes: [A, B, C, D]
 network: { latency: 1ms..5ms }
 disk: { fsync: 1ms }
-# A write that meets the dead node has no answer, so each client learns of it once.
+# A write sent to the dead node gets no reply, so each client runs into the failure once.
 clients: { count: 3, rate: 60/s, queue: true, timeout: 500ms, retry: 100ms, keys: 10, mix: { put: 30%, get: 70% } }
 faults:
   - { crash: B, at: 3s }

@@ -1,7 +1,7 @@
 about: >
-  Why does a write need more than half of the disks? With two data shards and two parity shards, each half of four
-  disks can restore an object. In a partition both halves read it, and neither may change it. With `--set
-  config.flaw=half_quorum_of_even` both do, and a reader on the other side gets the old value.
+  Shows why a write needs more than half of the disks. With two data shards and two parity shards, either half
+  of the four disks can reconstruct an object. During a partition both halves can read it, so neither may change
+  it. With `--set config.flaw=half_quorum_of_even` both can, and a reader on the other side gets the old value.
 protocol: erasure_code
 nodes: [A, B, C, D]
 network: { latency: 1ms..5ms }
@@ -11,7 +11,7 @@ script:
   - { at: 1000ms, through: A, do: put x 1, expect: ok }
   - { at: 3000ms, through: A, do: get x, expect: value 1 }
   - { at: 3000ms, through: C, do: get x, expect: value 1 }
-  - { at: 4000ms, through: A, do: put x 2 }                  # without an answer, or `linearizable` is broken
+  - { at: 4000ms, through: A, do: put x 2 }                  # must get no reply, or `linearizable` is violated
   - { at: 5000ms, through: C, do: get x, expect: value 1 }
   - { at: 7000ms, through: C, do: put x 3, expect: ok }
   - { at: 8000ms, through: A, do: get x, expect: value 3 }

@@ -1,6 +1,7 @@
 about: >
-  Is an object lost if its writer dies? Nodes crash while they send shards, so some disks have the new version and
-  some do not. The old one is kept until the new one is complete; a reader passes the new one over, or completes it.
+  An object survives when its writer crashes partway through sending shards. Some disks then have the new
+  version and some do not. The old version is kept until the new one is complete, and a reader either skips the
+  new version or completes it.
 protocol: erasure_code
 nodes: [A, B, C, D]
 network: { latency: 1ms..5ms }

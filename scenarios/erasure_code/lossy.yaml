@@ -1,6 +1,6 @@
 about: >
-  Six disks on a network that loses, duplicates, delays and reorders messages. While an object is written, disks have
-  shards of different versions, and a reader needs three of the same one.
+  Six disks run on a network that loses, duplicates, delays and reorders messages. While an object is being
+  written, the disks hold shards of different versions, and a reader needs three shards of the same version.
 protocol: erasure_code
 nodes: [A, B, C, D, E, F]
 network:

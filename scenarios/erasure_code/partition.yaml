@@ -1,6 +1,7 @@
 about: >
-  Is an object store like MinIO available in a partition, and eventually consistent? No: on the side with four of six
-  disks objects are read and written, and the other side refuses both. After the partition all read the last value.
+  During a partition, an object store like MinIO stays consistent at the cost of availability. The side with
+  four of the six disks serves reads and writes, and the other side refuses both. After the partition heals,
+  every node reads the latest value.
 protocol: erasure_code
 nodes: [A, B, C, D, E, F]
 config: { parity: 2 }

@@ -1,5 +1,5 @@
 about: >
-  The power fails, and all disks lose what was not synced. Each object that a client was told of is still there.
+  The power fails, and every disk loses the data that it had not synced. Every acknowledged object survives.
 protocol: erasure_code
 nodes: [A, B, C, D]
 network: { latency: 1ms..5ms }

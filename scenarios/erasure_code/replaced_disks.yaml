@@ -1,6 +1,7 @@
 about: >
-  How do lost shards come back? Every disk is replaced by an empty one, two at a time, and each object outlives all
-  disks that it was written to. With `--set config.flaw=never_heals` it is lost with the third pair.
+  Lost shards are rebuilt as every disk is replaced with an empty one, two at a time. Each object outlives all
+  the disks that it was originally written to. With `--set config.flaw=never_heals`, it is lost by the time the
+  third pair is replaced.
 protocol: erasure_code
 nodes: [A, B, C, D, E, F]
 config: { parity: 2, heal: 100ms }

@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of disks and of parity shards, the load, the kinds of faults and their
-  rates. Objects are linearizable, and once the faults end all disks have their shards.
+  Swarm test: each seed picks the numbers of disks and parity shards, the load, and the kinds and rates of
+  faults. Objects stay linearizable, and once the faults stop, every disk has its shards.
 protocol: erasure_code
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  Nodes crash again and again, often while they write to their disks, and one never comes back. A restarted node knows
-  which versions it has given, and no node waits for one that is down.
+  Nodes crash repeatedly, often during a disk write, and one never comes back. A restarted node remembers which
+  versions it has issued, and no node waits for one that is down.
 protocol: gossip
 nodes: [A, B, C, D]
 config: { fanout: 1 }

@@ -1,6 +1,6 @@
 about: >
-  C stays able to send, and receives nothing more. It answers no one, and A and B go on all the same: when C dies too,
-  both have all writes, those that only C was told included.
+  C can send messages but stops receiving them. It answers no one, but A and B carry on. When C later crashes,
+  they both have every write, including those that were made only at C.
 # Fails with --set config.flaw=awaits_answers.
 protocol: gossip
 nodes: [A, B, C]

@@ -1,7 +1,7 @@
 about: >
-  Keys are deleted on one node while others still have them, or have not even heard that they were written. Deleted
-  keys stay deleted: a tombstone says so to nodes that come with the old value. It is kept for longer than any node is
-  away, and then dropped.
+  Tombstones keep deleted keys from coming back. Keys are deleted on one node while others still have them, or
+  have not yet received them. A tombstone overrides the old value when it arrives from another node. It is kept
+  for longer than any node is unreachable, and is then dropped.
 protocol: gossip
 nodes: [A, B, C, D, E]
 config: { fanout: 1, grace: 2s }

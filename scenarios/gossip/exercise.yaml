@@ -1,6 +1,6 @@
 about: >
-  Ten nodes, each of which asks three others in each round for what is newer than its own. All of them write the same
-  keys at the same time, one stands still for a while, and in the end all have the same values.
+  Ten nodes converge by pulling newer values from three random peers in each round. All of them write the same
+  keys concurrently and one is paused for a while, but in the end they all have the same values.
 protocol: gossip
 nodes: 10
 config: { spread: pull, fanout: 3, round: 100ms }

@@ -1,5 +1,6 @@
 about: >
-  Tombstones are dropped after five seconds. C is cut off for three, and still hears that x was deleted.
+  A node that is partitioned for less than the tombstone grace period still learns of a deletion. Tombstones are
+  dropped after five seconds, and C is cut off for three.
 protocol: gossip
 nodes: [A, B, C]
 config: { grace: 5s }

@@ -1,6 +1,7 @@
 about: >
-  D starts when the others have long been there. It has the map after its first round, and others begin to gossip with it
-  when it was added. A was removed before it is shut down, and what only A had been told is not lost.
+  One node joins a running cluster and another leaves it. D has the whole map after its first round, and the
+  others start gossiping with it once it has been added. A is removed before it is shut down, and a write that
+  was made only at A is not lost.
 protocol: gossip
 nodes: [A, B, C, { name: D, start: later, config: { member: false } }]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  For eight seconds the network loses, duplicates, delays and reorders messages, and clients soon ask again. Old news is
-  known by its version, and a request by its number.
+  For eight seconds the network loses, duplicates, delays and reorders messages, and clients retry quickly.
+  Nodes recognise stale updates by their versions, and retries by their request numbers.
 protocol: gossip
 nodes: [A, B, C, D, E]
 config: { spread: rumours, fanout: 2, round: 50ms, anti_entropy: 200ms }

@@ -1,6 +1,6 @@
 about: >
-  Rumours alone spread the writes here, each to all members. D hears nothing before it is added, and C nothing after it is
-  removed. Tombstones are dropped without comparisons too.
+  Writes spread by rumours alone, and reach only the current members. D receives nothing before it is added, and
+  C receives nothing after it is removed. Tombstones are dropped even without anti-entropy.
 protocol: gossip
 nodes: [A, B, C, { name: D, config: { member: false } }]
 config: { spread: rumours, fanout: 3, anti_entropy: 1h, grace: 500ms }

@@ -1,6 +1,6 @@
 about: >
-  C is down for good. A and B go on to gossip, though half of what they send goes to C, and B hears what A was told while
-  B stood still.
+  A and B keep gossiping after C crashes permanently. Although half of their messages go to C, B still receives
+  the write that was made at A while B was paused.
 protocol: gossip
 nodes: [A, B, C]
 config: { fanout: 1 }

@@ -1,6 +1,6 @@
 about: >
-  The network splits A,B | C, and both sides go on to read and write. They drift apart, and have the same again soon
-  after the partition heals. Of two writes of a key the one with the higher version stays.
+  The network splits into A,B | C, and both sides continue to read and write. They diverge, but converge again
+  soon after the partition heals. When a key has been written on both sides, the higher version wins.
 protocol: gossip
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  The same where each node gossips at random times, once a second on average. Then the time until all nodes have a write
-  is known exactly, with any fan-out (Janson 1999).
+  Measures how long a write takes to reach all nodes when each node gossips at random times, once a second on
+  average. In this model the expected time is known exactly for any fan-out (Janson 1999).
 protocol: gossip
 nodes: 100
 config: { fanout: 1, round: { mean: 1s, max: 1h } }

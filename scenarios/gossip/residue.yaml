@@ -1,6 +1,7 @@
 about: >
-  How many of 1,000 nodes a rumour misses, and how many messages each node sends for it, by when nodes stop to tell it
-  (Demers et al. 1987, §1.4). No comparison finds the missed ones here.
+  Measures how many of 1,000 nodes a rumour misses, and how many messages it costs per node, for each stopping
+  rule. The rules are from Demers et al. 1987, §1.4. Anti-entropy is turned off, so the missed nodes never catch
+  up.
 protocol: gossip
 nodes: 1_000
 config: { spread: rumours, fanout: 1, round: 1s, anti_entropy: 1_000h, contacts: 1 }

@@ -1,6 +1,7 @@
 about: >
-  A and B restart while C is cut off. B has the copy that it was told, although A is still down, and both keep the tombstone
-  of x for a whole time of grace from their restart, so C hears of the deletion.
+  Copies and tombstones survive a restart. A and B restart while C is cut off. B still has the copy that it
+  received, although A is down. Both keep the tombstone of x for a full grace period after restarting, so C
+  learns of the deletion.
 protocol: gossip
 nodes: [A, B, C]
 config: { grace: 2s }

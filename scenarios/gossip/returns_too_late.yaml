@@ -1,6 +1,7 @@
 about: >
-  A lesson: C is cut off for longer than tombstones are kept. When it comes back, no node knows any more that x was
-  deleted, and C brings it back to all of them.
+  A deleted key comes back when a node is partitioned for longer than tombstones are kept. By the time C
+  returns, no node remembers that x was deleted, so C spreads it to all of them again. The scenario expects this
+  violation.
 protocol: gossip
 nodes: [A, B, C]
 config: { grace: 5s }

@@ -1,7 +1,8 @@
 about: >
-  How many rounds a write takes to reach all nodes, and how many messages that costs each of them, by how news spreads and
-  by the number of nodes. All nodes gossip at the same instants, with one other each. Push takes log2 n + ln n and a constant (Pittel 1987); push–pull log3 n and little more, for pull is slow to
-  begin and fast to end, and push the other way round (Karp et al. 2000).
+  Measures the rounds and the messages per node that a write needs to reach all nodes, for each gossip mode and
+  cluster size. All nodes gossip at the same instants, each with one peer. Push takes log2 n + ln n rounds plus
+  a constant (Pittel 1987). Push–pull takes little more than log3 n, because pull starts slowly and finishes
+  quickly, while push does the opposite (Karp et al. 2000).
 protocol: gossip
 nodes: 10
 config: { fanout: 1, round: 1s }

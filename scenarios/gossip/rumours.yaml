@@ -1,6 +1,6 @@
 about: >
-  Rumour mongering among a hundred nodes: each tells others what is new to it, until two of them knew it already. That
-  misses a few nodes, and one that stands still. Comparisons find them within the next seconds.
+  Rumour mongering among a hundred nodes: each node passes on a new update until two peers already know it. This
+  misses a few nodes, as well as one that is paused, but anti-entropy reaches them within a few seconds.
 protocol: gossip
 nodes: 100
 config: { spread: rumours, fanout: 1, stop: counter, contacts: 2, anti_entropy: 2s }

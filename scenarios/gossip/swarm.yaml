@@ -1,6 +1,6 @@
 about: >
-  Each seed draws the size of the cluster, the load, how news spreads, which faults exist, and how severe they are. In
-  the calm at the end all nodes come to have the same.
+  Swarm test: each seed picks the cluster size, the load, the gossip mode, and the kinds and rates of faults.
+  Once the faults stop, all nodes converge.
 protocol: gossip
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
@@ -24,7 +24,7 @@ swarm:
     fanout: [1, 3]
     round: [50ms, 200ms]
     stop: [counter, coin, blind_counter, blind_coin]
-    grace: [15s, 1h]     # both longer than any node is cut off
+    grace: [15s, 1h]     # both are longer than any partition
   faults:
     partition:
       every: 500ms..4s

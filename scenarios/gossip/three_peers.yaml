@@ -1,6 +1,7 @@
 about: >
-  Gossip with a fan-out of three: in each round a node exchanges its state with three random peers, and takes what is newer.
-  How many rounds does a write take to reach all nodes? Ten times as many nodes need two rounds more.
+  Measures how many rounds a write takes to reach all nodes with a fan-out of three. In each round, a node
+  compares its state with three random peers and takes whatever is newer. Ten times as many nodes need about two
+  more rounds.
 protocol: gossip
 nodes: 100
 config: { spread: pull, fanout: 3, round: 1s }

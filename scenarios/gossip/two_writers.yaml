@@ -1,6 +1,6 @@
 about: >
-  A and B write x once each, and neither knows of the other. The versions have the same counter, so the name of the node
-  decides, and it decides alike on every node: all have the value of B.
+  A and B write x concurrently, and every node resolves the conflict in the same way. The two versions have the
+  same counter, so the node name breaks the tie, and all nodes end up with B's value.
 protocol: gossip
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  Nodes join and leave all the time, and messages are lost, duplicated and delayed. A retried request may find
-  its key on another node, and still takes effect once.
+  Nodes constantly join and leave while messages are lost, duplicated and delayed. A retried request may find
+  that its key has moved to another node, but it still takes effect only once.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 network: { latency: 1ms..50ms, loss: 10%, duplicate: 10%, reorder: 20% }

@@ -1,6 +1,6 @@
 about: >
-  Nodes join and leave, and crash while keys are in transfer. Each restarts with its disk, which has the keys
-  that it had sent or received.
+  Nodes join and leave, and crash while keys are being transferred. Each node restarts from its disk, which
+  still has the keys that it was sending or had received.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 network: { latency: 1ms..10ms }

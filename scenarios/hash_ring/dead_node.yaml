@@ -1,6 +1,7 @@
 about: >
-  B dies, and never restarts. Its keys wait for it, until an administrator leaves it out of the ring: `members` waits for
-  no node that it does not name. The only copies were on B, so A and C begin with nothing; all other keys stay.
+  B crashes permanently, and its keys are unavailable until an administrator removes it from the ring. Unlike
+  `remove`, `members` does not wait for the nodes that it leaves out. B had the only copies of its keys, so they
+  are empty when A and C take them over. All other keys are unaffected.
 protocol: hash_ring
 nodes: [Keeper, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,7 @@
 about: >
-  B stays able to send, and receives nothing for two seconds. Its keys wait for it, and so does the node that joins
-  meanwhile. All is done soon after the cut, and no key is on two nodes.
+  For two seconds, B can send messages but not receive them. Requests for its keys have to wait, and so does a
+  node that joins during that time. Everything completes soon after the links are restored, and no key is ever
+  on two nodes.
 # Fails with --set config.flaw=answers_at_once.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, { name: D, config: { member: false } }]

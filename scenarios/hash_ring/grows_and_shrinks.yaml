@@ -1,6 +1,7 @@
 about: >
-  Three nodes share a store. A fourth joins and takes a share from each; then the first leaves, and hands its
-  share to the others. No other key moves, and clients notice nothing.
+  A fourth node joins a store of three nodes, and then the first node leaves. The new node takes some keys from
+  each of the others, and the leaving node hands its keys to the rest. No other key moves, and clients notice
+  nothing.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, { name: D, config: { member: false } }]
 network: { latency: 1ms..10ms }

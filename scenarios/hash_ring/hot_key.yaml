@@ -1,6 +1,7 @@
 about: >
-  Each node can store a hundred writes a second. Nine nodes store more than twice as many writes as three, unless all
-  writes are for one key: that is on one node, and others cannot help it.
+  Adding nodes increases write throughput, unless all writes go to one hot key. Each node can store a hundred
+  writes a second, and nine nodes store more than twice as many as three. A hot key lives on a single node, so
+  the other nodes cannot help with it.
 protocol: hash_ring
 nodes: [Keeper, A, B, C]
 network: { latency: 1ms..10ms }

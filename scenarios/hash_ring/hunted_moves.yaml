@@ -1,5 +1,5 @@
 about: >
-  Nodes join and leave, and crash just after they have acknowledged a step of that. The acknowledged step must
+  Nodes crash immediately after acknowledging a step of a membership change. The acknowledged step must already
   be on disk.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]

@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, how often they join and leave, the kinds of faults and
-  their rates. The store is linearizable, and once the faults end each node has its own keys.
+  Swarm test: each seed picks the number of nodes, how often they join and leave, and the kinds and rates of
+  faults. The store stays linearizable, and once the faults stop, each node has exactly the keys that it owns.
 protocol: hash_ring
 nodes: [Keeper, A, B, C]
 network: { latency: 1ms..10ms }

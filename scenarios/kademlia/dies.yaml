@@ -1,6 +1,7 @@
 about: >
-  Nodes that have documents die in pairs, until half of all are gone. A document has three replicas, and each time the
-  nodes that are closest to it now get one, so that it outlives all that had it first.
+  Nodes crash in pairs until half of them are gone, but the documents survive. Each document has three replicas,
+  and after each crash it is republished to the nodes that are now closest to it, so it outlives all of its
+  original holders.
 protocol: kademlia
 nodes: [A, B, C, D, E, F, G, H, I, J, K, L]
 config: { k: 3, refresh: 1s, republish: 1s }

@@ -1,6 +1,6 @@
 about: >
-  How many nodes a lookup asks one after the other until the one that is closest to a key answers: it grows with the
-  logarithm of the number of nodes. Each node knows random others, and one request is in flight at a time.
+  Measures how many hops a lookup needs to reach the node closest to a key. The count grows logarithmically with
+  the number of nodes. Each node starts with random contacts, and only one request is in flight at a time.
 protocol: kademlia
 nodes: 10
 config: { k: 3, alpha: 1, settled: true, refresh: 1h, republish: 1h }

@@ -1,6 +1,7 @@
 about: >
-  A document is stored on the three nodes that are closest to it. Then six others join, each through the first node,
-  and get the documents to which they are closer. So clients find them there, long before any document is stored anew.
+  Nodes that join receive the documents to which they are now closest. Each document is first stored on its
+  three closest nodes, and then six more nodes join through the first node. Clients find the documents on the
+  new nodes long before anything is republished.
 protocol: kademlia
 nodes:
   - A

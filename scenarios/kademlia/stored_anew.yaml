@@ -1,6 +1,6 @@
 about: >
-  Nodes that have documents die in pairs, as in dies.yaml. Soon after the last pair, the nodes that are closest to each
-  document have it, even if no client asks for it.
+  Republishing restores lost replicas even if no client asks for the document. Nodes crash in pairs, as in
+  dies.yaml, and soon after the last pair, each document is back on the nodes closest to it.
 protocol: kademlia
 nodes: [A, B, C, D, E, F, G, H, I, J, K, L]
 config: { k: 3, refresh: 1s, republish: 1s }

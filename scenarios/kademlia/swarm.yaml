@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of nodes, the size of the buckets, the load, the kinds of faults and their
-  rates. No live contact is replaced, each lookup asks the closest nodes, and once the faults end all documents that
-  still exist are on the closest nodes again, and are found.
+  Swarm test: each seed picks the number of nodes, the bucket size, the load, and the kinds and rates of faults.
+  No live contact is evicted, and every lookup queries the closest nodes. Once the faults stop, every surviving
+  document is back on its closest nodes and can be found.
 protocol: kademlia
 nodes: 12
 config: { k: 3, refresh: 1s, republish: 1s }

@@ -1,6 +1,6 @@
 about: >
-  A hundred or a thousand nodes join through the first one, within five seconds, and ten of them die later. Clients store
-  and find documents all the time.
+  A hundred or a thousand nodes join through the first node within five seconds, and ten of them later crash.
+  Clients store and look up documents throughout.
 protocol: kademlia
 nodes: 100
 config: { k: 8, join: 0s..5s, refresh: 1h, republish: 1h }

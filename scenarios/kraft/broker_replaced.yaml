@@ -1,7 +1,7 @@
 about: >
-  Partition reassignment after a broker failure: the leader A dies for good, and an in-sync replica takes over. An administrator
-  then moves the partition to B, C and the spare D, which fetches all records. So there are three replicas again, and the
-  partition survives the death of B too.
+  A partition is reassigned after its leader fails permanently. An in-sync replica takes over from A, and an
+  administrator then moves the partition to B, C and the spare broker D, which fetches all records. With three
+  replicas again, the partition also survives a crash of B.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  A quorum of controllers: the active one dies for good, and then the leader of the partition. The other two controllers elect
-  an active one, which names a new leader. No acknowledged record is lost.
+  The active controller fails permanently, and so does the partition leader just afterwards. The other two
+  controllers elect a new active controller, which appoints a new leader. No acknowledged record is lost.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 network: { latency: 1ms..10ms }

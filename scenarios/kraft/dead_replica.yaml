@@ -1,6 +1,6 @@
 about: >
-  A follower dies for good, and an administrator assigns its replica to the spare broker D, under load. The reassignment does
-  not wait for the dead broker, and all three replicas are in sync again.
+  A follower fails permanently under load, and an administrator reassigns its replica to the spare broker D. The
+  reassignment does not wait for the dead broker, and all three replicas end up in sync.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,7 @@
 about: >
-  B leaves the in-sync replicas, and misses a record. Then C leaves them too: A alone is too few to commit, so C misses none,
-  and stays eligible. A dies for good, and B and C return. C leads, B catches up, and no record is lost.
+  An eligible replica takes over when the last in-sync replica fails. B drops out of the in-sync set and misses
+  a record. C then drops out too, but A cannot commit on its own, so C misses nothing and stays eligible. A
+  fails permanently, and B and C come back. C becomes the leader, B catches up, and no record is lost.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 network: { latency: 1ms..10ms }

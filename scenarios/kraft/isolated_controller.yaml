@@ -1,6 +1,7 @@
 about: >
-  The active controller is cut off with the broker B, and takes all other brokers for dead. It commits no change without the
-  quorum, so B does not lead. The other controllers go on, and replace the leader A when it crashes.
+  The active controller is partitioned together with broker B, and believes that all other brokers are dead. It
+  cannot commit a change without a quorum, so B does not become the leader. The other controllers carry on, and
+  replace the leader A when it crashes.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D]
 config: { replicas: 4 }

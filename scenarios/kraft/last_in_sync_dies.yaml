@@ -1,6 +1,7 @@
 about: >
-  Under load both followers crash, and then the leader dies for good. The followers return, and neither is in sync. The one
-  that left last is eligible: it leads, and has every acknowledged record.
+  Both followers crash under load, and then the leader fails permanently. When the followers come back, neither
+  is in sync. The one that dropped out last is eligible, so it becomes the leader, and it has every acknowledged
+  record.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  The partition moves to three other brokers and back, while clients produce and consume. The old replicas delete their logs,
-  and no record is lost. A single broker is too few for it.
+  The partition moves to three other brokers and back while clients produce and consume. The old replicas delete
+  their logs, and no record is lost. A reassignment to a single broker is rejected as invalid.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D, E, F]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,7 @@
 about: >
-  Swarm testing: each seed draws the numbers of brokers and controllers, the kinds of faults and their rates, while clients
-  move the partition. Acknowledged records are kept, and once the faults end all replicas are in sync again.
+  Swarm test: each seed picks the numbers of brokers and controllers and the kinds and rates of faults, while
+  clients reassign the partition. No acknowledged record is lost, and once the faults stop, all replicas are
+  back in sync.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  Nothing fails, and three workers compete for a few keys. Each locks the keys that it reads and writes, one
-  after another. A transaction that would cause a deadlock releases all its locks, and starts again.
+  Three workers compete for a few keys, without any faults. Each worker locks the keys that it reads and writes,
+  one at a time. A transaction that would cause a deadlock releases all its locks and starts again.
 protocol: lock_manager
 nodes: [L, S, A, B, C]
 network: { latency: 1ms..5ms }

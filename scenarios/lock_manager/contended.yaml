@@ -1,7 +1,7 @@
 about: >
-  Up to 20 clients append to the same two lists, half of them in the other order. The first deadlocks teach each
-  worker to lock in one order, and the locks then pass from one transaction to the next without a pause. Compare the
-  answers a second of the cells.
+  Up to 20 clients append to the same two lists, and half of them take the lists in the opposite order. After
+  its first deadlock, each worker acquires locks in a fixed order, and the locks then pass from one transaction
+  to the next without a gap. Compare the throughput for the different numbers of clients.
 protocol: lock_manager
 nodes: [L, S, A, B, C]
 network: { latency: 1ms..5ms }

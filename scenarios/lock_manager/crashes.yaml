@@ -1,6 +1,6 @@
 about: >
-  All nodes crash from time to time, the manager and the store too, and workers pause. The manager and the
-  store recover the fencing tokens from their disks, and the locks of crashed workers expire.
+  All nodes, including the manager and the store, crash from time to time, and workers pause. The manager and
+  the store recover the fencing tokens from their disks, and the locks of crashed workers expire.
 protocol: lock_manager
 nodes: [L, S, A, B, C]
 config: { lease: 100ms }

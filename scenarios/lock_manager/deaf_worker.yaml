@@ -1,6 +1,6 @@
 about: >
-  Worker C stays able to send, and receives nothing more. It goes on asking for a lock that it has got long ago, and
-  must not keep it from the others by that: its lease ends all the same.
+  Worker C can send messages but stops receiving them. It keeps requesting a lock that it was granted long ago.
+  These retries must not renew its lease, or it would keep the lock from the other workers forever.
 protocol: lock_manager
 nodes: [L, S, A, B, C]
 config: { lease: 100ms }

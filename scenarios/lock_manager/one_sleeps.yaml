@@ -1,7 +1,8 @@
 about: >
-  A worker gets a lock and pauses. Its lease expires, and another worker gets the lock, reads, and writes. The
-  first one resumes, believes that it still holds the lock, and writes a value that depends on what it read a
-  second ago. The store rejects the write by its stale fencing token, and the transaction starts again.
+  A fencing token stops a paused worker from overwriting newer data. The worker acquires a lock and pauses. Its
+  lease expires, and another worker acquires the lock, reads and writes. The first worker resumes, believes that
+  it still holds the lock, and writes a value based on what it read a second ago. The store rejects the write
+  because its token is stale, and the transaction starts again.
 protocol: lock_manager
 nodes: [L, S, A, B]
 network: { latency: 5ms }

@@ -1,6 +1,6 @@
 about: >
-  Workers pause just after they have got their locks, for up to a second, while a lease lasts a fifth of that.
-  They do not notice, and continue. By then another worker may have locked, read and perhaps written the same
+  Workers pause for up to a second just after acquiring their locks, although a lease lasts only 200 ms. They do
+  not notice the pause, and carry on. By then another worker may have locked, read and even written the same
   keys. The store rejects the old fencing token, because it has seen a newer one.
 protocol: lock_manager
 nodes: [L, S, A, B, C]

@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of workers, the load, the kinds of faults and their rates.
-  Transactions are serializable, and once the faults end no key stays locked.
+  Swarm test: each seed picks the number of workers, the load, and the kinds and rates of faults. Transactions
+  stay serializable, and once the faults stop, no key remains locked.
 protocol: lock_manager
 nodes: [L, S, A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,6 +1,6 @@
 about: >
-  Nothing fails, and six clients compete for four locks. They acquire some again while they hold them, wait for others
-  for a limited time, and are refused a lock whose holder waits for them.
+  Six clients compete for four locks, without any faults. They re-acquire locks that they already hold, wait for
+  other locks with a timeout, and are refused when waiting would cause a deadlock.
 protocol: lock_service
 nodes: [S, A, B, C]
 network: { latency: 1ms..5ms }
@@ -16,5 +16,5 @@ clients:
 run: { for: 16s, seeds: 0..1_000 }
 expect:
   always: all
-  eventually: { unlocked: 14s }   # a request waits for 3s, and a lease lasts for one
+  eventually: { unlocked: 14s }   # a request can wait for 3s, and a lease lasts for 1s
   sometimes: [held_twice, deadlock, waited_in_vain, lease_over]

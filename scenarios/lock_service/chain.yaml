@@ -1,6 +1,6 @@
 about: >
-  A chain in the wait-for graph is no deadlock: C waits for A, and A waits for B, which waits for no lock. None of them is
-  refused, and each gets its lock when the one before it has released it.
+  A chain in the wait-for graph is not a deadlock: C waits for A, and A waits for B, which is not waiting. No
+  request is refused, and each client gets its lock when the previous holder releases it.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { lease: 5s }

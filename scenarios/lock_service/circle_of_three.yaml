@@ -1,6 +1,7 @@
 about: >
-  Deadlock detection in the wait-for graph: A holds x and waits for y, B holds y and waits for z, and C holds z and requests
-  x. That would close a circle, so C is refused. It releases z, and the others get their locks, one after the other.
+  A deadlock among three clients is detected in the wait-for graph. A holds x and waits for y, B holds y and
+  waits for z, and C holds z and requests x. That would complete a cycle, so C is refused. It releases z, and
+  the others get their locks in turn.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { lease: 5s }

@@ -1,6 +1,7 @@
 about: >
-  Up to 20 clients update the same two keys as fast as they can. A lock passes from one to the next in the entry that
-  releases it, so more clients do not slow the others down. Compare the answers a second of the cells.
+  Up to 20 clients update the same two keys as fast as they can. A lock passes to the next client in the same
+  log entry that releases it, so adding clients does not reduce throughput. Compare the throughput for the
+  different numbers of clients.
 protocol: lock_service
 nodes: [S, A, B, C]
 network: { latency: 1ms..5ms }

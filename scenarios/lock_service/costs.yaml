@@ -1,6 +1,7 @@
 about: >
-  The time that locks take. A message takes 10 ms and a sync 1 ms, and heartbeats are rare, so each figure follows from the
-  algorithm. An entry of the log takes 22 ms and four messages. A leads from 2 s on, after 12 messages.
+  Measures the latency of lock operations. A message takes 10 ms, a disk sync takes 1 ms, and heartbeats are
+  rare, so each figure follows from the algorithm. Committing a log entry takes 22 ms and four messages. A
+  becomes the leader at 2 s, which takes 12 messages.
 protocol: lock_service
 nodes:
   - S
@@ -14,25 +15,25 @@ clients: { timeout: 5s, retry: 5s }
 script: [{ at: 2100ms, through: A, do: update x, expect: value written }]
 matrix:
   case:
-    # Two entries, and between them a round trip to the store with its sync. No lease is left to end.
+    # Two log entries, with a round trip to the store and its sync in between. No lease is left to expire.
     update: { expect.measured: { latency: 64.5ms..65.5ms, messages_per_request: 20, lease_over: 0% } }
-    # The limit of a request that has its lock costs no entry. The end of the lease costs one.
+    # The timeout of a request that already has its lock costs no log entry. The expiry of the lease costs one.
     limit not needed:
       script: [{ at: 2100ms, through: A, do: acquire x within 100ms }]
       expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 20, waited_in_vain: 0% }
-    # B's client needs a round trip to A, its limit and an entry: (22 + 20 + 100 + 22) / 2.
+    # B's client needs a round trip to A, its timeout, and a log entry: (22 + 20 + 100 + 22) / 2.
     limit over:
       script:
         - { at: 2100ms, through: A, do: acquire x }
         - { at: 2150ms, through: B, do: acquire x within 100ms, expect: value timed out }
       expect.measured: { latency: 81.5ms..82.5ms }
-    # The lease ends at 2,400 ms, and the lock passes with the next entry: (22 + 200 + 22 + 10) / 2.
+    # The lease expires at 2,400 ms, and the lock passes on with the next log entry: (22 + 200 + 22 + 10) / 2.
     lease over:
       script:
         - { at: 2100ms, through: A, do: acquire x }
         - { at: 2200ms, through: B, do: acquire x, expect: "value #2 held 1" }
       expect.measured: { latency: 126.5ms..127.5ms }
-    # Lease and limit are over before the request is committed. Both end all the same.
+    # The lease and the timeout run out before the request is committed. Both still take effect.
     lease shorter than an entry:
       config.lease: 15ms
       script: [{ at: 2100ms, through: A, do: acquire x }]
@@ -41,7 +42,7 @@ matrix:
       script:
         - { at: 2100ms, through: A, do: acquire x }
         - { at: 2150ms, through: B, do: acquire x within 5ms, expect: value timed out }
-    # A new leader begins the lease of the holder and the limit of the waiting client anew.
+    # A new leader restarts both the holder's lease and the waiting client's timeout.
     leader dies:
       config.lease: 1s
       script:
@@ -50,7 +51,7 @@ matrix:
       faults: [{ crash: A, at: 3100ms }]
       run.for: 9s
       expect.measured: { waited_in_vain: 100%, lease_over: 100% }
-    # The store has the later token on its disk, and a repeated write has its own.
+    # The store recovers the newer token from its disk, and rejects another write with the older one.
     store restarts:
       script:
         - { at: 2100ms, through: A, do: acquire x }
@@ -58,13 +59,14 @@ matrix:
         - { at: 2500ms, through: B, do: update x, expect: value written }
         - { at: 2800ms, through: A, do: write x, expect: value fenced }
       faults: [{ crash: S, at: 2700ms, until: 2750ms }]
-    # The reply leaves with the commit, and waits for no further message.
+    # The reply is sent as soon as the entry commits, without waiting for any further message.
     manager down: { faults: [{ crash: C, at: 2090ms }], expect.measured: { latency: 64.5ms..65.5ms } }
-    # An entry takes a sync: 1 + 21 + 1.
+    # With one manager, a log entry takes only a sync: 1 + 21 + 1.
     one manager:
       nodes: [S, { name: A, config: { election_timeout: 2s } }]
       expect.measured: { latency: 22.5ms..23.5ms }
-    # A renews its lease, and that of B's client ends while it waits. The lock passes it over.
+    # A's client renews its lease, while the lease of B's client expires as it waits. The lock therefore skips
+    # B's client.
     lease of a waiting client:
       script:
         - { at: 2100ms, through: A, do: acquire x }

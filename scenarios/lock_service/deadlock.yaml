@@ -1,6 +1,6 @@
 about: >
-  One client holds x and waits for y, and the holder of y requests x. It is refused at once. When it releases y, the
-  first client has both locks.
+  A deadlock between two clients is detected immediately. One client holds x and waits for y, so when the holder
+  of y requests x, it is refused. Once it releases y, the first client has both locks.
 protocol: lock_service
 nodes: [S, A, B, C]
 network: { latency: 1ms..5ms }

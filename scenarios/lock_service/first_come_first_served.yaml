@@ -1,6 +1,6 @@
 about: >
-  A distributed lock manager with a fair queue: A holds a lock, B requests it and then C. The lock goes to B when A releases
-  it, and then to C, each time with a higher fencing token.
+  Locks are granted in the order in which they were requested. A holds a lock, and B and then C request it. The
+  lock goes to B when A releases it, and then to C, each time with a higher fencing token.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { lease: 5s }

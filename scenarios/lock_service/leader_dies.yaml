@@ -1,7 +1,8 @@
 about: >
-  A distributed lock manager that survives failures: a client acquires a lock twice. Then the leader of the managers dies
-  for good, and so does the next one. The other three still know the holder, and how often it has acquired the lock: it
-  must release it twice before another client gets it, with a higher token.
+  A re-entrant lock survives the failure of two successive leaders. A client acquires the lock twice. The leader
+  of the managers then fails permanently, and so does its successor. The other three managers still know the
+  holder and its hold count, so it must release the lock twice before another client gets it, with a higher
+  token.
 protocol: lock_service
 nodes: [S, A, B, C, D, E]
 config: { lease: 10s }

@@ -1,6 +1,6 @@
 about: >
-  Requests and answers are lost, and clients repeat them, or give up and go on. A repeated request neither acquires a lock
-  once more nor waits twice for it.
+  Requests and replies are lost, and clients either retry or give up and move on. A retried request neither
+  acquires a lock a second time nor joins its queue twice.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { lease: 500ms }

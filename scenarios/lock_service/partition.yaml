@@ -1,7 +1,8 @@
 about: >
-  The leader is partitioned from the other managers, with some of the clients. It can grant no lock, because no majority
-  knows of it. The others elect a leader, which waits for the leases of the clients that it does not hear. These still
-  write, with tokens that are stale by then, and the store refuses that.
+  The leader and some of the clients are partitioned from the other managers. That leader cannot grant any lock,
+  because it cannot reach a majority. The others elect a new leader, which waits for the leases of the
+  unreachable clients to expire. Those clients still try to write with tokens that are now stale, and the store
+  rejects their writes.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { lease: 300ms }

@@ -1,6 +1,6 @@
 about: >
-  Swarm testing: each seed draws the number of managers, the length of the leases, the load, the kinds of faults and
-  their rates. No two clients get the same lock, and once the faults end all leases do.
+  Swarm test: each seed picks the number of managers, the lease length, the load, and the kinds and rates of
+  faults. No two clients are granted the same lock at once, and after the faults stop, all leases expire.
 protocol: lock_service
 nodes: [S, A, B, C]
 network: { latency: 1ms..10ms }
@@ -10,7 +10,7 @@ clients:
   think: 50ms
   timeout: 2s
   retry: 100ms
-  until: 6s             # while faults last: leases have to end without the help of their clients
+  until: 6s             # clients stop before the faults do, so leases must expire without their help
   mix: { update: 40%, acquire: 25%, release: 20%, write: 15% }
 swarm:
   keep_each: 50%

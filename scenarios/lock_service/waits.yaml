@@ -1,6 +1,6 @@
 about: >
-  A client holds a lock, and renews its lease by acquiring it again and again. Another one waits for it for no longer than
-  300 ms, however often it repeats its request.
+  A waiting client times out after 300 ms, no matter how often it retries its request. Meanwhile the holder
+  keeps renewing its lease by re-acquiring the lock.
 protocol: lock_service
 nodes: [S, A, B, C]
 network: { latency: 1ms..5ms }

@@ -1,6 +1,7 @@
 about: >
-  B logs an acceptance, and is paused when its disk has synced it. It crashes before it can reply. The
-  acceptance counts nevertheless: B finds it on its disk, and with A that is a majority.
+  An acceptance counts once it is on disk, even if the acceptor crashes before replying. B logs an acceptance,
+  is paused while the sync completes, and then crashes. After restarting, B finds the acceptance on its disk,
+  and together with A that makes a majority.
 protocol: multi_paxos
 nodes: [A, B]
 config: { election_timeout: 200ms }

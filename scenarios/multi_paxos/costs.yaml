@@ -1,7 +1,8 @@
 about: >
-  The cost of a command, without a fault and with one. A message takes 10 ms and a sync 1 ms, and heartbeats are rare, so each
-  figure follows from the algorithm. A command takes a round trip and one sync, 21 ms, and four messages. A is elected at
-  2 s with four messages, and sends two heartbeats then and each second.
+  Measures the cost of a command, with and without faults. A message takes 10 ms, a disk sync takes 1 ms, and
+  heartbeats are rare, so each figure follows from the algorithm. A command takes one round trip and one sync
+  (21 ms) and four messages. A is elected at 2 s with four messages, and sends two heartbeats then and every
+  second afterwards.
 protocol: multi_paxos
 nodes:
   - { name: A, config: { election_timeout: 2s } }
@@ -15,9 +16,10 @@ script: [{ at: 2500ms, through: A, do: put x 1, expect: ok }]
 matrix:
   case:
     write: { expect.measured: { latency: 20.5ms..21.5ms, messages_per_request: 10 } }
-    # The follower names the leader: one more round trip.
+    # The follower redirects the client to the leader, which adds a round trip.
     through a follower: { script: [{ at: 2500ms, through: B, do: put x 1 }], expect.measured: { latency: 40.5ms..41.5ms } }
-    # Acceptances show the leader that it is heard, so it asks for no promises: (4 + 4 * 2 + 4 * 4) / 4.
+    # Acceptances show the leader that it still has a majority, so it does not ask for promises: (4 + 4 * 2 + 4
+    # * 4) / 4.
     busy:
       script: &four
         - { at: 2500ms, through: A, do: put x 1 }
@@ -26,26 +28,27 @@ matrix:
         - { at: 5500ms, through: A, do: put x 4 }
       run.for: 6s
       expect.measured: { messages_per_request: 7 }
-    # Without commands it asks with each third heartbeat, and one follower is enough: 10 + 7 * 2 + 2 * 4, less three answers.
+    # An idle leader asks for promises with every third heartbeat, and one follower is enough: 10 + 7 * 2 + 2 *
+    # 4, minus three replies.
     idle:
       faults: [{ crash: C, at: 2400ms }]
       run.for: 10s
       expect.measured: { messages_per_request: 29, lonely_leader_resigned: 0% }
-    # The heartbeat at 3,022 ms repeats the entry.
+    # The heartbeat at 3,022 ms resends the entry.
     entry lost:
       faults: [{ cut: "A -> B,C", at: 2490ms, until: 2505ms }]
       run.for: 4s
       expect.measured: { latency: 542.5ms..543.5ms }
-    # C has the first entry on its disk, and fetches the other three one after the other, from the heartbeat at 6 s on. A
-    # fourth fetch finds nothing: (4 + 5 * 2 + 4 * 4 - 3 + 4 * 2) / 4.
+    # C has the first entry on its disk, and fetches the other three one at a time, starting with the heartbeat
+    # at 6 s. A fourth fetch finds nothing: (4 + 5 * 2 + 4 * 4 - 3 + 4 * 2) / 4.
     catching up:
       config.max_batch: 1
       script: *four
       faults: [{ crash: C, at: 3400ms, until: 5900ms }]
       run.for: 7s
       expect.measured: { messages_per_request: 8.75 }
-    # All know from their disks that three slots are chosen, so the next leader proposes only the last one again:
-    # (28 + 4 + 4 + 2) / 4.
+    # All nodes know from their disks that three slots are chosen, so the next leader re-proposes only the last
+    # slot: (28 + 4 + 4 + 2) / 4.
     power cut:
       script: *four
       faults: [{ crash: "A,B,C", at: 5600ms, until: 5700ms }]
@@ -57,7 +60,7 @@ matrix:
       faults: [{ crash: C, at: 3400ms, until: 5900ms }]
       run.for: 7s
       expect.measured: { messages_per_request: 7.25 }
-    # A candidate repeats its ballot at each timeout, and leads after the third.
+    # A candidate retries the same ballot after each timeout, and becomes the leader on the third attempt.
     promises lost twice:
       nodes: [{ name: A, config: { election_timeout: 2s } }, B, C]
       config.election_timeout: 10s
@@ -65,7 +68,7 @@ matrix:
       faults: [{ cut: "B,C -> A", at: 0s, until: 5s }]
       run.for: 7s
       expect.measured: { latency: 20.5ms..21.5ms }
-    # C takes the first Accept of the ballot for its promise.
+    # C misses the Prepare, and promises the ballot when it receives the first Accept.
     Prepare lost:
       faults: [{ cut: A -> C, at: 0s, until: 2015ms }]
       expect.eventually: { stable_leader: 500ms }

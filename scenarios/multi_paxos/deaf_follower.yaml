@@ -1,6 +1,6 @@
 about: >
-  A follower stays able to send, and receives nothing more. It hears of no leader and begins a ballot, which deposes
-  the leader once. Then it repeats that ballot, which is too low for the next leader to care.
+  A follower can send messages but stops receiving them. It hears from no leader and starts a ballot, which
+  deposes the leader once. It then keeps retrying that same ballot, which is too low to disturb the next leader.
 # Fails with --set config.flaw=outbids_itself.
 protocol: multi_paxos
 nodes: [A, B, C]

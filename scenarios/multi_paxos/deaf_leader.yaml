@@ -1,7 +1,6 @@
 about: >
-  The leader stays able to send, and receives nothing more. Its heartbeats alone would keep the others from a ballot
-  of their own for ever. It steps down, because no majority answers it within an election timeout, and another node
-  leads.
+  The leader can send messages but stops receiving them. Its heartbeats would stop the others from ever starting
+  a ballot, so it steps down when no majority replies within an election timeout, and another node takes over.
 # Fails with --set config.flaw=deaf_leader_stays.
 protocol: multi_paxos
 nodes: [A, B, C]

@@ -1,6 +1,6 @@
 about: >
-  Four nodes start partitioned in halves, A,B | C,D. Neither half is a majority: no leader may be elected and no write
-  acknowledged until the network heals.
+  Four nodes start out partitioned into two halves, A,B | C,D. Neither half is a majority, so no leader may be
+  elected and no write may be acknowledged until the network heals.
 # Fails with --set config.flaw=half_quorum_of_even.
 protocol: multi_paxos
 nodes: [A, B, C, D]

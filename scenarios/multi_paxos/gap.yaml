@@ -1,6 +1,6 @@
 about: >
-  A leader crashes with a gap in its log: its first command reached no other node, and its second reached all
-  of them. The next leader fills the gap with a no-op, and takes over the command behind it.
+  A leader crashes and leaves a gap in the log: its first command reached no other node, but its second reached
+  all of them. The next leader fills the gap with a no-op, and re-proposes the second command.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

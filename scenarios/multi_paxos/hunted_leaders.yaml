@@ -1,7 +1,7 @@
 about: >
-  Each new leader is soon partitioned, with one other node at most, and crashes a moment later. It leaves
-  entries that few nodes have accepted, and gaps between them. The next leader takes over the entries that it
-  learns of, and fills the gaps.
+  Each new leader is soon partitioned with at most one other node, and crashes a moment later. It leaves behind
+  entries that only a few nodes have accepted, with gaps between them. The next leader re-proposes the entries
+  that it learns of, and fills the gaps.
 protocol: multi_paxos
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,6 +1,6 @@
 about: >
-  Five nodes on a network that loses, duplicates, delays and reorders messages, so that a node has later slots
-  and lacks earlier ones. It applies nothing before it has fetched them.
+  Five nodes run on a network that loses, duplicates, delays and reorders messages. A node often has later slots
+  while it is missing earlier ones, and must fetch those before it applies anything further.
 protocol: multi_paxos
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

@@ -1,6 +1,6 @@
 about: >
-  The network splits A,B | C, then B crashes too, then all faults heal. The majority keeps answering, and the
-  minority must not.
+  The network splits into A,B | C, then B crashes, and then all faults heal. The majority side keeps serving
+  requests, and the minority side must not.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }
@@ -8,17 +8,18 @@ network: { latency: 1ms..10ms, loss: 0% }
 disk: { fsync: 2ms }
 clients: { count: 3, rate: 50/s, timeout: 1s, mix: { put: 50%, get: 50% } }
 
-# Phase by phase. Each of these clients is beside its node, and is partitioned with it.
+# The script tests each phase. Each of its clients is co-located with its node, and is partitioned along with
+# it.
 script:
   # 1. Everything works.
   - { at: 1000ms, through: A, do: put k11 1, expect: ok }
   - { at: 1500ms, through: C, do: get k11, expect: value 1 }
-  # 2. A,B | C: through A a write succeeds; through C none may be acknowledged.
+  # 2. A,B | C: a write through A succeeds, but a write through C must not be acknowledged.
   - { at: 3500ms, through: A, do: put k13 3, expect: ok }
   - { at: 3500ms, through: C, do: put k14 4, expect: not_ok }
   # 3. B is down too: A is alone, and must not acknowledge a write.
   - { at: 6000ms, through: A, do: put k15 5, expect: not_ok }
-  # 4. All faults are over: A writes again, and C has caught up.
+  # 4. All faults have healed: A accepts writes again, and C has caught up.
   - { at: 10s, through: A, do: put k16 6, expect: ok }
   - { at: 12s, through: C, do: get k13, expect: value 3 }
   - { at: 12s, through: A, do: get k16, expect: value 6 }

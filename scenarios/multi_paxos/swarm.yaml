@@ -1,7 +1,7 @@
 about: >
-  Swarm testing: each seed draws the size of the cluster, the load, the kinds of faults and their rates.
-  Safety holds always, and progress once the faults end. In some runs only a majority makes progress, because
-  the other nodes stay broken for ever.
+  Swarm test: each seed picks the cluster size, the load, and the kinds and rates of faults. Safety must always
+  hold, and the cluster must make progress once the faults stop. In some runs only a majority makes progress,
+  because the other nodes never recover.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }
@@ -11,7 +11,7 @@ clients:
   count: 3
   think: 100ms
   timeout: 1s
-  until: 21s            # so that the logs can become equal
+  until: 21s            # clients stop early so that the logs can converge
   mix: { put: 40%, get: 40%, cas: 10%, delete: 10% }
 swarm:
   keep_each: 50%

@@ -1,6 +1,6 @@
 about: >
-  The last ten commits can be read as of their times, although no transaction uses them: before a key had a value, with
-  each of its values, and after it was deleted.
+  Reads a key as of past commits, which `retain: 10` keeps even though no transaction is using them. The script
+  reads the key before it had a value, at each of its values, and after it was deleted.
 protocol: mvcc
 nodes: [A, B, C]
 config: { retain: 10 }

@@ -1,6 +1,7 @@
 about: >
-  Nothing fails, and eight clients read, write and delete the same few keys, step by step. Each transaction sees one
-  snapshot, although replicas lag behind, and old versions are collected behind the oldest of them.
+  Eight clients run interactive transactions on the same few keys, without any faults. Each transaction sees a
+  single snapshot even though replicas lag, and versions older than the oldest open snapshot are garbage
+  collected.
 protocol: mvcc
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

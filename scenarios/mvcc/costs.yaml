@@ -1,6 +1,7 @@
 about: >
-  A node answers each request without another node. A read that is ahead of its replica gets its reply as soon as the
-  primary has pushed the commit. A restarted primary collects the old versions of its log again.
+  Checks that a node answers each request without contacting another node. A read that is ahead of its replica
+  is answered as soon as the primary has pushed the commit. A restarted primary garbage collects the old
+  versions in its log again.
 protocol: mvcc
 nodes: [A, B, C]
 network: { latency: 10ms }
@@ -19,8 +20,9 @@ faults:
 run: { for: 1s, seeds: 0..10 }
 expect:
   always: all
-  # Only the read at B takes more than a sync: 11 ms, where the next pull would take 50. Two replicas pull twenty times
-  # each, two pulls meet the crash, and two commits are pushed to both: 84 messages for eight requests.
+  # Only the read at B takes longer than a sync: 11 ms, whereas waiting for the next pull would take 50 ms. The
+  # two replicas pull twenty times each, two pulls fall during the crash, and two commits are pushed to both: 84
+  # messages for eight requests.
   measured: { latency: 1ms..2ms, messages_per_request: 10..10.6 }
   eventually: { collected: 100ms }
   sometimes: [read_waited, primary_back]

@@ -1,6 +1,6 @@
 about: >
-  Replies are late, and retries arrive long after their transactions have ended. A repeated `begin` gets the first snapshot,
-  and a delayed `begin`, `commit` or `abort` leaves the next transaction of its client alone.
+  Replies are delayed, and retries arrive long after their transactions have ended. A retried `begin` gets the
+  original snapshot, and a delayed `begin`, `commit` or `abort` does not affect the client's next transaction.
 protocol: mvcc
 nodes: [A]
 config: { patience: 2s }

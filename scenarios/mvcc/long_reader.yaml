@@ -1,6 +1,7 @@
 about: >
-  A transaction stays open while others change and delete what it reads. It goes on reading the old values, and nothing
-  that it needs is collected. When it ends, all old versions and the tombstone are gone, and the past cannot be read.
+  A long-running transaction keeps its snapshot while others change and delete the keys that it reads. It
+  continues to see the old values, and nothing that it needs is garbage collected. When it ends, the old
+  versions and the tombstone are collected, and that snapshot can no longer be read.
 protocol: mvcc
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
@@ -15,7 +16,7 @@ script:
   - { at: 650ms, through: A, do: put y 3, expect: value done }
   - { at: 700ms, through: A, do: get x, expect: value absent }
   - { at: 750ms, through: A, do: commit, expect: value committed at 2 }
-  # An older transaction ends, so versions are collected while the reader is open.
+  # An older transaction ends, so garbage collection runs while the reader is still open.
   - { at: 800ms, through: B, do: abort, expect: value done }
   - { at: 1000ms, through: C, do: get x, expect: value 1 }
   - { at: 1050ms, through: C, do: get y, expect: value 2 }

@@ -1,6 +1,6 @@
 about: >
-  Messages are lost, duplicated and delayed. A client that repeats its commit is told the outcome of the first attempt,
-  and a replica asks for the commits that it lacks.
+  Messages are lost, duplicated and delayed. A client that retries its commit gets the outcome of the first
+  attempt, and a replica fetches the commits that it is missing.
 protocol: mvcc
 nodes: [A, B, C]
 config: { patience: 1s }

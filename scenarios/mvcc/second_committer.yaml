@@ -1,6 +1,6 @@
 about: >
-  Two transactions read a balance of 100 at the same time, and each writes a new one. Each sees its own write. The first
-  to commit succeeds, and the other one is refused and told so.
+  Two transactions update the same balance concurrently, and only the first to commit succeeds. Both read a
+  balance of 100 and write a new one, and each sees its own write. The second commit returns `conflict`.
 protocol: mvcc
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

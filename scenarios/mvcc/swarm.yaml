@@ -1,6 +1,7 @@
 about: >
-  Swarm testing: each seed draws the number of replicas, how long a transaction keeps its snapshot, the load, the kinds
-  of faults and their rates. No read mixes two snapshots, no update is lost, and once the faults end no old version stays.
+  Swarm test: each seed picks the number of replicas, how long a transaction keeps its snapshot, the load, and
+  the kinds and rates of faults. No transaction reads from two snapshots, no update is lost, and once the faults
+  stop, all old versions are garbage collected.
 protocol: mvcc
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
