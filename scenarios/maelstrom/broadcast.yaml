@@ -1,5 +1,5 @@
 about: >
-  Maelstrom's workload broadcast: when the network is whole again, each message reaches every node.
+  Runs Maelstrom's broadcast workload: every message must reach every node once the partitions have healed.
 protocol: maelstrom
 nodes: [n0, n1, n2, n3, n4]
 config: { workload: broadcast, topology: grid }

@@ -1,5 +1,5 @@
 about: >
-  Maelstrom's workload echo: each reply repeats its request, on a slow network, by a node that crashes.
+  Runs Maelstrom's echo workload with a slow network and crashes: each reply must echo its request.
 protocol: maelstrom
 nodes: [n0]
 config: { workload: echo }

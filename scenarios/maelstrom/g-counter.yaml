@@ -1,5 +1,5 @@
 about: >
-  Maelstrom's workload g-counter: when the network is whole again, every node has the sum of all additions.
+  Runs Maelstrom's g-counter workload: every node must report the sum of all additions once the partitions have healed.
 protocol: maelstrom
 nodes:
   - n0

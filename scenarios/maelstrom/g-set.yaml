@@ -1,5 +1,5 @@
 about: >
-  Maelstrom's workload g-set: when the network is whole again, each element is on every node.
+  Runs Maelstrom's g-set workload: every node must have every element once the partitions have healed.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 config: { workload: g-set }

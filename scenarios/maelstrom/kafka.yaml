@@ -1,5 +1,5 @@
 about: >
-  Maelstrom's workload kafka: logs lose, repeat and reorder nothing.
+  Runs Maelstrom's kafka workload: the logs must not lose, duplicate or reorder messages.
 protocol: maelstrom
 nodes:
   - n0

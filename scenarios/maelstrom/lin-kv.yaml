@@ -1,5 +1,5 @@
 about: >
-  Maelstrom's workload lin-kv: a linearizable key-value store.
+  Runs Maelstrom's lin-kv workload: the key-value store must be linearizable.
 protocol: maelstrom
 nodes:
   - n0

@@ -1,5 +1,6 @@
 about: >
-  Maelstrom's workload pn-counter: the same as g-counter, with additions of negative numbers.
+  Runs Maelstrom's pn-counter workload: every node must report the sum of all increments and decrements once the
+  partitions have healed.
 protocol: maelstrom
 nodes:
   - n0

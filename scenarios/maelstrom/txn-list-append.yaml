@@ -1,5 +1,5 @@
 about: >
-  Maelstrom's workload txn-list-append: transactions that read lists and append to them are strictly serializable.
+  Runs Maelstrom's txn-list-append workload: transactions that read and append to lists must be strictly serializable.
 protocol: maelstrom
 nodes:
   - n0

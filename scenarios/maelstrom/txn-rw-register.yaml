@@ -1,6 +1,6 @@
 about: >
-  Maelstrom's workload txn-rw-register: transactions that read and write registers see only what others committed, as the
-  exercises ask. For more, name `snapshot_isolation`, `serializable` or `strict_serializable`.
+  Runs Maelstrom's txn-rw-register workload: transactions that read and write registers must see only committed values.
+  To check a stronger isolation level, expect `snapshot_isolation`, `serializable` or `strict_serializable`.
 protocol: maelstrom
 nodes:
   - n0

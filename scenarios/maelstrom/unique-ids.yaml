@@ -1,6 +1,6 @@
 about: >
-  Maelstrom's workload unique-ids: no identifier is generated twice, though nodes crash and forget what they did not
-  write to their disks.
+  Runs Maelstrom's unique-ids workload: no identifier may be generated twice, even though nodes crash and lose whatever
+  they have not written to disk.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 config: { workload: unique-ids }

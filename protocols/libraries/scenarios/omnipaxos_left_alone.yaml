@@ -1,7 +1,8 @@
 about: >
-  A flaw of omnipaxos 0.2.4. The leader crashes, and E stands for its place. E crashes as well, when its promise to itself
-  is durable and no other node has heard of it. The others follow C, whose ballot is lower. E ignores C for ever, and C
-  has no reason for a higher ballot, so the cluster has one node less than are up.
+  Shows a liveness bug in omnipaxos 0.2.4 that leaves one node behind. The leader crashes, and E becomes a candidate. E
+  then crashes too, after it has persisted its promise to itself but before any other node has seen its ballot. The
+  others elect C with a lower ballot. E ignores C forever, and C has no reason to raise its ballot, so E is running but
+  never rejoins the cluster.
 protocol: omnipaxos
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 300ms }

@@ -1,7 +1,7 @@
 about: >
-  The flaw of omnipaxos_left_alone with two victims. E crashes when one message with its ballot is on the way to A, and A
-  promises it. The others follow C, whose ballot is lower, and A and E ignore C for ever. The cluster still answers every
-  request, because A and E do not send clients to each other.
+  Shows the bug of omnipaxos_left_alone leaving two nodes behind. E crashes just after sending its ballot to A, and A
+  promises that ballot. The others elect C with a lower ballot, and A and E ignore C forever. The cluster still answers
+  every request, because A and E do not redirect clients to each other.
 protocol: omnipaxos
 nodes: [A, B, C, D, E]
 config: { heartbeat: 50ms, election_timeout: 300ms }

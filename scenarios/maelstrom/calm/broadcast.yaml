@@ -1,4 +1,4 @@
-about: Maelstrom's workload broadcast, without faults.
+about: Runs Maelstrom's broadcast workload without faults.
 protocol: maelstrom
 nodes: [n0, n1, n2, n3, n4]
 config: { workload: broadcast, topology: grid }

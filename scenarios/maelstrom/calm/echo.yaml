@@ -1,4 +1,4 @@
-about: Maelstrom's workload echo, without faults.
+about: Runs Maelstrom's echo workload without faults.
 protocol: maelstrom
 nodes: [n0]
 config: { workload: echo }

@@ -1,4 +1,4 @@
-about: Maelstrom's workload g-counter, without faults.
+about: Runs Maelstrom's g-counter workload without faults.
 protocol: maelstrom
 nodes:
   - n0

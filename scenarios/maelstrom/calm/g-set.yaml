@@ -1,4 +1,4 @@
-about: Maelstrom's workload g-set, without faults.
+about: Runs Maelstrom's g-set workload without faults.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 config: { workload: g-set }

@@ -1,4 +1,4 @@
-about: Maelstrom's workload kafka, without faults.
+about: Runs Maelstrom's kafka workload without faults.
 protocol: maelstrom
 nodes:
   - n0

@@ -1,4 +1,4 @@
-about: Maelstrom's workload lin-kv, without faults.
+about: Runs Maelstrom's lin-kv workload without faults.
 protocol: maelstrom
 nodes:
   - n0

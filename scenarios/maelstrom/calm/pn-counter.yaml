@@ -1,4 +1,4 @@
-about: Maelstrom's workload pn-counter, without faults.
+about: Runs Maelstrom's pn-counter workload without faults.
 protocol: maelstrom
 nodes:
   - n0

@@ -1,4 +1,4 @@
-about: Maelstrom's workload txn-list-append, without faults.
+about: Runs Maelstrom's txn-list-append workload without faults.
 protocol: maelstrom
 nodes:
   - n0

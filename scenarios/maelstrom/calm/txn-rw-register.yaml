@@ -1,4 +1,4 @@
-about: Maelstrom's workload txn-rw-register, without faults.
+about: Runs Maelstrom's txn-rw-register workload without faults.
 protocol: maelstrom
 nodes:
   - n0

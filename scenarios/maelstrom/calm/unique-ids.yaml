@@ -1,4 +1,4 @@
-about: Maelstrom's workload unique-ids, without faults.
+about: Runs Maelstrom's unique-ids workload without faults.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 config: { workload: unique-ids }

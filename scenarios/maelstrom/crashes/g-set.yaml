@@ -1,5 +1,5 @@
 about: >
-  Nodes crash, and keep what they wrote to their disks: an element that was acknowledged is there in the end.
+  Runs Maelstrom's g-set workload while nodes crash and restart: no acknowledged element may be lost.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 config: { workload: g-set }

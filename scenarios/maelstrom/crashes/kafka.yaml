@@ -1,5 +1,5 @@
 about: >
-  Nodes crash, and keep what they wrote to their disks: a message that was acknowledged stays in its log.
+  Runs Maelstrom's kafka workload while nodes crash and restart: every acknowledged message must stay in its log.
 protocol: maelstrom
 nodes:
   - n0

@@ -1,5 +1,5 @@
 about: >
-  Nodes crash, and keep what they wrote to their disks: the store stays linearizable.
+  Runs Maelstrom's lin-kv workload while nodes crash and restart: the store must stay linearizable.
 protocol: maelstrom
 nodes:
   - n0

@@ -1,4 +1,4 @@
-about: Maelstrom's workload broadcast, under each kind of fault by itself.
+about: Runs Maelstrom's broadcast workload under one kind of fault at a time.
 protocol: maelstrom
 nodes: [n0, n1, n2, n3, n4]
 config: { workload: broadcast, topology: grid }

@@ -1,4 +1,4 @@
-about: Maelstrom's workload echo, under each kind of fault by itself.
+about: Runs Maelstrom's echo workload under one kind of fault at a time.
 protocol: maelstrom
 nodes: [n0]
 config: { workload: echo }

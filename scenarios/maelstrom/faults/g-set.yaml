@@ -1,4 +1,4 @@
-about: Maelstrom's workload g-set, under each kind of fault by itself.
+about: Runs Maelstrom's g-set workload under one kind of fault at a time.
 protocol: maelstrom
 nodes: [n0, n1, n2]
 config: { workload: g-set }

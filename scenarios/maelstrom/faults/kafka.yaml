@@ -1,4 +1,4 @@
-about: Maelstrom's workload kafka, under each kind of fault by itself.
+about: Runs Maelstrom's kafka workload under one kind of fault at a time.
 protocol: maelstrom
 nodes:
   - n0

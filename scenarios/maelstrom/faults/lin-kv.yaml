@@ -1,4 +1,4 @@
-about: Maelstrom's workload lin-kv, under each kind of fault by itself.
+about: Runs Maelstrom's lin-kv workload under one kind of fault at a time.
 protocol: maelstrom
 nodes:
   - n0

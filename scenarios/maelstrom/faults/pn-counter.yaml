@@ -1,4 +1,4 @@
-about: Maelstrom's workload pn-counter, under each kind of fault by itself.
+about: Runs Maelstrom's pn-counter workload under one kind of fault at a time.
 protocol: maelstrom
 nodes:
   - n0

@@ -1,4 +1,4 @@
-about: Maelstrom's workload txn-rw-register, under each kind of fault by itself.
+about: Runs Maelstrom's txn-rw-register workload under one kind of fault at a time.
 protocol: maelstrom
 nodes:
   - n0

@@ -1,5 +1,6 @@
 about: >
-  Tellers pay into a bank over HTTP, while their links are slow, lossy and cut, and its disk is slow before it crashes.
+  Tellers send payments to a bank over HTTP while the network is slow, lossy and partitioned. The bank's disk slows
+  down, and then the bank crashes.
 protocol: http_payments
 nodes: [bank, teller1, teller2]
 network: { latency: 1ms..20ms, loss: 1% }

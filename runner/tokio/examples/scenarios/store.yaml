@@ -1,5 +1,6 @@
 about: >
-  Clients read and write a gRPC store through two replicas, while links are slow, lossy and cut, and the store crashes.
+  Clients read and write a gRPC store through two replicas while the network is slow, lossy and partitioned. Then the
+  store crashes.
 protocol: grpc_store
 nodes: [store, replica1, replica2]
 network: { latency: 1ms..20ms, loss: 1% }

@@ -1,5 +1,5 @@
 about: >
-  Testers add to counters over HTTP, while links are cut and the counters and their auditors crash.
+  Clients add to counters over HTTP while the network is partitioned and the counter and audit services crash in turn.
 protocol: tally
 nodes: [tally, audit, tester]
 network: { latency: 1ms..20ms, loss: 1% }

@@ -1,5 +1,6 @@
 about: >
-  Three nodes of openraft with logs and snapshots on disk, while leaders are cut off, disks are slow and nodes crash.
+  Three openraft nodes keep their logs and snapshots on disk while the network is partitioned, disks are slow and nodes
+  crash.
 protocol: openraft
 nodes: [n0, n1, n2, client]
 network: { latency: 1ms..10ms, loss: 1% }

@@ -1,6 +1,6 @@
 about: >
-  Clients read and write through a server that is cut off, slow and paused. It keeps its values in memory, so it does not
-  crash.
+  Clients read and write through a mini-redis server while it suffers partitions, network delays and pauses. The server
+  keeps its data only in memory, so the scenario never crashes it.
 protocol: mini_redis
 nodes: [redis, spare, client]
 network: { latency: 1ms..10ms, loss: 1% }

@@ -1,6 +1,6 @@
 about: >
-  A store on redb loses power again and again, also within a commit. Its disk keeps any part of what was not synced, and
-  may tear a write.
+  A store built on redb loses power repeatedly, sometimes in the middle of a commit. Any subset of the unsynced writes
+  may survive, and a write may be torn.
 protocol: redb
 nodes: [store]
 disk: { fsync: 1ms..10ms }
