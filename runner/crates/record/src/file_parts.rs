@@ -19,10 +19,15 @@ pub struct Build {
 /// The scenario of a sweep.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct ScenarioOf {
+    /// The scenario's name, which is also the name of its results folder.
     pub name: String,
+    /// The path of the scenario's file.
     pub path: String,
+    /// The protocol's name.
     pub protocol: String,
+    /// The scenario's description.
     pub about: String,
+    /// The overrides, as `key=value`.
     pub overrides: Vec<String>,
 }
 
@@ -56,6 +61,7 @@ impl Violation {
         self.seed.parse().context("its seed is not a number")
     }
 
+    /// The violation of a failing run, in the form that result files use.
     pub fn new(failure: &Failure) -> Self {
         let violation = &failure.violation;
         Self {

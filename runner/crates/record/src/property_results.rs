@@ -12,8 +12,11 @@ use sim_scenario::quantity::Expected;
 /// The result of one property.
 #[derive(Clone, Debug)]
 pub struct PropertyResult {
+    /// The name of the property, coverage point or quantity.
     pub property: &'static str,
+    /// What the scenario expects of it.
     pub tense: Tense,
+    /// Whether that expectation was met.
     pub how: Standing,
     /// The time within which it must come about: `eventually` only.
     pub within: Option<Duration>,
@@ -30,11 +33,17 @@ pub struct PropertyResult {
 /// When a property must hold.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Tense {
+    /// It must hold in every run.
     Always,
+    /// It must come true within a time limit after the last fault.
     Eventually,
+    /// At least one run must reach this coverage point.
     Sometimes,
+    /// A minimum number or share of runs must reach this coverage point.
     Often,
+    /// At least one run must violate it.
     Violated,
+    /// The measured value must lie in a range.
     Measured,
 }
 

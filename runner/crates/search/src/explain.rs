@@ -34,6 +34,7 @@ use self::workers::Workers;
 pub struct ExplainOptions<'a> {
     /// A scenario of one run.
     pub scenario: &'a dyn Prepared,
+    /// The seed of the failing run.
     pub seed: u64,
     /// The violated property.
     pub property: &'static str,
@@ -43,15 +44,20 @@ pub struct ExplainOptions<'a> {
     pub jobs: usize,
     /// The real time that may be used.
     pub time: Duration,
+    /// Set to stop the search early.
     pub stop: &'a AtomicBool,
+    /// Where progress is shown.
     pub progress: &'a Spinner,
 }
 
 /// Why a run violated a property. Times are in nanoseconds.
 #[derive(Clone, Debug, Serialize)]
 pub struct Explanation {
+    /// The seed, as text because JSON numbers cannot hold every 64-bit value.
     pub seed: String,
+    /// The violated property.
     pub property: &'static str,
+    /// The checker's description of the violation.
     pub message: String,
     /// When the violation was seen.
     pub seen_ns: u64,
@@ -65,7 +71,9 @@ pub struct Explanation {
     pub chains: Vec<Chain>,
     /// The faults that were active when it happened.
     pub faults: Vec<Link>,
+    /// The closest run that differs in one decision and passes, or at least fails later.
     pub sibling: Option<Sibling>,
+    /// How often the run still fails when its random choices change from various times on.
     pub futures: Option<Futures>,
     /// Whether everything was tried; otherwise the time ran out, or the user stopped the search.
     pub is_complete: bool,
@@ -76,6 +84,7 @@ pub struct Explanation {
 pub struct Chain {
     /// The subject of that event: `B`, `c1#7`, or the property.
     pub to: String,
+    /// The events of the chain, oldest first.
     pub links: Vec<Link>,
 }
 
@@ -129,7 +138,9 @@ impl Futures {
 /// The failing runs for one time.
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct Point {
+    /// The time from which the random choices differ.
     pub at_ns: u64,
+    /// The number of runs that still fail.
     pub failing: u64,
 }
 

@@ -46,9 +46,11 @@ pub use self::size::Size;
 
 /// The run to shrink, and the limits of the search.
 pub struct ShrinkOptions<'a> {
+    /// The protocols with which candidate scenarios are compiled.
     pub catalogue: &'a Catalogue,
     /// The scenario of this one run, with the world of its seed written out.
     pub text: String,
+    /// The seed of the failing run.
     pub seed: u64,
     /// The result of that run.
     pub outcome: Outcome,
@@ -58,10 +60,15 @@ pub struct ShrinkOptions<'a> {
     pub jobs: usize,
     /// Whether the result must pass without its faults, if the run does.
     pub needs_faults: bool,
+    /// The real time that the search may take.
     pub time: Duration,
+    /// The maximum number of runs to try.
     pub runs: u64,
+    /// Set to stop the search early.
     pub stop: &'a AtomicBool,
+    /// Where progress is shown.
     pub progress: &'a Spinner,
+    /// The results of the candidates that have already been tried.
     pub known: &'a Known,
 }
 

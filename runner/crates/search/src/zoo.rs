@@ -54,6 +54,7 @@ pub struct Target {
 
 /// The results of all searches for a flaw.
 pub struct FlawResult {
+    /// The flaw that was searched for.
     pub flaw: &'static Flaw,
     /// The searches with its own scenario.
     pub hunts: Vec<Search>,
@@ -150,6 +151,7 @@ pub struct Hunt<'a> {
 }
 
 impl<'a> Hunt<'a> {
+    /// Plans all searches for these flaws.
     pub fn new(targets: &'a [Target], options: &'a ZooOptions<'a>) -> Self {
         let tasks = targets.iter().enumerate().flat_map(|(place, target)| {
             let own = (0..options.searches).map(move |nth| (place, None, nth));

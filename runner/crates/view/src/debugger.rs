@@ -24,6 +24,7 @@ use self::screen::Screen;
 
 /// The run to debug, and the terminal.
 pub struct DebuggerOptions<'a> {
+    /// The run to step through.
     pub run: Playable<'a>,
     /// Whether to use colours.
     pub is_colored: bool,

@@ -16,6 +16,7 @@ const HEADING: Style = Style::new().bold();
 
 /// The context of an explanation.
 pub struct About<'a> {
+    /// The scenario's file or name, as the user typed it.
     pub path: &'a str,
     /// The description of the property.
     pub promise: Option<&'a str>,
@@ -39,6 +40,7 @@ impl About<'_> {
     }
 }
 
+/// The full explanation that `sim explain --all` prints.
 pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut lines = opening(explanation, about);
     lines.extend(came_about(explanation, about));

@@ -61,11 +61,14 @@ impl Notation {
 
 /// A run in one format. The events of a long run take gigabytes as a text, so they are written one by one.
 pub enum Exported<'a> {
+    /// The complete text.
     Text(String),
+    /// A run, and the function that writes its events one by one.
     Events(&'a Chronicle, fn(&Chronicle, &mut dyn io::Write) -> io::Result<()>),
 }
 
 impl Exported<'_> {
+    /// Writes the export to `out`.
     pub fn write(&self, out: &mut dyn io::Write) -> io::Result<()> {
         match self {
             Self::Text(text) => out.write_all(text.as_bytes()),

@@ -7,9 +7,11 @@ use anstream::{AutoStream, ColorChoice};
 use anstyle::{AnsiColor, Style};
 use clap::ValueEnum;
 
-/// The styles of verdicts: as expected, violated, and inconclusive or interrupted.
+/// The style of a result that is as expected.
 pub const GOOD: Style = AnsiColor::Green.on_default().bold();
+/// The style of a violation or an unmet expectation.
 pub const BAD: Style = AnsiColor::Red.on_default().bold();
+/// The style of an inconclusive or interrupted result.
 pub const DOUBTFUL: Style = AnsiColor::Yellow.on_default().bold();
 
 /// Whether there are colours.
@@ -31,6 +33,7 @@ pub struct Out {
 }
 
 impl Out {
+    /// Standard output, with colours as `color` requests.
     pub fn new(color: Color) -> Self {
         let stdout = AutoStream::new(io::stdout(), choice(color));
         let colored = stdout.current_choice() != ColorChoice::Never;

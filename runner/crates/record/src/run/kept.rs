@@ -23,17 +23,25 @@ pub const SCHEMA: u32 = 3;
 /// The content of the file.
 #[derive(Serialize, Deserialize)]
 pub struct File {
+    /// The version of the file format.
     pub schema: u32,
+    /// The build that wrote the file.
     pub build: Build,
+    /// The violated property.
     pub property: String,
+    /// Whether the scenario expects this violation.
     pub expected: bool,
+    /// The seed, time and message of the violation.
     pub violation: Violation,
+    /// The scenario that was run.
     pub scenario: ScenarioOf,
+    /// The command that replays the run.
     pub replay: String,
     /// The scenario with every override in place, line by line.
     pub text: Vec<String>,
     /// The same with the world that the seed drew, as a scenario of its own.
     pub plan: Vec<String>,
+    /// The decisions and events of the run.
     pub recording: Recording,
 }
 

@@ -10,18 +10,22 @@ pub struct Playable<'a> {
     catalogue: &'a Catalogue,
     /// The scenario, with the world that the seed drew written out.
     written: Source,
+    /// The seed of the run.
     pub seed: u64,
 }
 
 /// The run after some changes.
 pub struct Played {
+    /// The scenario's text, with the changes applied.
     pub source: Source,
+    /// The changed scenario, ready to run.
     pub scenario: Box<dyn Prepared>,
     /// Whether the scenario had goals that cannot be judged after these changes: no quorum remains.
     pub has_lost_goals: bool,
 }
 
 impl<'a> Playable<'a> {
+    /// Makes one run of a scenario ready to be changed.
     pub fn new(
         catalogue: &'a Catalogue,
         (source, scenario): (&Source, &dyn Prepared),

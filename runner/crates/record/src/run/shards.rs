@@ -35,7 +35,9 @@ const ENDING: &str = "shard";
 /// A shard of a sweep: `3/100` is the third of a hundred.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Shard {
+    /// The number of this shard, counted from 1.
     pub number: u64,
+    /// The total number of shards.
     pub of: u64,
 }
 
@@ -85,17 +87,23 @@ impl FromStr for Shard {
 /// The sweep of which a shard is a part. It is the same in all of its shards.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Whole {
+    /// The build that ran the shard.
     pub build: Build,
     /// A hash of the program's file, because builds of one version can differ.
     pub program: String,
+    /// The scenario that was run.
     pub scenario: ScenarioOf,
     /// The scenario with every override in place.
     pub text: String,
+    /// The seeds of all shards together.
     pub seeds: Range<u64>,
     /// The number of shards.
     pub of: u64,
+    /// The value of `--max-failures`.
     pub max_failures: usize,
+    /// How many failing seeds of each property are recorded individually.
     pub remembered: usize,
+    /// Whether coverage was recorded.
     pub coverage: bool,
 }
 
@@ -146,11 +154,15 @@ pub fn program() -> String {
 #[derive(Serialize, Deserialize)]
 pub struct Header {
     schema: u32,
+    /// The number of this shard, counted from 1.
     pub shard: u64,
+    /// The sweep that the shard belongs to.
     pub sweep: Whole,
-    /// The real time that it took, in milliseconds, and the number of threads.
+    /// The real time that it took, in milliseconds.
     pub elapsed_ms: u64,
+    /// The number of threads.
     pub jobs: usize,
+    /// The totals of the shard's runs.
     pub sums: Part,
 }
 
@@ -162,6 +174,7 @@ pub struct Writer {
 }
 
 impl Writer {
+    /// Prepares to write a shard into `folder`, creating the folder if necessary.
     pub fn new(folder: &Path, shard: Shard) -> anyhow::Result<Self> {
         let create = || {
             fs::create_dir_all(folder)?;

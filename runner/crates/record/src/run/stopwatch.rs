@@ -12,11 +12,13 @@ use sim_text::words::grouped;
 pub struct Stopwatch(Instant);
 
 impl Stopwatch {
+    /// Starts measuring now.
     #[expect(clippy::disallowed_methods, reason = "how fast a sweep goes is about real time")]
     pub fn start() -> Self {
         Self(Instant::now())
     }
 
+    /// The real time since the start.
     pub fn elapsed(self) -> Duration {
         Duration::from_nanos(u64::try_from(self.0.elapsed().as_nanos()).unwrap_or(u64::MAX))
     }

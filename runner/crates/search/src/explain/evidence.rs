@@ -41,6 +41,7 @@ pub struct Step {
     /// The index of its event in the chronicle.
     pub(crate) event: usize,
     pub(crate) time_ns: u64,
+    /// The node or client that took the step.
     pub who: String,
     /// Its place among all evidence, the best first.
     pub rank: usize,
@@ -65,6 +66,7 @@ pub struct Step {
 }
 
 impl Step {
+    /// The simulated time of the step.
     pub const fn time(&self) -> Time {
         Time::from_nanos(self.time_ns)
     }

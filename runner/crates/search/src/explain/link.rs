@@ -11,7 +11,9 @@ pub struct Link {
     /// Its index in the chronicle.
     pub(crate) event: usize,
     pub(crate) time_ns: u64,
+    /// The node or client at which the event happened.
     pub who: String,
+    /// A one-line description of the event.
     pub what: String,
     /// The role that its node took in it.
     pub becomes: Option<&'static str>,

@@ -9,14 +9,17 @@ use super::{Ending, SAMPLE, Shrunk};
 
 /// The data for this comment.
 pub struct Opening<'a> {
+    /// The violated property.
     pub property: &'a str,
     /// The violation, in the protocol's words.
     pub message: &'a str,
     /// The flaw that the scenario switches on.
     pub flaw: Option<&'a Flaw>,
-    /// The original scenario, and its overrides.
+    /// The original scenario.
     pub from: &'a str,
+    /// The overrides of the original scenario, as `key=value`.
     pub overrides: &'a [String],
+    /// How the failing run was found.
     pub origin: Origin,
     /// The command that replays it.
     pub replay: &'a str,

@@ -27,6 +27,7 @@ pub struct Swaps {
 /// The swapped replies to one kind of request.
 #[derive(Clone, Debug)]
 pub struct Swapped {
+    /// The protocol's name.
     pub protocol: &'static str,
     /// The words of the request.
     pub kind: String,

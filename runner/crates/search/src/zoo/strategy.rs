@@ -10,6 +10,7 @@ pub enum Strategy {
 }
 
 impl Strategy {
+    /// All strategies, in the order of their table columns.
     pub const ALL: [Self; 2] = [Self::Swarm, Self::Priorities];
 
     /// The name in tables.

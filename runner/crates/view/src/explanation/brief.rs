@@ -12,6 +12,7 @@ const FEWEST_STEPS: usize = 6;
 /// The most dependencies of a cycle among transactions.
 const MOST_REASONS: usize = 3;
 
+/// The short explanation that `sim explain` prints by default.
 pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut lines = verdict(explanation, about);
     let rest = [decided(explanation, about), further(about)].concat();

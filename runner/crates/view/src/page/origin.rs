@@ -14,10 +14,13 @@ use sim_text::paths;
 
 /// The origin of a run, for its page.
 pub struct Origin<'a> {
+    /// The protocols, which describe their properties and flaws.
     pub catalogue: &'a Catalogue,
     /// The scenario's file, or that of a kept failure.
     pub path: &'a Path,
+    /// The scenario's text and overrides.
     pub source: &'a Source,
+    /// The scenario, ready to run.
     pub scenario: &'a dyn Prepared,
     /// The part of the run that the page has.
     pub excerpt: &'a Excerpt,

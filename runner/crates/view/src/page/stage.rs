@@ -20,26 +20,33 @@ const MOST_EVENTS: usize = 300_000;
 
 /// A run before any change, and what its pages need.
 pub struct Stage<'a> {
+    /// The protocols with which changed scenarios are compiled.
     pub catalogue: &'a Catalogue,
+    /// The scenario's text and overrides.
     pub source: &'a Source,
+    /// The unchanged scenario, ready to run.
     pub scenario: &'a dyn Prepared,
     /// The seed of an address that names none.
     pub seed: u64,
     /// The scenario's file or name, as typed; `None` if no command could name it.
     pub path: Option<&'a Path>,
+    /// The program that saves a changed run.
     pub saver: Saver,
 }
 
 /// The program that saves a changed run as a scenario.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Saver {
+    /// The server writes the file.
     Server,
+    /// The browser offers the file as a download.
     Browser,
 }
 
 /// A changed run, without the changes that cannot be made.
 pub struct Changed {
     seed: u64,
+    /// The scenario with the accepted changes applied.
     pub played: Played,
     changes: Vec<Added>,
     /// The changes that were left out, each with the reason.

@@ -50,6 +50,7 @@ pub(crate) struct Lengths {
 }
 
 impl Figures {
+    /// The figures of an estimate.
     pub fn of(estimate: &Estimate) -> Self {
         let (measure, lengths) = (&estimate.measure, &estimate.lengths);
         let [p50, p90, p99] = [500, 900, 990].map(|permille| lengths.permille(permille));

@@ -18,11 +18,13 @@ use sim_text::words::many;
 
 /// The result of one cell.
 pub struct Row<'a> {
+    /// The cell's values on each axis.
     pub cell: &'a MatrixCell,
     /// Its verdict.
     pub word: Word,
     /// The number of seeds that ran.
     pub seeds: u64,
+    /// Its message count, latency, throughput and availability.
     pub service: Service,
     /// The quantities that the scenario lists under `measure`.
     pub figures: Vec<Figures>,
@@ -79,6 +81,7 @@ fn values(row: &Row<'_>, points: &[&'static str]) -> Vec<String> {
     row.cell.labels.iter().cloned().chain(row.service.figures()).chain(shares).collect()
 }
 
+/// The tables that are printed for a grid: one for each measured quantity, or else one of service figures.
 pub fn for_people(path: &str, matrix: &Matrix, rows: &[Row<'_>], elapsed: Duration) -> String {
     let seeds: u64 = rows.iter().map(|row| row.seeds).sum();
     let (cells, seeds) = (many(rows.len() as u64, "cell"), many(seeds, "seed"));

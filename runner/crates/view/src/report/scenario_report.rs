@@ -13,6 +13,7 @@ pub struct ScenarioReport {
     pub path: String,
     /// The scenario's name, as that of its folder for results.
     pub name: String,
+    /// The verdict, with its reasons.
     pub ending: Ending,
     /// The number of seeds that ran.
     pub seeds: u64,
@@ -35,7 +36,9 @@ pub struct ScenarioReport {
 pub struct Broken {
     /// Its line in the scenario's file, counted from 1.
     pub line: usize,
+    /// A one-line summary.
     pub title: String,
+    /// The details, which may span several lines.
     pub text: String,
 }
 
