@@ -136,7 +136,7 @@ impl fmt::Display for Estimate {
         let Some(value) = self.value() else { return Ok(()) };
         let scale = Scale::of(self.measure.sort, value);
         let spread = self.interval().map_or(0.0, |[low, high]| (high - low) / 2.0);
-        f.write_str(&scale.show(value, scale.decimals(spread)))
+        f.write_str(&scale.show_with_error(value, spread))
     }
 }
 
@@ -166,6 +166,16 @@ impl Scale {
     pub fn decimals(self, error: f64) -> usize {
         let shown = |least: &f64| error * self.factor >= *least;
         [10.0, 1.0, 0.1, 0.01].iter().position(shown).unwrap_or(4)
+    }
+
+    /// A value with the digits that its error justifies. If the error is too small to show, trailing zeros are dropped.
+    pub fn show_with_error(self, value: f64, error: f64) -> String {
+        let shown = self.show(value, self.decimals(error));
+        if error * self.factor >= 0.000_05 {
+            return shown;
+        }
+        let number = shown.trim_end_matches(self.unit).trim_end_matches('0').trim_end_matches('.');
+        format!("{number}{}", self.unit)
     }
 
     pub fn show(self, value: f64, decimals: usize) -> String {

@@ -72,7 +72,7 @@ impl NetworkFault {
         match self {
             Self::Lost => "lost",
             Self::Cut => "cut",
-            Self::Twice => "twice",
+            Self::Twice => "duplicated",
         }
     }
 }

@@ -52,7 +52,9 @@ impl Signature {
                 }
                 format!("caused by {}", steps.join(", then "))
             }
-            other => other.to_string(),
+            Self::Steps(_) => self.to_string(),
+            Self::Roles(roles) => format!("final node states: {}", roles.join(", ")),
+            Self::Panic(place) => format!("panic at {place}"),
         }
     }
 
@@ -178,6 +180,7 @@ mod tests {
         let (up, down) = (Status::Up, Status::Down);
         let seats = [(up, Some("leader")), (up, Some("follower")), (down, None), (down, None)];
         let end = Signature::of_the_end(seats.into_iter());
+        assert_eq!(end.in_words(), "final node states: down, follower, leader");
         assert_eq!(shown(end), "with down, follower and leader at the end");
     }
 }

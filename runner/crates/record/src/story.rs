@@ -15,6 +15,8 @@ mod tests;
 use std::io;
 use std::ops::Range;
 
+use sim_core::id::ClientId;
+
 use crate::line::Tone;
 use crate::named_world::NamedWorld;
 use crate::outcome::{Outcome, Verdict};
@@ -51,12 +53,12 @@ impl Story<'_> {
             printer.paragraph(out, "(no violation in this run)", Tone::Dim)?;
             return ending::write(self, outcome, &printer, out);
         }
-        let mut opening = self.opening.told(self.transcript.ended, violation.is_some());
-        if self.has_further_clients() {
-            opening.insert(
-                1,
-                "further clients send the requests that arrive while these are busy".into(),
+        let mut opening = self.opening.told(self.transcript, violation.is_some());
+        if let Some(first) = self.first_added_client() {
+            let added = format!(
+                "clients from {first} on were added because requests found the others busy"
             );
+            opening.insert(1, added);
         }
         for line in opening {
             printer.paragraph(out, &line, Tone::Plain)?;
@@ -65,7 +67,7 @@ impl Story<'_> {
         printer.legend(out, &columns)?;
         if self.transcript.forgotten > 0 {
             let gone = format!(
-                "(the first {} lines are not kept: select a part with --from and --until)",
+                "(the first {} lines were dropped: select a time range with --from and --until)",
                 self.transcript.forgotten
             );
             printer.paragraph(out, &gone, Tone::Dim)?;
@@ -74,10 +76,9 @@ impl Story<'_> {
         ending::write(self, outcome, &printer, out)
     }
 
-    /// Whether an open load needed more clients than the scenario has.
-    fn has_further_clients(&self) -> bool {
+    /// The first client that was added because an open-loop load needed more than the scenario has.
+    fn first_added_client(&self) -> Option<ClientId> {
         let known = self.named.world.clients.count.max(self.scripted.end);
-        let lines = self.transcript.blocks.iter().flat_map(|block| &block.lines);
-        known > 0 && lines.filter_map(|line| line.request).any(|request| request.client.0 >= known)
+        (known > 0 && self.transcript.clients > known).then_some(ClientId(known))
     }
 }

@@ -85,27 +85,27 @@ impl StoryOptions {
                     u32::MAX => String::from("the clients are c1, c2 and so on"),
                     _ => format!("the clients are c1 to c{clients}"),
                 };
-                return Err(format!("no node or client is called `{name}`: {known}; {clients}"));
+                return Err(format!("unknown node or client `{name}`: {known}; {clients}"));
             }
         }
         if let States::Of(nodes) = &self.states {
             for name in nodes {
                 if named_world::find_node(names, name).is_none() {
                     let known = suggest::did_you_mean(name, names.iter(), "The nodes are");
-                    return Err(format!("no node is called `{name}`: {known}"));
+                    return Err(format!("unknown node `{name}`: {known}"));
                 }
             }
         }
         for word in &self.kinds {
             let known = kinds.iter().chain(&WORDS).copied();
             if !known.clone().any(|kind| kind.eq_ignore_ascii_case(word)) {
-                let known = suggest::did_you_mean(word, known, "The kinds of lines are");
-                return Err(format!("no line of a story is of the kind `{word}`: {known}"));
+                let known = suggest::did_you_mean(word, known, "The kinds are");
+                return Err(format!("unknown kind of event `{word}`: {known}"));
             }
         }
         match (self.from, self.until) {
             (Some(from), Some(until)) if from > until => {
-                Err(format!("the story would begin at {from}, after its end at {until}"))
+                Err(format!("the trace cannot start at {from}, which is after its end at {until}"))
             }
             _ => Ok(()),
         }

@@ -45,10 +45,10 @@ impl Summary {
             let enough = grouped(self.expectations.enough_seeds);
             let names: Vec<&str> = rows.iter().map(|row| row.property).collect();
             doubts.push(match &names[..] {
-                [] => String::from("nothing was judged"),
+                [] => String::from("nothing was checked"),
                 names => format!(
-                    "nothing was judged: {} not reached, which is judged only with {enough} or \
-                     more seeds",
+                    "nothing was checked: {} not reached, but that only counts as a failure \
+                     with {enough} or more seeds",
                     listed(names)
                 ),
             });
@@ -61,10 +61,13 @@ impl Summary {
     pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
         let why = |row: &PropertyResult| match row.tense {
             Tense::Violated => {
-                format!("no run violated {}, which the scenario expects", row.property)
+                format!(
+                    "the scenario expects a violation of {}, but no run violated it",
+                    row.property
+                )
             }
             Tense::Often => format!(
-                "`often` point {} needs {}, but {} of {} reached it",
+                "`often` point {} must be reached in {}, but only {} of {} reached it",
                 row.property,
                 self.least(row.property),
                 grouped(row.runs),
@@ -72,7 +75,7 @@ impl Summary {
             ),
             Tense::Measured => {
                 let (values, is) = self.compared(row.property);
-                format!("{} is {is}, and the scenario expects {values}", row.property)
+                format!("{} is {is}, but the scenario expects {values}", row.property)
             }
             _ => format!("`sometimes` point {} was never reached", row.property),
         };
@@ -85,7 +88,9 @@ impl Summary {
         let decisions = self.expectations.schedule.iter().zip(&self.taken);
         let idle = decisions.filter(|(_, runs)| **runs == 0);
         idle.map(|((line, anchor), _)| {
-            format!("the decision `{anchor}` (line {line} of the scenario) was never taken")
+            format!(
+                "the scheduled decision `{anchor}` (line {line} of the scenario) was never applied"
+            )
         })
     }
 
@@ -119,21 +124,21 @@ impl Summary {
             }
             (Standing::NotJudged, Tense::Eventually) => {
                 let within = row.within.unwrap_or(Duration::ZERO);
-                let why = format!("no run has more than {within} left after its last fault");
+                let why = format!("no run continues for more than {within} after its last fault");
                 let remedy = if property == builtin::REPLY {
-                    ", or no request is answered in that time: extend the run, or let clients send requests until its end"
+                    ", or no request is answered in that time; extend the run, or let clients send requests until it ends"
                 } else {
-                    ": extend the run"
+                    "; extend the run"
                 };
-                Some(format!("{property} was never judged: {why}{remedy}"))
+                Some(format!("{property} was never checked: {why}{remedy}"))
             }
             (Standing::NotJudged, _) if self.broken_runs() == self.ran => {
                 // The script is always judged. A run that shows the expected violation may end before the script does.
                 let asked = self.expectations.always.contains(&property);
-                let why = "every run ended earlier, with another violation; judge it in a scenario without that";
-                asked.then(|| format!("{property} was never judged: {why}"))
+                let why = "every run ended with another violation; check it in a scenario that does not have that violation";
+                asked.then(|| format!("{property} was never fully checked: {why}"))
             }
-            (Standing::NotJudged, _) => Some(format!("{property} was never judged")),
+            (Standing::NotJudged, _) => Some(format!("{property} was never checked")),
             (Standing::Held | Standing::Broken | Standing::Unmet, _) => None,
         }
     }
@@ -154,7 +159,7 @@ impl Summary {
         let took_place = |family: &&Family| self.totals.faults[**family as usize] > 0;
         let planned = &self.expectations.planned;
         if !planned.is_empty() && !planned.iter().any(|family| took_place(&family)) {
-            reasons.push(String::from("no fault took place"));
+            reasons.push(String::from("no fault was injected"));
         }
         if self.judges_sometimes() {
             reasons.extend(self.unsprung());
@@ -170,8 +175,8 @@ fn far_from_its_law(estimate: &Estimate) -> Option<String> {
     let side = if deviation < 0.0 { "below" } else { "above" };
     let (name, far) = (estimate.measure.name, deviation.abs());
     Some(format!(
-        "{name} lies {far:.1}σ {side} {source}: the runs may be too short for an asymptotic law, or the \
-         scenario breaks an assumption of the law"
+        "{name} is {far:.1}σ {side} the value predicted by {source}: the runs may be too short for an \
+         asymptotic result, or the scenario may not meet its assumptions"
     ))
 }
 
@@ -242,7 +247,7 @@ mod tests {
         assert_eq!(says(0.45, 1_000), SweepVerdict::Held, "half of them, 3.2σ above");
         assert_eq!(says(0.1, 20), SweepVerdict::Held, "too few to say so");
         let why = reason(says(0.6, 1_000));
-        assert!(why.starts_with("share lies 6.5σ below the law: "), "{why}");
+        assert!(why.starts_with("share is 6.5σ below the value predicted by the law: "), "{why}");
     }
 
     #[test]
@@ -264,7 +269,7 @@ mod tests {
         };
         assert_eq!(says("45%..55%", 10), SweepVerdict::Held);
         let SweepVerdict::Unmet(why) = says("60%..70%", 10) else { panic!("it is 50 %") };
-        assert_eq!(why, ["share is 50%, and the scenario expects 60%..70%"]);
+        assert_eq!(why, ["share is 50%, but the scenario expects 60%..70%"]);
         let few = says("60%..70%", 4);
         assert!(matches!(few, SweepVerdict::Inconclusive(_)), "{few:?}");
     }
@@ -277,12 +282,12 @@ mod tests {
         };
         let passed = || outcome(&["a"], Verdict::Passed);
         assert_eq!(says(always(&["a"]), &[passed()]), SweepVerdict::Held);
-        assert_eq!(reason(says(always(&["a", "b"]), &[passed()])), "b was never judged");
+        assert_eq!(reason(says(always(&["a", "b"]), &[passed()])), "b was never checked");
         assert_eq!(reason(says(always(&["a"]), &[])), "no seed ran");
-        assert_eq!(reason(says(Expectations::default(), &[passed()])), "nothing was judged");
+        assert_eq!(reason(says(Expectations::default(), &[passed()])), "nothing was checked");
         let goal =
             Expectations { eventually: vec![("g", Duration::from_secs(2))], ..always(&["a"]) };
-        let why = "g was never judged: no run has more than 2s left after its last fault: extend \
+        let why = "g was never checked: no run continues for more than 2s after its last fault; extend \
                    the run";
         assert_eq!(reason(says(goal, &[passed()])), why);
     }
@@ -292,7 +297,7 @@ mod tests {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
         let passed = || outcome(&[], Verdict::Passed);
-        let why = "nothing was judged: x not reached, which is judged only with 2 or more seeds";
+        let why = "nothing was checked: x not reached, but that only counts as a failure with 2 or more seeds";
         assert_eq!(reason(says(expectations(), &[passed()])), why);
         let unmet = says(expectations(), &[passed(), passed()]);
         assert!(matches!(unmet, SweepVerdict::Unmet(_)), "{unmet:?}");
@@ -316,7 +321,7 @@ mod tests {
         let more = Expectations { always: vec!["a"], ..lesson() };
         let why = reason(says(more, &[outcome(&[], broken("g"))]));
         assert!(
-            why.starts_with("a was never judged: every run ended earlier, with another"),
+            why.starts_with("a was never fully checked: every run ended with another"),
             "{why}"
         );
     }
@@ -367,7 +372,10 @@ mod tests {
         let both = [took([true, false]), took([false, true])];
         assert_eq!(says(expectations(), &both), SweepVerdict::Held, "each was taken once");
         let why = reason(says(expectations(), &[took([true, false])]));
-        assert_eq!(why, "the decision `choice: A#2` (line 9 of the scenario) was never taken");
+        assert_eq!(
+            why,
+            "the scheduled decision `choice: A#2` (line 9 of the scenario) was never applied"
+        );
     }
 
     #[test]

@@ -28,6 +28,8 @@ pub(crate) struct Transcript {
     pub(crate) forgotten: usize,
     /// The time of the last event.
     pub(crate) ended: Time,
+    /// The number of clients, up to the last one that took part. The HTML timeline has a lane for each.
+    pub(crate) clients: u32,
     /// The times whose events it keeps.
     times: Option<RangeInclusive<Time>>,
     /// The number of lines that are kept.

@@ -38,7 +38,7 @@ pub(crate) fn cause(named: &NamedWorld, input: &Input<'_>) -> Line {
             Line::new(op, text, Sort::Client, Tone::Plain).about(*id)
         }
         Input::Disk { done: DiskDone::Synced(tag) } => {
-            Line::new("disk", format!("sync {} is done", tag.0), Sort::Disk, Tone::Plain)
+            Line::new("disk", format!("sync {} completed", tag.0), Sort::Disk, Tone::Plain)
         }
         Input::Disk { done: DiskDone::Failed(tag) } => {
             let text = format!("sync {} failed", tag.0);
@@ -68,10 +68,12 @@ pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
         Effect::CancelTimer { timer: name } => timer(format!("{} cancelled", named.print(name))),
         Effect::Write { record } => disk(named.print(record)),
         Effect::Checkpoint { records } => {
-            disk(format!("replaces all records before: {}", last_few(named, *records)))
+            disk(format!("checkpoint replaces earlier records: {}", last_few(named, *records)))
         }
         Effect::Sync { tag } => disk(format!("sync {} begins", tag.0)),
-        Effect::Flush => Line::new("disk", "waits until that is durable", Sort::Disk, Tone::Dim),
+        Effect::Flush => {
+            Line::new("disk", "waits for its writes to be durable", Sort::Disk, Tone::Dim)
+        }
         Effect::Reply { request, reply } => {
             let (op, text) = (format!("=> {request}"), named.print(reply));
             Line::new(op, text, Sort::Client, Tone::Good).about(*request)
@@ -82,7 +84,7 @@ pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
             Line::new(op, text, Sort::Client, Tone::Doubt).about(*request)
         }
         Effect::Reached { point } => Line::new("reached", *point, Sort::Reached, Tone::Milestone),
-        Effect::Halt => Line::new("halt", "it cannot continue", Sort::Note, Tone::Fault),
+        Effect::Halt => Line::new("halt", "the node cannot continue", Sort::Note, Tone::Fault),
         other => Line::new("", format!("{other:?}"), Sort::Note, Tone::Plain),
     }
 }
@@ -121,7 +123,7 @@ pub(crate) fn answer<R: fmt::Debug>(named: &NamedWorld, answer: &Answer<R>) -> (
 pub(crate) fn undelivered(to: &str, why: Undelivered) -> String {
     match why {
         Undelivered::Down => format!("{to} is down"),
-        Undelivered::Cut => "the link was cut meanwhile".into(),
+        Undelivered::Cut => "link cut while in flight".into(),
         Undelivered::Held => "held by the clogged link".into(),
         Undelivered::PutOff { until } => format!("delayed until {until}"),
     }
@@ -136,7 +138,7 @@ pub(crate) fn fault_begins(named: &NamedWorld, kind: &FaultKind) -> String {
 pub(crate) fn fault_ends(named: &NamedWorld, fault: &Fault) -> String {
     match Kind::of(&fault.kind).end {
         Some(end) => filled(named, &fault.kind, end),
-        None => format!("{} is over", fault_begins(named, &fault.kind)),
+        None => format!("end of: {}", fault_begins(named, &fault.kind)),
     }
 }
 
@@ -162,7 +164,7 @@ fn filled(named: &NamedWorld, kind: &FaultKind, words: &str) -> String {
 fn settings(named: &NamedWorld, kind: &FaultKind) -> String {
     match kind {
         FaultKind::Link { link, .. } => travel(link),
-        FaultKind::Crash { mid_step: true, .. } => " within its next step".into(),
+        FaultKind::Crash { mid_step: true, .. } => " during its next step".into(),
         FaultKind::Jump { by_nanos, .. } => {
             let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
             format!("{far} {}", if *by_nanos < 0 { "back" } else { "ahead" })
@@ -194,9 +196,9 @@ fn behaviour(named: &NamedWorld, lie: &Lie) -> String {
         How::Late(late) => format!("its messages{} arrive {} late", to("to"), length(late)),
         How::Replay => format!("replays its old messages{}", to("to")),
         How::Equivocate => format!("equivocates{}", to("towards")),
-        How::Parrot => format!("sends the messages of others as its own{}", to("to")),
-        How::Twins => "a second process runs under its name".into(),
-        How::Amnesia => "loses all its state, the disk included".into(),
+        How::Parrot => format!("sends other nodes' messages as its own{}", to("to")),
+        How::Twins => "a second process runs with the same identity".into(),
+        How::Amnesia => "loses all its state, including its disk".into(),
         How::Forge(name) => format!("{name}{}", to("towards")),
     }
 }
@@ -219,7 +221,7 @@ pub(crate) fn travel(link: &LinkSettings) -> String {
 fn finds(named: &NamedWorld, found: &dyn Records) -> String {
     match found.count() {
         0 => "finds nothing on its disk".into(),
-        _ => format!("finds on its disk {}", last_few(named, found)),
+        _ => format!("finds on disk: {}", last_few(named, found)),
     }
 }
 
@@ -245,7 +247,7 @@ fn last_few(named: &NamedWorld, records: &dyn Records) -> String {
     match (hidden, shown.is_empty()) {
         (_, true) => "nothing".into(),
         (0, _) => shown.join("; "),
-        _ => format!("{} records, at the end {}", records.count(), shown.join("; ")),
+        _ => format!("{} records, ending with {}", records.count(), shown.join("; ")),
     }
 }
 

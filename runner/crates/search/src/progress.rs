@@ -105,7 +105,7 @@ impl Progress {
         let left = estimate.into_iter().chain(self.budget.left()).min();
         let left = left.map(|left| format!("{} left", in_seconds(left)));
         let (ran, what) = (so_far(summary), &self.what);
-        let long = (!long.is_empty()).then(|| format!("at {long}"));
+        let long = (!long.is_empty()).then(|| format!("waiting for {long}"));
         if let Some(bar) = &self.line.bar {
             let width = all.map_or(0, |all| many(all, "seed").len() + grouped(all).len() + 4);
             bar.set_prefix(format!("{ran:>width$} {what}"));
@@ -117,7 +117,7 @@ impl Progress {
             }
             bar.set_position(all.map_or_else(|| self.budget.spent(), |_| summary.ran));
         } else {
-            let pace = format!("{}, {speed} simulated s/s", pace(summary.ran, " seeds", now));
+            let pace = format!("{}, {speed}x real time", pace(summary.ran, " seeds", now));
             let parts = [Some(failed), Some(pace), left, long];
             let parts = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
             // If standard error is closed, there is no progress to show.

@@ -75,7 +75,7 @@ pub fn targets(
     let known: Vec<&str> = all.iter().map(|(_, flaw)| flaw.name).chain(protocols).collect();
     if let Some(name) = names.iter().find(|name| !known.contains(&name.as_str())) {
         bail!(
-            "there is no flaw `{name}`: {}",
+            "unknown flaw `{name}`: {}",
             suggest::did_you_mean(name, known.iter().copied(), "The flaws are")
         );
     }
@@ -95,7 +95,7 @@ impl Target {
         let hunted_in = path_of(folder, flaw.scenario);
         if !Source::exists(&hunted_in, catalogue.scenarios()) {
             bail!(
-                "the scenario of the flaw {} is missing: {}. Name its folder with --scenarios DIR",
+                "the scenario of the flaw {} is missing: {}. Specify its folder with --scenarios DIR",
                 flaw.name,
                 paths::shown(&hunted_in)
             );
@@ -123,7 +123,7 @@ impl Target {
             || sim_core::check::builtin::NO_PANIC == flaw.breaks;
         if !is_judged {
             bail!(
-                "the flaw {} breaks {}, which {} does not check",
+                "the flaw {} violates {}, which {} does not check",
                 flaw.name,
                 flaw.breaks,
                 flaw.scenario
@@ -251,31 +251,35 @@ impl FlawResult {
             let from = search.from;
             match &search.found {
                 None => wrong.push(format!(
-                    "{name} was not found by {scenario} in the {} seeds from {from} on",
+                    "{name} was not found by {scenario} in {} seeds starting at {from}",
                     search.seeds
                 )),
                 Some(Found { property, seed, .. })
                     if property != breaks && !or_breaks.contains(property) =>
                 {
                     wrong.push(format!(
-                        "{name} broke {property} first, at seed {seed} of {scenario}, not {breaks}"
+                        "{name} violated {property} instead of {breaks}, on seed {seed} of {scenario}"
                     ));
                 }
                 Some(_) => {}
             }
             if let Some((seed, property)) = search.innocent_failed {
-                wrong.push(format!("without {name}, seed {seed} of {scenario} breaks {property}"));
+                wrong.push(format!(
+                    "even without {name}, seed {seed} of {scenario} violates {property}"
+                ));
             }
         }
         let found = self.finds().count();
         if found > 0 && self.as_named() == 0 {
-            wrong.push(format!("{name} broke {breaks} first in none of {found} searches"));
+            wrong.push(format!(
+                "{name} never violated {breaks} first (searches that found it: {found})"
+            ));
         }
         let (triggered, seeds) = self.triggered();
         if triggered < found as u64 {
             wrong.push(format!(
-                "without {name}, {trigger} was reached in {triggered} of {seeds} seeds of {scenario}, \
-                 and the flaw was found in {found}"
+                "without {name}, {trigger} was reached in only {triggered} of {seeds} seeds of {scenario}, \
+                 although the flaw was found in {found}"
             ));
         }
         wrong
@@ -309,15 +313,16 @@ mod tests {
     #[test]
     fn whatever_is_not_as_it_should_be_is_said() {
         assert_eq!(wrong(vec![found("named", 1), found("also", 1)]), "");
-        let none = "f broke named first in none of 1 searches";
+        let none = "f never violated named first (searches that found it: 1)";
         assert_eq!(wrong(vec![found("also", 1)]), none);
         let other = wrong(vec![found("named", 1), found("other", 1)]);
-        assert_eq!(other, "f broke other first, at seed 3 of s, not named");
-        let vacuous = "without f, t was reached in 1 of 8 seeds of s, and the flaw was found in 2";
+        assert_eq!(other, "f violated other instead of named, on seed 3 of s");
+        let vacuous =
+            "without f, t was reached in only 1 of 8 seeds of s, although the flaw was found in 2";
         assert_eq!(wrong(vec![found("named", 1), found("named", 0)]), vacuous);
         let innocent = Search { innocent_failed: Some((2, "named")), ..found("named", 1) };
-        assert_eq!(wrong(vec![innocent]), "without f, seed 2 of s breaks named");
+        assert_eq!(wrong(vec![innocent]), "even without f, seed 2 of s violates named");
         let missed = Search { found: None, ..found("named", 1) };
-        assert_eq!(wrong(vec![missed]), "f was not found by s in the 4 seeds from 0 on");
+        assert_eq!(wrong(vec![missed]), "f was not found by s in 4 seeds starting at 0");
     }
 }

@@ -8,6 +8,7 @@ use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
 use crate::terminal::{BAD, DOUBTFUL};
+use sim_record::chronicle::Chronicle;
 use sim_search::explain::{Chain, Explanation, Futures, Link, Parting, Sibling};
 use sim_text::durations::rough;
 use sim_text::words::{WIDTH, clipped, wrapped};
@@ -34,8 +35,8 @@ impl About<'_> {
     /// Why a result is missing.
     const fn why_not(&self) -> &'static str {
         match self.is_interrupted {
-            true => "The search was interrupted before that was known.",
-            false => "The time ran out before that was known: --budget allows more.",
+            true => "The search was interrupted before it finished.",
+            false => "The search ran out of time; use --budget to allow more.",
         }
     }
 }
@@ -47,10 +48,10 @@ pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines.extend(prevented(explanation, about));
     lines.extend(lost(explanation, about));
     lines.push(String::new());
-    lines.extend(["to see it:".to_owned(), format!("  {}", about.replay)]);
+    lines.extend(["To replay the run:".to_owned(), format!("  {}", about.replay)]);
     lines.extend(about.drawn.map(|drawn| format!("  {drawn}")));
     if about.is_interrupted {
-        let said = "these are the results until then";
+        let said = "the results above are incomplete";
         lines.extend([String::new(), format!("{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: {said}")]);
     }
     lines
@@ -73,15 +74,15 @@ fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut lines = vec![format!("{}, seed {seed}", about.path), String::new()];
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}"));
     lines.extend(
-        about.promise.map(|promise| said(&format!("It says: {promise}."))).unwrap_or_default(),
+        about.promise.map(|promise| said(&format!("The property: {promise}."))).unwrap_or_default(),
     );
     if let Some(Flaw { name, about: what, .. }) = about.flaw {
-        lines.extend(said(&format!("The flaw {name} is active: {what}.")));
+        lines.extend(said(&format!("The flaw {name} is enabled: {what}.")));
     }
     let (seen, broken) = (explanation.seen_ns, explanation.broken_ns);
     let at = match seen == broken {
         true => format!("At {}:", time(broken)),
-        false => format!("At {}, found after the end of the run:", time(broken)),
+        false => format!("At {}, detected after the run ended:", time(broken)),
     };
     lines.extend(said(&at));
     for line in message.lines() {
@@ -95,16 +96,21 @@ fn time(nanos: u64) -> Time {
 }
 
 fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
-    let mut lines = heading("How it came about");
+    let mut lines = heading("How it happened");
     if explanation.chains.is_empty() && !explanation.is_complete {
         lines.extend(said(about.why_not()));
     }
     for Chain { to, links } in &explanation.chains {
-        lines.extend(said(&format!("events that led to {to}:")));
+        let title = match to.strip_prefix("the state of ") {
+            Some(node) => format!("Crashes, restarts and role changes of {node}:"),
+            None if to == "the end" => String::from("Causal history of the violation:"),
+            None => format!("Causal history of {to}:"),
+        };
+        lines.extend(said(&title));
         lines.extend(links.iter().flat_map(link));
     }
     if !explanation.faults.is_empty() {
-        lines.extend(said("Faults at that time:"));
+        lines.extend(said("Faults active at the time:"));
         lines.extend(explanation.faults.iter().flat_map(link));
     }
     lines
@@ -112,12 +118,12 @@ fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 
 /// `  159.175ms  B      timer Election fires`, then the time that a message travelled and the new role of the node.
 fn link(link: &Link) -> Vec<String> {
-    let Link { who, what, .. } = link;
+    let (who, what) = (Chronicle::place_label(&link.who), &link.what);
     let line = format!("{:>13}  {who:<7} {what}", link.time().to_string());
     let mut lines = vec![clipped(&line, WIDTH)];
     let mut detail = Vec::new();
     if let Some(travelled) = link.travelled_ns {
-        detail.push(format!("after {}", rough(Duration::from_nanos(travelled))));
+        detail.push(format!("in flight for {}", rough(Duration::from_nanos(travelled))));
     }
     if let Some(role) = link.becomes {
         detail.push(format!("becomes {role}"));
@@ -134,7 +140,7 @@ fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut lines = heading("A change that prevents it");
     let Some(sibling) = &explanation.sibling else {
         let why = match explanation.is_complete {
-            true => "No single changed decision does.",
+            true => "Changing any single random decision does not prevent it.",
             false => about.why_not(),
         };
         lines.extend(said(why));
@@ -142,10 +148,12 @@ fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     };
     let Sibling { entry, was, is_threshold, breaks_ns, .. } = sibling;
     let how = match breaks_ns {
-        None => String::from("The last decision whose change alone prevents it:"),
+        None => {
+            String::from("The latest random decision that prevents it when changed on its own:")
+        }
         Some(at) => format!(
-            "No single changed decision prevents every violation. With this one the run \
-             lasts longest, until {}:",
+            "No change to a single random decision prevents all violations. This one \
+             postpones the failure the longest, until {}:",
             time(*at)
         ),
     };
@@ -155,15 +163,16 @@ fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         lines.push(format!("{INDENT}{INDENT}{dash}{key}: {value}"));
     }
     let was = outcome(was);
-    let enough = if *is_threshold { "; a smaller change does not suffice" } else { "" };
-    lines.extend(said(&format!("It was: {was}, decided at {}{enough}.", time(sibling.at_ns))));
+    let enough = if *is_threshold { " A smaller change is not enough." } else { "" };
+    lines.extend(said(&format!("Originally: {was}, chosen at {}.{enough}", time(sibling.at_ns))));
     lines.extend(sibling.parting.as_ref().map(parting).unwrap_or_default());
     lines
 }
 
 fn parting(parting: &Parting) -> Vec<String> {
-    let mut lines = said("The runs diverge here, first this run, then the changed one:");
-    let over = || vec![format!("{INDENT}{INDENT}(the run is over)")];
+    let mut lines =
+        said("The first event that differs, in the original run and then in the changed one:");
+    let over = || vec![format!("{INDENT}{INDENT}(the run has ended)")];
     lines.extend(parting.here.as_ref().map_or_else(over, link));
     lines.extend(parting.there.as_ref().map_or_else(over, link));
     lines
@@ -177,7 +186,8 @@ fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     };
     let Futures { of_each, until_ns, points, lost } = futures;
     lines.extend(said(&format!(
-        "Of {of_each} runs each, with new random values from a time on, this share breaks it by {}:",
+        "The run was repeated {of_each} times from each time below, with new random values from \
+         there on. The bars show how many of these runs violate the property by {}:",
         time(*until_ns)
     )));
     for (number, point) in points.iter().enumerate() {
@@ -186,14 +196,14 @@ fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         let here = lost.as_ref().is_some_and(|lost| lost.point == number);
         let mark = if here { "  <- decisive" } else { "" };
         lines.push(format!(
-            "{:>13}  {percent:>3} % {}{mark}",
+            "{:>13}  {percent:>3}% {}{mark}",
             time(point.at_ns).to_string(),
             "█".repeat(bar)
         ));
     }
     let Some(lost) = lost else {
         lines.extend(said(match futures.all_fail() {
-            true => "Random values have no influence: the scenario alone decides.",
+            true => "Random values make no difference: the scenario alone causes the violation.",
             false => "No single step was decisive.",
         }));
         return lines;
@@ -201,14 +211,17 @@ fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let since = lost.point.checked_sub(1).map(|before| points[before].at_ns).unwrap_or_default();
     let and = match lost.events.is_empty() && lost.decisions.is_empty() {
         true => "",
-        false => " Its events, and the values drawn there:",
+        false => " The events and random values in that interval:",
     };
     let until = time(points[lost.point].at_ns);
-    lines.extend(said(&format!("The decisive step is between {} and {until}.{and}", time(since))));
+    lines.extend(said(&format!(
+        "The chance of failure rises most between {} and {until}.{and}",
+        time(since)
+    )));
     lines.extend(lost.events.iter().flat_map(link));
     for entry in &lost.decisions {
         let about = entry.first().map(|(_, about)| about.as_str()).unwrap_or_default();
-        lines.push(clipped(&format!("{:23}drawn: {about}: {}", "", outcome(entry)), WIDTH));
+        lines.push(clipped(&format!("{:23}random: {about}: {}", "", outcome(entry)), WIDTH));
     }
     lines
 }

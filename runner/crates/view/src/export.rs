@@ -103,8 +103,9 @@ pub fn exported<'a>(
             Notation::Events => Exported::Events(run(), events::write),
             Notation::Trace => {
                 let trace = scenario.trace(seed, recording);
-                let none =
-                    || format!("{} does not say what its nodes would log", scenario.protocol());
+                let none = || {
+                    format!("{} does not define a log format for its nodes", scenario.protocol())
+                };
                 Exported::Text(trace.ok_or_else(none)?)
             }
         })

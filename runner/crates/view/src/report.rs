@@ -198,7 +198,7 @@ impl Ending {
         if interrupted {
             let broken = match summary.has_failed() {
                 true => broken(summary, false),
-                false => String::from("no violation until then"),
+                false => String::from("no violation so far"),
             };
             return Self {
                 word: Word::Interrupted,
@@ -229,7 +229,8 @@ impl Ending {
         let word = word.unwrap_or(Word::Inconclusive);
         let first = match word {
             Word::Passed => format!("all expectations met in {of}"),
-            Word::Interrupted => format!("in the {} of {of}", ordinal(words.len())),
+            Word::Interrupted => format!("during the {} of {of}", ordinal(words.len())),
+            Word::Unmet => format!("{} of {of} had unmet expectations", grouped(came_to(word))),
             word => format!("{} of {of} {}", grouped(came_to(word)), word.name()),
         };
         let others =
@@ -266,7 +267,7 @@ fn passed(summary: &Summary) -> Vec<String> {
     if !missing.is_empty() {
         let (missing, enough) = (listed(&missing), grouped(expectations.enough_seeds));
         why.push(format!(
-            "{missing} not reached, which is judged only with {enough} or more seeds"
+            "{missing} not reached, but that only counts as a failure with {enough} or more seeds"
         ));
     }
     why
@@ -283,5 +284,5 @@ fn broken(summary: &Summary, expected: bool) -> String {
     }
     let were = if names.len() == 1 { "was" } else { "were" };
     let of = many(summary.ran, "run");
-    format!("{} {were} broken in {} of {of}", listed(&names), grouped(counts.iter().sum()))
+    format!("{} {were} violated in {} of {of}", listed(&names), grouped(counts.iter().sum()))
 }

@@ -29,7 +29,7 @@ fn try_page(catalogue: &Catalogue, query: &str) -> anyhow::Result<Vec<u8>> {
         (Some(name), None) => catalogue.read(name)?,
         (None, Some(text)) => Source::from_bytes(Path::new("mine.yaml"), text.into_bytes())?,
         _ => bail!(
-            "an address names one scenario: by its name, as in ?scenario=partition, or by its text, ?yaml=…"
+            "the URL must specify one scenario, either by name (?scenario=partition) or as text (?yaml=…)"
         ),
     };
     let source = source.with_overrides(&all("set"))?;

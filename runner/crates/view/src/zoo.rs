@@ -65,7 +65,7 @@ impl Figures {
 /// Two lines for each flaw: its figures, and the property that it broke in which scenario. Then, if it was measured,
 /// the number of seeds that each flaw takes with randomly drawn faults.
 pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
-    let mut rows = vec![["flaw", "seeds", "95 %", "simulated", "events"].map(Cell::from)];
+    let mut rows = vec![["flaw", "seeds p50", "p95", "simulated", "events"].map(Cell::from)];
     for one in results {
         let figures = Figures::of(one, options);
         let style = if one.wrong().is_empty() { Style::new() } else { BAD };
@@ -79,7 +79,7 @@ pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<Strin
         lines.push(row);
         let (named, found) = (one.as_named(), one.finds().count());
         let share = if named == found { String::new() } else { format!(" ({named} of {found})") };
-        lines.push(format!("  {}{share} in {}", one.flaw.breaks, one.flaw.scenario));
+        lines.push(format!("  violates {}{share} in {}", one.flaw.breaks, one.flaw.scenario));
     }
     let swarms = by_strategy(results, options);
     lines.extend((!swarms.is_empty()).then(String::new));
@@ -91,7 +91,7 @@ pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<Strin
 fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
     let row = |first: &str, [one, other]: [String; 2]| [first.into(), one.into(), other.into()];
     let names = Strategy::ALL.map(|strategy| strategy.name().to_owned());
-    let mut rows = vec![row("seeds with a swarm", names)];
+    let mut rows = vec![row("seeds with random faults", names)];
     let searched = results.iter().filter(|one| !one.swarms.is_empty());
     rows.extend(searched.map(|one| row(one.flaw.name, Figures::of(one, options).swarms)));
     if rows.len() > 1 { aligned(&rows) } else { Vec::new() }
@@ -99,7 +99,7 @@ fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> 
 
 /// For each kind of request: the number of replies that were swapped, and of those that a property noticed.
 pub fn replies(swapped: &[Swapped]) -> Vec<String> {
-    let mut rows = vec![["replies to", "swapped", "noticed", "by"].map(Cell::from)];
+    let mut rows = vec![["replies to", "swapped", "detected", "by"].map(Cell::from)];
     for one in swapped {
         let style = if one.wrong().is_none() { Style::new() } else { BAD };
         let name = Cell::styled(format!("{}: {}", one.protocol, one.kind), style);
@@ -147,19 +147,22 @@ fn heading(options: &ZooOptions<'_>) -> String {
         "\
 # Seeds needed to find each flaw
 
-`sim zoo` writes this table. It searches for each flaw of the catalogue {searches} times, in the flaw's own scenario and
-each time from other seeds on, until a run has a violation. The result depends on the build alone.
+`sim zoo` generates this table. It searches for each flaw in the catalogue {searches} times, using the flaw's own scenario.
+Each search starts at a different seed and stops at the first violation. The results depend only on the build.
 
-- *found*: the number of searches that found a violation within {most} seeds; *breaks*: the first property to be violated.
-- *seeds*: the number of seeds that it took, including the one with the violation: the median of the searches, and the
-  number that 95 % of them did not exceed. *simulated* and *events*: of all these runs together, again the median.
-- *trigger*: the point that shows that a run reached the code which the flaw changes, and in how many of the same seeds
-  the correct version reached it. The correct version violated nothing in these seeds.
-- *swarm*: the median of {swarms} searches with randomly drawn faults, of at most {swarm_most} seeds each, in `raft/swarm`
-  or, for flaws that need more, `raft/swarm_everything`. A dash: no swarm has what the flaw needs. *priorities*: the
-  same, if a seed may also draw in which order nodes receive their messages.
+- *found*: the number of searches that found a violation within {most} seeds.
+- *violates*: the first property that was violated.
+- *seeds p50* and *p95*: how many seeds a search needed, including the failing one, as the median and the 95th
+  percentile of the searches.
+- *simulated* and *events*: the total simulated time and number of events of a search, as medians.
+- *trigger*: the coverage point in the code that the flaw changes, and on how many of the same seeds the correct
+  version reached it. The correct version had no violation on those seeds.
+- *swarm*: the median number of seeds over {swarms} searches with random faults, limited to {swarm_most} seeds each. They use
+  `raft/swarm`, or `raft/swarm_everything` for flaws that need more features. A dash means that no swarm scenario has
+  the features that the flaw needs.
+- *priorities*: the same as *swarm*, but a seed may also choose the order in which nodes receive their messages.
 
-| flaw | found | breaks | hunted in | seeds | 95 % | simulated | events | trigger | swarm | priorities |
+| flaw | found | violates | scenario | seeds p50 | p95 | simulated | events | trigger | swarm | priorities |
 |---|---|---|---|---|---|---|---|---|---|---|
 "
     )

@@ -17,10 +17,10 @@ impl Chronicle {
             }
             What::Timer(timer) => format!("timer {timer} fires"),
             What::Disk { text } => format!("disk: {text}"),
-            What::Durable => String::from("disk: durable, the step goes on"),
+            What::Durable => String::from("disk: writes are durable, the step resumes"),
             What::Crash { cut: None } => String::from("crashes"),
             What::Crash { cut: Some((done, of)) } => {
-                format!("crashes after {done} of the {of} effects of a step")
+                format!("crashes mid-step, after {done} of {of} effects")
             }
             What::FaultBegins { text, .. } | What::FaultEnds { text, .. } => text.clone(),
             What::Invoked(request) => format!("invokes {request} {}", self.asked(id)),
@@ -45,10 +45,10 @@ impl Chronicle {
             Effect::Checkpoint { text } | Effect::Sync { text } | Effect::Loses { text } => {
                 format!("disk: {text}")
             }
-            Effect::Flush => String::from("disk: waits until that is durable"),
+            Effect::Flush => String::from("disk: waits for its writes to be durable"),
             Effect::Reached(point) => format!("reached {point}"),
             Effect::Becomes(role) => format!("becomes {role}"),
-            Effect::Completed(id) => format!("{id} is over"),
+            Effect::Completed(id) => format!("{id} completes"),
             Effect::Note(note) => note.clone(),
             Effect::Lies(said) => format!("deviates: {said}"),
         }
@@ -58,6 +58,13 @@ impl Chronicle {
     #[must_use]
     pub fn whose(&self, id: EventId) -> String {
         self.event(id).place.map_or_else(|| String::from(WORLD), |place| self.name(place))
+    }
+
+    /// The place of an event as it is shown to people, given the result of [`Self::whose`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn place_label(whose: &str) -> &str {
+        if whose == WORLD { "global" } else { whose }
     }
 
     /// The content of a message, with the request that it belongs to, and whether it is forged.

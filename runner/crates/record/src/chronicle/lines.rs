@@ -34,7 +34,12 @@ pub fn short(line: Line) -> String {
     let parts: Vec<&str> = line.file().split(['/', '\\']).collect();
     let name = parts.last().copied().unwrap_or_default();
     let is_common = matches!(name, "mod.rs" | "lib.rs" | "main.rs");
-    let file = parts[parts.len().saturating_sub(1 + usize::from(is_common))..].join("/");
+    // Every crate has a `src/lib.rs`, so the name of the crate's folder is needed too.
+    let folders = match parts[..] {
+        [.., "src", "lib.rs"] => 2,
+        _ => usize::from(is_common),
+    };
+    let file = parts[parts.len().saturating_sub(1 + folders)..].join("/");
     format!("{file}:{}", line.line())
 }
 

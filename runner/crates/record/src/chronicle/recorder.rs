@@ -278,6 +278,7 @@ impl Recorder {
             Endpoint::Client(client) => {
                 if self.clients.len() <= client.index() {
                     self.clients.resize(client.index() + 1, None);
+                    self.transcript.clients = client.0 + 1;
                 }
                 &mut self.clients[client.index()]
             }

@@ -79,7 +79,7 @@ impl Trail {
             Some(Event { time, label })
         };
         let read: Option<Vec<Event>> = words.clone().map(event).collect();
-        read.ok_or_else(|| String::from("its trail has an entry that is no event"))
+        read.ok_or_else(|| String::from("its `trail` has an entry that is not an event"))
     }
 }
 

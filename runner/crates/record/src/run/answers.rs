@@ -22,7 +22,10 @@ pub(super) fn judge(runs: &Runs, simulation: &dyn Simulator, within: Duration) -
     let waits = simulation.waiting().into_iter().map(|arrived| end.since(arrived));
     let overdue = overdue.or_else(|| {
         let longest = waits.max().filter(|&waited| waited > within)?;
-        Some(format!("a request has waited {} for its client at the end", length(longest)))
+        Some(format!(
+            "a request had been waiting {} for a free client when the run ended",
+            length(longest)
+        ))
     });
     overdue.map_or(Judgement::Holds, Judgement::Violated)
 }
@@ -37,7 +40,11 @@ fn complaint(operation: &Operation<'_>, within: Duration, end: Time) -> Option<S
     let time = length(took);
     Some(match (outcome, ended) {
         (Outcome::Ok(_), _) => format!("{id} {asked:?} was answered only after {time}"),
-        (_, Some(_)) => format!("{id} {asked:?} was not answered: outcome {outcome} after {time}"),
-        (_, None) => format!("{id} {asked:?} was not answered: it has waited {time} at the end"),
+        (_, Some(_)) => {
+            format!("{id} {asked:?} was not answered: its outcome was {outcome} after {time}")
+        }
+        (_, None) => format!(
+            "{id} {asked:?} was not answered: it had been waiting {time} when the run ended"
+        ),
     })
 }

@@ -18,13 +18,17 @@ pub(crate) fn exploration(
     let Some(bounds) = &scenario.outline.explore else {
         let timer = facts.timers.first().map(|timer| format!("timers: {{ {timer}: 2 }}, "));
         let example = format!("explore: {{ {}crashes: 1 }}", timer.unwrap_or_default());
-        return Err(format!("the scenario has no `explore`; add for instance\n{example}"));
+        return Err(format!(
+            "the scenario has no `explore` section; add one, for example:\n{example}"
+        ));
     };
     let each_step = facts.properties.iter().filter(|property| property.tense == Tense::EachStep);
     let judged = |name: &&'static str| scenario.outline.expect.judges(name);
     let invariants: Vec<&str> = each_step.map(|property| property.name).filter(judged).collect();
     if invariants.is_empty() {
-        return Err("a search needs an invariant: name one under expect: always".into());
+        return Err(
+            "an exhaustive search needs an invariant: list one under `expect.always`".into()
+        );
     }
     let cluster = scenario.configs.cluster(scenario.outline.world.nodes);
     let exploration = terms.exploration(&cluster, &scenario.script, &invariants, &bounds.budget);

@@ -81,14 +81,16 @@ pub fn is_one(path: &Path) -> bool {
 pub fn read(path: &Path) -> anyhow::Result<Kept> {
     let shown = shown(path);
     let text = fs::read_to_string(path).with_context(|| format!("cannot read {shown}"))?;
-    parse(path, &text).with_context(|| format!("{shown} is not a kept failure"))
+    parse(path, &text).with_context(|| format!("{shown} is not a saved failure"))
 }
 
 fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
     let value: Value = serde_json::from_str(text).context("it is not JSON")?;
     let schema = value.get("schema").map(Value::as_u64);
     if value.get("violation").is_none() && value.get("properties").is_some() {
-        bail!("it is the summary of a sweep; the failures are beside it, in failures/");
+        bail!(
+            "it is the summary of a sweep; saved failures are in the failures/ folder next to it"
+        );
     }
     match schema {
         Some(Some(1)) => {
@@ -121,7 +123,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
         }
         Some(Some(schema)) => {
             bail!(
-                "it has schema {schema}, and this build reads 1 to {SCHEMA}: a newer one is needed"
+                "it has schema {schema}, but this build reads only 1 to {SCHEMA}: use a newer build"
             )
         }
         Some(None) => bail!("its `schema` is not a number"),
@@ -143,7 +145,7 @@ mod tests {
         assert!(refused("protocol: raft").starts_with("it is not JSON"));
         assert_eq!(refused("{}"), "it has no `schema`");
         assert_eq!(refused(r#"{ "schema": "x" }"#), "its `schema` is not a number");
-        let newer = "it has schema 99, and this build reads 1 to 3: a newer one is needed";
+        let newer = "it has schema 99, but this build reads only 1 to 3: use a newer build";
         assert_eq!(refused(r#"{ "schema": 99 }"#), newer);
         let summary = refused(r#"{ "schema": 1, "properties": [] }"#);
         assert!(summary.contains("failures/"), "{summary}");

@@ -84,7 +84,10 @@ fn add_hint() {
     let line = hint.as_ref().map(|hint| format!("\nto replay it:\n{}", hint(seed)));
     let line = line.unwrap_or_default();
     // If standard error is closed, the hint is lost.
-    let _ = writeln!(std::io::stderr(), "this is a bug in the tool, found at seed {seed}{line}");
+    let _ = writeln!(
+        std::io::stderr(),
+        "this is a bug in the simulator, triggered by seed {seed}{line}"
+    );
 }
 
 /// The message of a panic.

@@ -25,6 +25,11 @@ pub trait Prepared: Send + Sync {
     fn roles(&self) -> Option<String> {
         None
     }
+    /// The scenario's invariants, which are checked after every step and not only at the end of a run.
+    #[doc(hidden)]
+    fn invariants(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
     /// The scenario's seeds.
     fn seeds(&self) -> Range<u64>;
     /// The scenario's expectations.

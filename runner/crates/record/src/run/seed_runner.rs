@@ -250,7 +250,7 @@ fn judge(
             Ok(judgement) => judgement,
             Err(panic) => {
                 let message =
-                    format!("the judge of {property} panicked: {}", panics::said_by(&*panic));
+                    format!("the checker for {property} panicked: {}", panics::said_by(&*panic));
                 let violation = simulation.violation_at_end(builtin::NO_PANIC, message);
                 return Verdict::Violated(violation);
             }
@@ -358,7 +358,10 @@ mod tests {
         let Verdict::Violated(violation) = broken.verdict else { panic!("{broken:?}") };
         assert_eq!(violation.property, builtin::NO_PANIC);
         let message = violation.message;
-        assert!(message.starts_with("the judge of linearizable panicked: I give up"), "{message}");
+        assert!(
+            message.starts_with("the checker for linearizable panicked: I give up"),
+            "{message}"
+        );
         let next = runner.run(1);
         assert!(matches!(next.verdict, Verdict::Passed), "{next:?}");
         assert_eq!(next.judged, ["linearizable"]);

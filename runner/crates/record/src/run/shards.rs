@@ -71,7 +71,8 @@ impl FromStr for Shard {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let form = || String::from("write the shard and the number of shards: 3/100");
+        let form =
+            || String::from("expected a shard number and the number of shards, such as 3/100");
         let (number, of) = text.split_once('/').ok_or_else(form)?;
         let [number, of] = [number, of].map(|text| seeds::number(text).map_err(|_| form()));
         match (number?, of?) {
@@ -123,16 +124,20 @@ impl Whole {
         } else if one.overrides != two.overrides {
             differ("their scenarios differ", set(&one.overrides), set(&two.overrides))
         } else if self.text != other.text {
-            Some(format!("{} was changed between them", one.path))
+            Some(format!("{} changed between the two runs", one.path))
         } else if self.seeds != other.seeds {
             differ("their seeds differ", range(&self.seeds), range(&other.seeds))
         } else if self.of != other.of {
-            differ("their sweeps have other shards", self.of.to_string(), other.of.to_string())
+            differ(
+                "their total numbers of shards differ",
+                self.of.to_string(),
+                other.of.to_string(),
+            )
         } else if self.build != other.build {
             differ("their builds differ", self.build.to_string(), other.build.to_string())
         } else if self.program != other.program && !any_build {
             Some(format!(
-                "their builds differ: two programs call themselves {}. If both are built from the same source, \
+                "their builds differ: two different binaries both report {}. If both were built from the same source, \
                  add --any-build",
                 self.build
             ))
@@ -270,7 +275,7 @@ pub fn open(path: &Path) -> anyhow::Result<(Header, Runs)> {
         let length = file.metadata()?.len();
         read(file, length)
     };
-    open().with_context(|| format!("{} is not a whole shard", shown(path)))
+    open().with_context(|| format!("{} is not a complete shard file", shown(path)))
 }
 
 /// Whether the last number of a file is the checksum of all that is before it.
@@ -300,21 +305,21 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(Header, Runs)> {
             bail!("it has changed since it was written: copy it again, or run this shard again")
         }
         Ok(SCHEMA) => WORD,
-        Ok(schema) => bail!("it has schema {schema}, and this build reads 1 to {SCHEMA}"),
+        Ok(schema) => bail!("it has schema {schema}, but this build reads only 1 to {SCHEMA}"),
         Err(error) => return Err(error.into()),
     };
     let header: Header = serde_json::from_slice(&line)?;
     let Whole { seeds: all, of, .. } = &header.sweep;
     let shard = format!("{}/{of}", header.shard).parse::<Shard>().map_err(anyhow::Error::msg)?;
     if all.start > all.end {
-        bail!("its seeds are {}..{}", all.start, all.end);
+        bail!("its seed range {}..{} is invalid", all.start, all.end);
     }
     let seeds = shard.seeds(all);
     let (quantities, ran) = (header.sums.quantities(), header.sums.ran());
     let words = ran.saturating_mul(1 + 2 * quantities as u64);
     let whole = words.saturating_mul(WORD).saturating_add(line.len() as u64 + checksum);
     if ran != seeds.end - seeds.start || length != whole {
-        bail!("a part of it is missing: copy it again");
+        bail!("part of it is missing: copy it again");
     }
     Ok((header, Runs { file, quantities, left: ran }))
 }
@@ -373,9 +378,9 @@ mod tests {
     fn a_shard_is_written_as_a_fraction() {
         assert_eq!("3/1_00".parse(), Ok(Shard { number: 3, of: 100 }));
         for (wrong, why) in [
-            ("3", "write the shard and the number of shards: 3/100"),
-            ("3/", "write the shard and the number of shards: 3/100"),
-            ("0/0", "write the shard and the number of shards: 3/100"),
+            ("3", "expected a shard number and the number of shards, such as 3/100"),
+            ("3/", "expected a shard number and the number of shards, such as 3/100"),
+            ("0/0", "expected a shard number and the number of shards, such as 3/100"),
             ("0/9", "the first shard is 1/9"),
             ("10/9", "the last shard is 9/9"),
             ("1/1000001", "the limit is 1000000 shards"),

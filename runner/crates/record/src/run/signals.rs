@@ -118,8 +118,7 @@ pub fn patiently<T: Send>(
 /// Prints what an interrupted process was doing, if it has no result.
 fn say_what_runs(work: &str, since: Stopwatch) {
     let since = in_seconds(since.elapsed());
-    let _ =
-        writeln!(io::stderr(), "INTERRUPTED: without a result; still running: {work}, for {since}");
+    let _ = writeln!(io::stderr(), "INTERRUPTED: no result; still running: {work}, for {since}");
 }
 
 /// How often a search is looked after.
@@ -177,10 +176,10 @@ fn asked_to_end(code: u8) {
         if code == HUNG_UP || first.elapsed() < AT_ONCE {
             return;
         }
-        let under_way = under_way(|seeds| format!("; {seeds}, was still running"));
+        let under_way = under_way(|seeds| format!("; still running: {seeds}"));
         let _ = writeln!(
             io::stderr(),
-            "INTERRUPTED: twice, so it ended at once, without a result{under_way}"
+            "INTERRUPTED: stopped immediately by a second signal, with no result{under_way}"
         );
         exit(code);
     }
@@ -200,13 +199,13 @@ fn see_it_end() {
     let waits_for = under_way(|seeds| format!(" ({seeds})"));
     let _ = writeln!(
         io::stderr(),
-        "INTERRUPTED: waiting for running seeds{waits_for}; a second signal ends it at once, without a \
-         result"
+        "INTERRUPTED: waiting for running seeds{waits_for}; interrupt again to stop immediately, with \
+         no result"
     );
     thread::sleep(real(Duration::from_nanos(LAST.as_nanos() - SOON.as_nanos())));
     if !CONCLUDES.load(Ordering::Relaxed) {
         let under_way = under_way(|seeds| format!("; still running: {seeds}"));
-        let _ = writeln!(io::stderr(), "INTERRUPTED: without a result{under_way}");
+        let _ = writeln!(io::stderr(), "INTERRUPTED: no result{under_way}");
         exit(exit_code());
     }
 }

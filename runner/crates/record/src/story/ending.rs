@@ -26,11 +26,15 @@ pub(super) fn write(
             let reached: Vec<String> =
                 reached.map(|(point, times)| format!("{point} {}", grouped(*times))).collect();
             if !reached.is_empty() {
-                printer.paragraph(out, &format!("reached: {}", reached.join(", ")), Tone::Plain)?;
+                printer.paragraph(
+                    out,
+                    &format!("coverage points reached: {}", reached.join(", ")),
+                    Tone::Plain,
+                )?;
             }
             if story.options.is_default() {
                 let more =
-                    "(only the plot: --all tells the whole run, and --help lists other selections)";
+                    "(this is a summary: --all shows every event, and --help lists the filters)";
                 printer.paragraph(out, more, Tone::Dim)?;
             }
             Ok(())
@@ -56,10 +60,10 @@ fn violated(
     let place = match violation.seat {
         Some(seat) => {
             let who = story.named.seat(seat);
-            format!("{who} broke it at {time}, in event {event}.")
+            format!("Detected on {who} at {time}, in event {event}.")
         }
-        None if *time == story.named.world.end => "Judged at the end of the run.".into(),
-        None => format!("Seen at {time}, in event {event}."),
+        None if *time == story.named.world.end => "Detected at the end of the run.".into(),
+        None => format!("Detected at {time}, in event {event}."),
     };
     printer.paragraph(out, &place, Tone::Plain)?;
     writeln!(out)?;

@@ -7,12 +7,17 @@ use sim_core::world::{Pace, World};
 use sim_core::{Duration, Seat, Time};
 
 use crate::named_world::NamedWorld;
+use crate::transcript::Transcript;
 use crate::words;
 use sim_text::words::{many, share};
 use sim_text::{durations, suggest};
 
 /// The beginning of a story, with the facts that are known before the first event.
 pub(crate) struct Opening {
+    /// The start of the first line: the seed and the nodes.
+    title: String,
+    /// The planned duration of the run.
+    duration: String,
     lines: Vec<String>,
     /// The faults that the seed planned, in order of time.
     faults: Vec<(Time, String)>,
@@ -22,16 +27,22 @@ pub(crate) struct Opening {
 const SHOWN: usize = 12;
 
 impl Opening {
-    /// The opening of a run that ended at this time. A fault after that time never began.
-    pub(super) fn told(&self, ended: Time, is_violated: bool) -> Vec<String> {
+    /// The opening of a finished run. A fault that was planned after its end never began.
+    pub(super) fn told(&self, run: &Transcript, is_violated: bool) -> Vec<String> {
+        let ended = run.ended;
         let begun = self.faults.iter().take_while(|(at, _)| *at <= ended).count();
-        let mut lines = self.lines.clone();
+        let clients = match run.clients {
+            0 => String::new(),
+            count => format!("; {}", many(count.into(), "client")),
+        };
+        let mut lines = vec![format!("{}{clients}; duration {}", self.title, self.duration)];
+        lines.extend_from_slice(&self.lines);
         lines.extend(self.faults[..begun.min(SHOWN)].iter().map(|(_, line)| line.clone()));
         let count = |faults: usize, of: &str| {
             (faults > 0).then(|| format!("  {}", many(faults as u64, of)))
         };
         let rest = count(begun.saturating_sub(SHOWN), "more fault");
-        lines.extend(rest.map(|rest| format!("{rest} in this run, told below")));
+        lines.extend(rest.map(|rest| format!("{rest} in this run, shown below")));
         let after = if is_violated { "the violation" } else { "the end of the run" };
         let never = count(self.faults.len() - begun, "more fault");
         lines.extend(never.map(|never| format!("{never} planned after {after}")));
@@ -48,14 +59,10 @@ pub(crate) fn opening(
     (constants, operations): (&str, &[&str]),
 ) -> Opening {
     let world = &named.world;
-    let clients = match world.clients.count {
-        0 => String::new(),
-        1 => " and 1 client".into(),
-        count => format!(" and {count} clients"),
-    };
-    let lasting = durations::length(world.end.since(Time::ZERO));
-    let lines = vec![format!("seed {seed}: {}{clients}, for {lasting}", named.introduction())];
-    let mut opening = Opening { lines, faults: Vec::new() };
+    let duration = durations::length(world.end.since(Time::ZERO));
+    let nodes = if world.nodes == 1 { "node" } else { "nodes" };
+    let title = format!("seed {seed}: {nodes} {}", named.introduction());
+    let mut opening = Opening { title, duration, lines: Vec::new(), faults: Vec::new() };
     if differs(world, base) || !constants.is_empty() {
         let asked = operations.iter().zip(&world.clients.mix).filter(|(_, weight)| **weight > 0);
         let asked = (world.clients.mix != base.clients.mix)
@@ -84,7 +91,7 @@ fn drawn(named: &NamedWorld, constants: &str, asked: Option<&str>) -> Vec<String
     let world = &named.world;
     let mut lines = vec![
         String::new(),
-        "this seed drew".into(),
+        "randomly chosen for this seed:".into(),
         format!("  nodes   {}", world.nodes),
         format!("  links   {}", words::travel(&world.network.link)),
         format!("  disks   {}", disks(world)),
@@ -109,7 +116,7 @@ fn faults(named: &NamedWorld) -> Vec<(Time, String)> {
         let until = match fault.until {
             Some(until) => format!(", until {until}"),
             None if matches!(fault.kind, FaultKind::Heal) => String::new(),
-            None if fault.kind.has_an_end() => ", for ever".into(),
+            None if fault.kind.has_an_end() => ", permanently".into(),
             None => String::new(),
         };
         (fault.at, format!("  {at:>column$}  {what}{until}"))
@@ -144,10 +151,10 @@ fn traps(named: &NamedWorld) -> impl Iterator<Item = String> + '_ {
                     durations::delay(trap.after)
                 )
             }
-            _ => "crash it within that step".into(),
+            _ => "crash it during that step".into(),
         };
         let share = (trap.chance != Chance::ALWAYS)
-            .then(|| format!(", in {} of the cases", share(trap.chance)));
+            .then(|| format!(", with probability {}", share(trap.chance)));
         Some(format!("  trap    when a node {moment}: {blow}{}", share.unwrap_or_default()))
     })
 }
@@ -156,12 +163,13 @@ fn calm(named: &NamedWorld) -> Option<String> {
     let world = &named.world;
     if world.safety_only {
         return Some(
-            "  calm    only safety is judged: more faults than the protocol tolerates".into(),
+            "  checks  safety only: there are more faults than the protocol tolerates".into(),
         );
     }
     let seats: Vec<Seat> = world.core.iter().map(|node| Seat(node.0)).collect();
-    (!seats.is_empty())
-        .then(|| format!("  calm    {} must make progress alone", named.seats(&seats)))
+    (!seats.is_empty()).then(|| {
+        format!("  checks  {} must make progress without the other nodes", named.seats(&seats))
+    })
 }
 
 fn disks(world: &World) -> String {
@@ -169,7 +177,7 @@ fn disks(world: &World) -> String {
     let torn =
         (!disk.torn_write.is_never()).then(|| format!(", torn writes {}", share(disk.torn_write)));
     let kept = (disk.lose_unsynced != Chance::ALWAYS)
-        .then(|| format!(", unsynced lost {}", share(disk.lose_unsynced)));
+        .then(|| format!(", unsynced writes lost {}", share(disk.lose_unsynced)));
     let fsync = durations::delay(disk.fsync);
     format!("fsync {fsync}{}{}", kept.unwrap_or_default(), torn.unwrap_or_default())
 }
@@ -177,8 +185,8 @@ fn disks(world: &World) -> String {
 fn clocks(world: &World) -> Option<String> {
     let (_, skew) = world.clocks.skew;
     let (_, drift) = world.clocks.drift_ppm;
-    let skew = (skew != Duration::ZERO).then(|| format!("up to {} off", durations::length(skew)));
-    let drift = (drift > 0).then(|| format!("drifting up to {drift}ppm"));
+    let skew = (skew != Duration::ZERO).then(|| format!("skew up to {}", durations::length(skew)));
+    let drift = (drift > 0).then(|| format!("drift up to {drift}ppm"));
     let both: Vec<String> = [skew, drift].into_iter().flatten().collect();
     (!both.is_empty()).then(|| both.join(", "))
 }

@@ -83,8 +83,8 @@ const NARROWEST: usize = 8;
 /// The beginning of a line across the page.
 const RULE: &str = "─────";
 
-/// The title of the last column, which explains the arrows.
-const SIGNS: &str = "what (<- -> nodes, <= => clients, * others)";
+/// The legend of the arrows.
+const SIGNS: &str = "(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)";
 
 /// The meaning of the colours.
 const MEANINGS: [(Tone, &str); 6] = [
@@ -109,7 +109,8 @@ impl Printer {
     /// The titles of the columns, and the meaning of the colours.
     pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &Columns) -> io::Result<()> {
         let Columns { time, who, op, .. } = *columns;
-        let title = format!("{:>time$}  {:who$}  {:op$}  {SIGNS}", "time", "who", "from/to");
+        self.paragraph(out, SIGNS, Tone::Dim)?;
+        let title = format!("{:>time$}  {:who$}  {:op$}  details", "time", "who", "action");
         self.pieces(out, vec![(fit(&title, self.width), Tone::Dim)])?;
         if self.color {
             let mut tones = vec![(" ".repeat(time + GAP), Tone::Plain)];

@@ -182,10 +182,14 @@ impl Selection {
             printer.gap(out, columns, &hidden.words(self.gaps))?;
         }
         if self.is_cut {
-            printer.paragraph(out, "(the plot goes on: --plot tells all of it)", Tone::Dim)?;
+            printer.paragraph(
+                out,
+                "(the summary is truncated: --plot shows all of it)",
+                Tone::Dim,
+            )?;
         }
         if !told {
-            printer.paragraph(out, "(no event of this run matches the selection)", Tone::Dim)?;
+            printer.paragraph(out, "(no event in this run matches the filters)", Tone::Dim)?;
         }
         writeln!(out)
     }
@@ -221,14 +225,18 @@ impl Hidden {
     }
 
     fn words(&self, gaps: Gaps) -> String {
-        let events = many(self.events, "event");
+        let events = format!("{} omitted", many(self.events, "event"));
         let (answered, unanswered) = (self.answered, self.unanswered);
         match (gaps, answered, unanswered) {
             (Gaps::Untold | Gaps::Told, ..) | (_, 0, 0) => events,
-            (_, answered, 0) => format!("{events}, {} answered", many(answered, "operation")),
-            (_, 0, not) => format!("{events}, {} not answered", many(not, "operation")),
+            (_, answered, 0) => format!("{events} ({} answered)", many(answered, "operation")),
+            (_, 0, not) => format!("{events} ({} unanswered)", many(not, "operation")),
             (_, answered, not) => {
-                format!("{events}, {} answered, {} not", many(answered, "operation"), grouped(not))
+                format!(
+                    "{events} ({} answered, {} unanswered)",
+                    many(answered, "operation"),
+                    grouped(not)
+                )
             }
         }
     }
@@ -287,12 +295,15 @@ mod tests {
         let told = [hidden(99, 9, 9), hidden(100, 0, 0), hidden(1_200, 1, 0), hidden(100, 0, 3)];
         let expected = [
             None,
-            Some("100 events"),
-            Some("1,200 events, 1 operation answered"),
-            Some("100 events, 3 operations not answered"),
+            Some("100 events omitted"),
+            Some("1,200 events omitted (1 operation answered)"),
+            Some("100 events omitted (3 operations unanswered)"),
         ];
         assert_eq!(told.each_ref().map(Option::as_deref), expected);
         let both = hidden(100, 2_000, 3);
-        assert_eq!(both.as_deref(), Some("100 events, 2,000 operations answered, 3 not"));
+        assert_eq!(
+            both.as_deref(),
+            Some("100 events omitted (2,000 operations answered, 3 unanswered)")
+        );
     }
 }

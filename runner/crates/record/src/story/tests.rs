@@ -36,7 +36,7 @@ fn lossy() -> World {
 #[test]
 fn network_faults_are_told_where_the_message_is_sent() {
     let told = run(lossy(), vec![ask(5, 0, Request::Put(1))], everything());
-    assert!(told.contains("Copy { value: 1 } (B lost, C twice)\n"), "{told}");
+    assert!(told.contains("Copy { value: 1 } (B lost, C duplicated)\n"), "{told}");
     assert!(told.contains("1.000ms  A -> B: latency 1.500ms, loss 100% ──"), "{told}");
     assert!(told.contains("50.000ms  A -> C: as before ──"), "{told}");
     let script = vec![ask(30, 2, Request::Put(7))];
@@ -51,7 +51,7 @@ fn undelivered_messages_are_told_where_they_were_due() {
     let told = run(World { faults, ..world() }, vec![ask(5, 0, Request::Put(1))], everything());
     let lines = [
         "  8.000ms  B backup   x  A      Copy { value: 1 }: held by the clogged link\n",
-        "  8.000ms  C backup   x  A      Copy { value: 1 }: the link was cut meanwhile\n",
+        "  8.000ms  C backup   x  A      Copy { value: 1 }: link cut while in flight\n",
         "───── 20.000ms  A -> B: no longer clogged, held messages arrive ───",
         " 20.000ms  B backup   <- A      Copy { value: 1 }\n",
     ];
@@ -68,14 +68,14 @@ fn a_crash_in_a_step_says_how_far_it_came_and_a_restart_what_is_left() {
     let script = vec![ask(5, 0, Request::Put(1)), ask(31, 0, Request::Put(2))];
     let told = run(World { faults, ..world() }, script, everything());
     let lines = [
-        "───── 2.000ms  crash B within its next step ───",
+        "───── 2.000ms  crash B during its next step ───",
         "                      crash     after ",
-        ": the rest never happens\n",
+        "; the rest are lost\n",
         " 20.000ms  B backup   restart   finds ",
         "                      warning   was down\n",
-        " 32.000ms  A primary  crash     the disk refused, after ",
+        " 32.000ms  A primary  crash     on a disk error, after ",
         "───── 40.000ms  the disk of A works again ───",
-        " 40.000ms  A primary  restart   finds on its disk Value(1)\n",
+        " 40.000ms  A primary  restart   finds on disk: Value(1)\n",
     ];
     for line in lines {
         assert!(told.contains(line), "{line} is not in\n{told}");
@@ -91,7 +91,7 @@ fn an_operation_without_an_answer_is_unknown() {
     let told = run(world, vec![ask(5, 0, Request::Get)], everything());
     assert!(told.contains("  5.000ms  A down     x  c1     c1#1 Get: A is down\n"), "{told}");
     assert!(told.contains(" 20.000ms  c1         => B      c1#1 retry\n"), "{told}");
-    assert!(told.contains("unknown   c1#1 Get: no answer in 40ms, may still take\n"), "{told}");
+    assert!(told.contains("unknown   c1#1 Get: no reply in 40ms, may still take\n"), "{told}");
 }
 
 #[test]
@@ -138,7 +138,10 @@ fn of_a_long_run_the_last_events_before_a_violation_are_told_and_the_faults() {
         script
     };
     let told = run(with_faults(), script(13), StoryOptions::default());
-    assert!(told.contains("        ⋮  26 events\n───── 20.000ms  partition A,B | C ─"), "{told}");
+    assert!(
+        told.contains("        ⋮  26 events omitted\n───── 20.000ms  partition A,B | C ─"),
+        "{told}"
+    );
     assert!(!told.contains("Copy { value: 0 }"), "{told}");
     assert!(told.contains("VIOLATED  no_thirteen"), "{told}");
     let options = StoryOptions {
@@ -151,7 +154,7 @@ fn of_a_long_run_the_last_events_before_a_violation_are_told_and_the_faults() {
     let all = run(with_faults(), script(13), everything());
     assert!(all.contains("Copy { value: 0 }") && !all.contains('⋮'), "{all}");
     let passed = run(with_faults(), script(14), StoryOptions::default());
-    let ending = "reached: copied 12\n(only the plot: --all tells the whole run, and --help lists other selections)\n";
+    let ending = "coverage points reached: copied 12\n(this is a summary: --all shows every event, and --help lists the filters)\n";
     assert!(passed.ends_with(ending), "{passed}");
 }
 
@@ -174,7 +177,7 @@ fn a_history_is_judged_with_the_operations_that_are_at_fault() {
                 put 1  told   1\nno order lets c1#2 be told 1:\n";
     let told = tell(&Names::letters(3), world(), &world(), script, everything(), Some(says));
     assert!(told.contains("━━ VIOLATED: linearizable ━━━"), "{told}");
-    assert!(told.contains("Judged at the end of the run.\n\nkey x"), "{told}");
+    assert!(told.contains("Detected at the end of the run.\n\nkey x"), "{told}");
     assert!(told.contains("\n  c1#2  13.000..19.000  put 1  told   1\n"), "as it was printed");
     let script = (0..9).map(|n| ask(2 + 11 * n, 0, Request::Put(n))).collect();
     let options = StoryOptions::default();
@@ -211,8 +214,8 @@ fn only_the_selection_is_told_and_the_faults() {
 
 /// Where the columns begin, as the line over them says.
 fn columns(told: &str) -> [usize; 3] {
-    let legend = told.lines().find(|line| line.contains("from/to")).expect("a legend");
-    ["who", "from/to", "what"].map(|title| legend.find(title).expect("its title"))
+    let legend = told.lines().find(|line| line.contains("details")).expect("a legend");
+    ["who", "action", "details"].map(|title| legend.find(title).expect("its title"))
 }
 
 #[test]
@@ -307,7 +310,7 @@ fn a_state_is_told_before_and_after_each_step() {
     assert!(!told.contains("state  ") && !told.contains("changed"), "{told}");
     let wrong = StoryOptions { states: States::Of(vec!["c1".into()]), ..everything() };
     let why = wrong.check(&Names::letters(3), 3, &[]).expect_err("clients have no state to tell");
-    assert!(why.starts_with("no node is called `c1`"), "{why}");
+    assert!(why.starts_with("unknown node `c1`"), "{why}");
 }
 
 #[test]
@@ -323,13 +326,12 @@ fn an_error_about_an_unknown_name_lists_the_known_ones() {
     assert_eq!(check(&["A", "n2", "c3"], &["Copy", "disk", "TIMER", "start", "violation"]), Ok(()));
     assert_eq!(
         check(&["D"], &[]),
-        Err("no node or client is called `D`: the nodes are A, B and C; the clients are c1 to c3"
-            .into())
+        Err("unknown node or client `D`: the nodes are A, B and C; the clients are c1 to c3".into())
     );
     assert!(check(&["n3"], &[]).is_err());
     assert!(check(&["c4"], &[]).is_err() && check(&["c0"], &[]).is_err());
     let message = check(&[], &["Copyed"]).expect_err("there is none");
-    assert!(message.starts_with("no line of a story is of the kind `Copyed`: did you mean"));
+    assert!(message.starts_with("unknown kind of event `Copyed`: did you mean"));
     let backwards = StoryOptions { from: Some(ms(2)), until: Some(ms(1)), ..everything() };
     assert!(backwards.check(&Names::letters(3), 3, &[]).is_err());
 }
@@ -341,9 +343,9 @@ fn a_swarm_begins_with_what_its_seed_drew() {
     drawn.disk.fsync = Delay::Fixed(Duration::from_nanos(2_345_678));
     let told = tell(&Names::letters(3), drawn, &world(), Vec::new(), everything(), None);
     let expected = "\
-seed 7: A, B, C, D, E, for 100ms
+seed 7: nodes A, B, C, D, E; duration 100ms
 
-this seed drew
+randomly chosen for this seed:
   nodes   5
   links   latency 2ms
   disks   fsync 2.345ms

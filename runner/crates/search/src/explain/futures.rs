@@ -24,7 +24,7 @@ const MOST_EVENTS: usize = 6;
 /// Measures the shares; `None` if there was no time for it.
 pub(super) fn draw(case: &Case<'_>) -> Option<Futures> {
     let Case { ref workers, run, ref past, ref decisions, broken } = *case;
-    workers.progress.is_at(|| String::from("when the violation became inevitable"));
+    workers.progress.is_at(|| String::from("finding when the violation became inevitable"));
     // A new seed between two draws takes effect at the second one, so only the times of draws differ.
     let drawn: BTreeSet<Time> =
         decisions.iter().map(|it| it.time).filter(|at| *at <= broken).collect();

@@ -13,7 +13,7 @@ pub(super) fn broken(workers: &Workers<'_>, run: &Chronicle, seen: Time) -> Time
     if !is_at_the_end {
         return seen;
     }
-    workers.progress.is_at(|| String::from("when the violation happened"));
+    workers.progress.is_at(|| String::from("finding when the violation happened"));
     let completed = run.operations.iter().filter_map(|operation| operation.completed);
     let mut times: Vec<Time> = completed.map(|id| run.event(id).time).collect();
     times.sort();

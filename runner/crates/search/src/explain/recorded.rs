@@ -23,7 +23,7 @@ impl Recorded {
     /// The states may take a hundred times as long as the rest, so they get half of the time at most. The run without
     /// them is recorded in any case: no explanation can do with less.
     pub(super) fn of(workers: &Workers<'_>, outcome: &Outcome) -> Self {
-        workers.progress.is_at(|| String::from("the events of the run"));
+        workers.progress.is_at(|| String::from("recording the events of the run"));
         let record = |has_states| {
             let as_it_is = Variation::default();
             let (run, lines) =

@@ -25,7 +25,7 @@ struct Candidate<'a> {
 /// Also returns the lines of code that it takes.
 pub(super) fn nearest(case: &Case<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
     let Case { ref workers, run, broken, .. } = *case;
-    workers.progress.is_at(|| String::from("a change that prevents the violation"));
+    workers.progress.is_at(|| String::from("looking for a change that prevents the violation"));
     let before = case.relevant_decisions().rev().filter(|it| it.time <= broken);
     let candidates = before.flat_map(|decision| {
         let others = alternatives(decision, broken).into_iter();

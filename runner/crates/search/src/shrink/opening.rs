@@ -84,14 +84,14 @@ impl Opening<'_> {
             Origin::Seed(seed) => {
                 let less = match shrunk.ending {
                     Ending::Smallest => "",
-                    Ending::BudgetSpent | Ending::Interrupted => " (not to the end)",
+                    Ending::BudgetSpent | Ending::Interrupted => " (stopped early)",
                 };
                 let how = format!("Shrunk{less} from seed {seed} of {}{with}:", self.from);
                 (how, vec![size("from", &shrunk.before), size("to  ", shrunk.after())])
             }
             Origin::Search { steps } => {
                 let how = format!(
-                    "Found by a search through all runs of {}{with}. No run fails in fewer than \
+                    "Found by an exhaustive search of {}{with}. No run fails in fewer than \
                      {steps} steps.",
                     self.from
                 );

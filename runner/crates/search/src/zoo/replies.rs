@@ -102,10 +102,10 @@ impl Swapped {
         let Self { protocol, kind, runs, noticed, excuse, .. } = self;
         match (excuse, noticed) {
             (None, 0) if *runs >= ENOUGH => Some(format!(
-                "no property of {protocol} judges the replies to `{kind}`: {runs} were swapped for others, and none was noticed"
+                "no property of {protocol} checks the replies to `{kind}`: {runs} were replaced with wrong ones, and none was detected"
             )),
             (Some(_), 1..) => Some(format!(
-                "{protocol} says that the replies to `{kind}` cannot be judged, and they are"
+                "{protocol} declares that the replies to `{kind}` cannot be checked, but a property does check them"
             )),
             _ => None,
         }
@@ -126,7 +126,7 @@ mod tests {
             [wrong(9, 1, None), wrong(4, 0, None), wrong(9, 0, Some("why"))],
             [None, None, None]
         );
-        assert!(wrong(9, 0, None).is_some_and(|why| why.starts_with("no property of raft judges")));
+        assert!(wrong(9, 0, None).is_some_and(|why| why.starts_with("no property of raft checks")));
         assert!(wrong(9, 1, Some("why")).is_some(), "an excuse that no longer holds");
     }
 }

@@ -14,7 +14,7 @@ pub(super) fn hint(decision: &Decision) -> String {
     match &decision.chosen {
         Chosen::Message { .. } => String::from("drop, or a delay such as 5ms"),
         Chosen::Choice { .. } => format!("a number below {}", decision.of),
-        _ => String::from("a length such as 5ms"),
+        _ => String::from("a duration such as 5ms"),
     }
 }
 
@@ -24,7 +24,7 @@ pub(super) fn hint(decision: &Decision) -> String {
 /// Names the possible values.
 pub(super) fn parse(decision: &Decision, typed: &str) -> Result<Chosen, String> {
     let typed = typed.trim();
-    let length = || typed.parse::<Duration>().map_err(|_| format!("write {}", hint(decision)));
+    let length = || typed.parse::<Duration>().map_err(|_| format!("enter {}", hint(decision)));
     Ok(match &decision.chosen {
         Chosen::Message { sent, nth, .. } => {
             let fate = match typed {
@@ -39,7 +39,7 @@ pub(super) fn parse(decision: &Decision, typed: &str) -> Result<Chosen, String> 
         Chosen::Sync { seat, nth, .. } => Chosen::Sync { seat: *seat, nth: *nth, is: length()? },
         Chosen::Choice { seat, nth, .. } => {
             let is = typed.parse().ok().filter(|is| *is < decision.of);
-            let is = is.ok_or_else(|| format!("write {}", hint(decision)))?;
+            let is = is.ok_or_else(|| format!("enter {}", hint(decision)))?;
             Chosen::Choice { seat: *seat, nth: *nth, is }
         }
         Chosen::Left { .. } | Chosen::Crash { .. } | Chosen::Gap { .. } => {
@@ -55,13 +55,13 @@ pub(super) fn parse(decision: &Decision, typed: &str) -> Result<Chosen, String> 
 pub(super) fn write(session: &Session<'_>, typed: &str) -> anyhow::Result<String> {
     let path = Path::new(typed.trim());
     if typed.trim().is_empty() {
-        anyhow::bail!("no file name: nothing was written");
+        anyhow::bail!("no file name given, so nothing was saved");
     }
     let source = &session.played.source;
     if paths::absolute(path) == paths::absolute(&source.path) {
-        anyhow::bail!("{} is the scenario itself: name another file", paths::shown(path));
+        anyhow::bail!("{} is the original scenario: choose another file name", paths::shown(path));
     }
     files::find_room_for(path)?;
     files::place_text(path, &source.text)?;
-    Ok(format!("written: {}", paths::shown(path)))
+    Ok(format!("saved to {}", paths::shown(path)))
 }

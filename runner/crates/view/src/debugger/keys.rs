@@ -57,7 +57,7 @@ fn command(session: &mut Session<'_>, key: KeyCode) -> Action {
         KeyCode::Char('b') => {
             let decisions = session.decisions();
             if decisions.is_empty() {
-                session.status = String::from("this event has no decision");
+                session.status = String::from("this event has no random decision to change");
             } else {
                 ask(session, Question::Which { decisions, marked: 0 });
             }
@@ -99,14 +99,14 @@ fn choose_place(session: &mut Session<'_>, by: isize) {
 fn seek_place(session: &mut Session<'_>, is_ahead: bool) {
     let place = session.run.places.get(session.place).copied();
     if !session.seek(is_ahead, |session, id| session.run.event(id).place == place) {
-        session.status = String::from("no more events there");
+        session.status = String::from("this node has no more events in that direction");
     }
 }
 
 fn seek_again(session: &mut Session<'_>, is_ahead: bool) {
     let query = session.query.clone();
     if query.is_empty() {
-        session.status = String::from("search for something first: /");
+        session.status = String::from("no search to repeat: press / to search");
     } else if !session.seek(is_ahead, |session, id| session.is_about(id, &query)) {
         session.status = format!("no more events match `{query}`");
     }

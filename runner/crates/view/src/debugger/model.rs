@@ -243,7 +243,7 @@ impl<'a> Session<'a> {
     pub(super) fn change(&mut self, change: Added) -> Result<(), String> {
         let changes = [self.changes.as_slice(), std::slice::from_ref(&change)].concat();
         self.run_with(changes)?;
-        let lost = if self.played.has_lost_goals { "; no goal is judged now" } else { "" };
+        let lost = if self.played.has_lost_goals { "; liveness is no longer checked" } else { "" };
         self.status = format!("changed: {change}{lost}");
         Ok(())
     }
@@ -256,7 +256,7 @@ impl<'a> Session<'a> {
                 let rest = rest.to_vec();
                 self.run_with(rest).map_or_else(|why| why, |()| undone)
             }
-            None => String::from("nothing is changed"),
+            None => String::from("nothing to undo"),
         };
     }
 

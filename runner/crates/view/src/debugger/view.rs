@@ -9,7 +9,7 @@ use ratatui::widgets::{Block, Paragraph};
 use super::branch;
 use super::keys::said;
 use super::model::{Question, Session};
-use sim_record::chronicle::{EventId, What};
+use sim_record::chronicle::{Chronicle, EventId, What};
 use sim_text::words::wrapped;
 
 /// The smallest usable screen: columns and rows.
@@ -20,7 +20,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, session: &Session<'_>, is_colored: boo
     let (columns, rows) = SMALLEST;
     if area.width < columns || area.height < rows {
         let text = format!(
-            "too small: {columns} columns and {rows} rows are needed, and there are {} and {}. q quits",
+            "terminal too small: it needs {columns} columns and {rows} rows, but has {} and {}. Press q to quit.",
             area.width, area.height
         );
         let paragraph = Paragraph::new(text).wrap(ratatui::widgets::Wrap { trim: true });
@@ -49,8 +49,8 @@ pub(super) fn draw(frame: &mut Frame<'_>, session: &Session<'_>, is_colored: boo
 }
 
 const KEYS: &str = "\
-←→ step  ↑↓ node  n/N its events  / find  ., again  v violation  s state
-b branch  f fault  r request  u undo  w write  q quit";
+←→ step  ↑↓ node  n/N node's events  / find  ., repeat  v violation  s state
+b change a decision  f add fault  r send request  u undo  w save  q quit";
 
 /// The styles; without colours, by weight alone.
 #[derive(Clone, Copy)]
@@ -93,7 +93,7 @@ fn panel<'a>(title: &'a str, lines: Vec<Line<'a>>) -> Paragraph<'a> {
 
 fn title(session: &Session<'_>, pen: Pen) -> Line<'static> {
     let Session { run, at, played, playable, .. } = session;
-    let place = format!("event {} of {}  {}  ", at.0 + 1, run.events.len(), session.now());
+    let place = format!("position {} of {}  {}  ", at.0 + 1, run.events.len(), session.now());
     let violated = run.violation.map(|id| &run.event(id).what);
     let end = match violated {
         Some(What::Violation { property, .. }) => {
@@ -158,8 +158,13 @@ fn events(session: &Session<'_>, pen: Pen, area: Rect) -> Vec<Line<'static>> {
     let Some(event) = run.events.get(session.at.0) else { return Vec::new() };
     let (rows, columns) = (area.height.saturating_sub(2), area.width.saturating_sub(2));
     let (rows, columns) = (usize::from(rows), usize::from(columns));
-    let whose =
-        |id: EventId| format!("{:>11} {:<4} ", run.event(id).time.to_string(), run.whose(id));
+    let whose = |id: EventId| {
+        format!(
+            "{:>11} {:<4} ",
+            run.event(id).time.to_string(),
+            Chronicle::place_label(&run.whose(id))
+        )
+    };
     let style = match event.what {
         What::Violation { .. } => pen.bad(),
         _ => pen.strong(),
@@ -196,12 +201,12 @@ fn status_line(session: &Session<'_>, pen: Pen) -> Line<'static> {
         return Line::styled(text, pen.turn());
     };
     let question = match &prompt.question {
-        Question::Seek => String::from("find (a kind, a property, a word): "),
-        Question::Which { .. } => String::from("which? ↑↓ and Enter, Esc for none"),
-        Question::How(decision) => format!("how? {}: ", branch::hint(decision)),
-        Question::Entry("script") => String::from("request, such as do: get x: "),
-        Question::Entry(_) => String::from("fault, such as cut: A -> B: "),
-        Question::Where => String::from("write the scenario to: "),
+        Question::Seek => String::from("find (message type, property or any text): "),
+        Question::Which { .. } => String::from("choose with ↑↓ and Enter, or cancel with Esc"),
+        Question::How(decision) => format!("new value ({}): ", branch::hint(decision)),
+        Question::Entry("script") => String::from("request (for example `do: get x`): "),
+        Question::Entry(_) => String::from("fault (for example `cut: A -> B`): "),
+        Question::Where => String::from("save the scenario as: "),
     };
     // An error in the last answer stands before the question.
     let wrong = match session.status.as_str() {

@@ -23,8 +23,8 @@ pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     if has_mark(&rows) {
         rows = evidence(&explanation.evidence, room - 1);
     }
-    let legend =
-        has_mark(&rows).then(|| "* The nearest run that passes never takes this line.".into());
+    let legend = has_mark(&rows)
+        .then(|| "* The most similar passing run never executes this line of code.".into());
     lines.extend(rows.into_iter().flat_map(|(_, row)| row));
     lines.push(String::new());
     lines.extend(legend);
@@ -127,12 +127,29 @@ const MOST_FOLDS: usize = 2;
 const NAME: usize = 11;
 const CODE: usize = 26;
 
+/// A changed decision as a clause: `message A -> B Vote#1 takes 60.0ms instead of 50.0ms`.
+fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> String {
+    let what = entry.first().map(|(key, what)| format!("{key} {what}")).unwrap_or_default();
+    let key = |entry: &[(&'static str, String)]| match entry {
+        [_, (key, _)] => *key,
+        _ => "",
+    };
+    let (new, old) = (outcome(entry), outcome(was));
+    let [delay, old_delay] = [&new, &old].map(|it| it.trim_start_matches("delay "));
+    match (key(entry), key(was)) {
+        ("drop", _) => format!("{what} is dropped"),
+        ("delay", "drop") => format!("{what} takes {delay} instead of being dropped"),
+        ("delay", "delay") => format!("{what} takes {delay} instead of {old_delay}"),
+        ("is", _) => format!("{what} is {new} instead of {old}"),
+        _ => format!("{what} has {new} instead of {old}"),
+    }
+}
+
 /// The nearest run that passes, and the decisive step.
 fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut told = Vec::new();
     if let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling {
-        let what = entry.first().map(|(key, what)| format!("{key} {what}")).unwrap_or_default();
-        told.push(format!("It passes with {what}: {}, not {}.", outcome(entry), outcome(was)));
+        told.push(format!("It passes if {}.", change(entry, was)));
     }
     let mut lines: Vec<String> = told.iter().flat_map(|line| wrapped(line, WIDTH)).collect();
     if let Some(futures) = &explanation.futures
@@ -140,23 +157,27 @@ fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     {
         let since = lost.point.checked_sub(1).map_or(0, |before| futures.points[before].at_ns);
         let until = futures.points[lost.point].at_ns;
-        lines.push(format!("The decisive step is between {} and {}.", time(since), time(until)));
+        lines.push(format!(
+            "The chance of failure rises most between {} and {}.",
+            time(since),
+            time(until)
+        ));
         lines.extend(lost.events.iter().flat_map(link).take(1));
     }
     if !explanation.is_complete {
-        lines.extend(wrapped(&about.why_not().replace("that was known", "all was tried"), WIDTH));
+        lines.extend(wrapped(about.why_not(), WIDTH));
     }
     lines
 }
 
 fn further(about: &About<'_>) -> Vec<String> {
     let mut lines = vec![String::from(
-        "--all shows more, and `shrink` removes unrelated steps. To see the run:",
+        "Use --all for more detail, or `shrink` to remove unrelated steps. To replay:",
     )];
     lines.push(format!("{INDENT}{}", about.replay));
     lines.extend(about.drawn.map(|drawn| format!("{INDENT}{drawn}")));
     if about.is_interrupted {
-        lines.push(format!("{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: these are the results until then"));
+        lines.push(format!("{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: the results above are incomplete"));
     }
     lines
 }

@@ -24,8 +24,8 @@ pub(super) fn text(history: &[Operation]) -> Result<String, String> {
             None => {}
             Some(reading) if reading.accesses.is_none() => {
                 return Err(format!(
-                    "Elle knows reads, writes and appends of single values, but not `{}` ({}): give clients only \
-                     those, if the protocol has them (clients.mix), or use --export history",
+                    "Elle supports reads, writes and appends of single values, but not `{}` ({}): restrict the \
+                     clients to those with clients.mix, if the protocol has them, or use --export history",
                     operation.asked, operation.id
                 ));
             }
@@ -37,8 +37,8 @@ pub(super) fn text(history: &[Operation]) -> Result<String, String> {
             || NO_HISTORY.into(),
             |operation| {
                 format!(
-                    "Elle judges reads, writes and appends, but clients of this protocol have other operations, \
-                     such as `{}` ({}): --export history and --export jepsen have all operations with their results",
+                    "Elle checks reads, writes and appends, but this protocol's clients use other operations, \
+                     such as `{}` ({}): --export history and --export jepsen include every operation and its result",
                     operation.asked, operation.id
                 )
             },

@@ -43,8 +43,8 @@ pub(super) fn text(history: &[Operation]) -> Result<String, String> {
 }
 
 /// Why a run without clients cannot be exported as a history.
-pub(super) const NO_HISTORY: &str = "no client sent a request in this run, so it has no history to judge: \
-                                     --export events has the whole run";
+pub(super) const NO_HISTORY: &str = "no client sent a request in this run, so there is no history to export: \
+                                     use --export events for the whole run";
 
 /// The value of an empty register.
 const ABSENT: &str = "absent";

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim_core::RequestId;
 use sim_core::world::Endpoint;
+use sim_core::{RequestId, Time};
 
 use super::About;
 use super::bands::{Band, bands};
@@ -25,6 +25,11 @@ pub(super) struct Data<'a> {
     /// When the page begins and ends: with the run, unless it has a part of it.
     began: u64,
     ended: u64,
+    /// Whether the page has the whole run.
+    is_whole: bool,
+    /// The number of events that the simulator processed in the whole run, as the terminal reports it. `events` has
+    /// another length: one event may be drawn as several entries, or as none.
+    event_count: u64,
     /// The protocol's names for its kinds of messages. Each has a colour, whether it occurs or not.
     kinds: &'static [&'static str],
     places: Vec<Place>,
@@ -130,6 +135,9 @@ impl<'a> Data<'a> {
             fingerprint: hex(chronicle.outcome.fingerprint),
             began: about.excerpt.from.as_nanos(),
             ended: chronicle.outcome.ended.min(about.excerpt.until).as_nanos(),
+            is_whole: about.excerpt.from == Time::ZERO
+                && about.excerpt.until >= chronicle.outcome.ended,
+            event_count: chronicle.outcome.counters.events,
             kinds: chronicle.kinds,
             places: chronicle.places.iter().map(|&end| Place::new(chronicle, end)).collect(),
             events,
@@ -216,7 +224,7 @@ fn what(known: &Known, event: &Event, texts: &mut Texts) -> (u8, Option<usize>) 
         What::Durable => (4, None),
         What::Crash { cut: None } => (5, None),
         What::Crash { cut: Some((done, of)) } => {
-            (5, text(&format!("after {done} of {of} effects of its step")))
+            (5, text(&format!("mid-step, after {done} of {of} effects")))
         }
         What::FaultBegins { text: said, .. } => (6, text(said)),
         What::FaultEnds { text: said, .. } => (7, text(said)),
@@ -260,7 +268,7 @@ impl Messages {
             messages
                 .latency
                 .push(latency.map_or(-1, |nanos| i64::try_from(nanos).unwrap_or(i64::MAX)));
-            let at = |time: sim_core::Time| i64::try_from(time.as_nanos()).unwrap_or(i64::MAX);
+            let at = |time: Time| i64::try_from(time.as_nanos()).unwrap_or(i64::MAX);
             let (end, at) = match message.end {
                 End::Received(received) => (0, number(Some(received.0))),
                 End::Lost => (1, -1),
@@ -307,4 +315,42 @@ fn operations(chronicle: &Chronicle) -> Vec<Operation> {
 
 fn number(number: Option<usize>) -> i64 {
     number.and_then(|number| i64::try_from(number).ok()).unwrap_or(-1)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use sim_record::chronicle::Excerpt;
+    use sim_record::run::catalogue::Catalogue;
+    use sim_record::story_options::StoryOptions;
+    use sim_scenario::Source;
+    use sim_text::words::grouped;
+
+    use super::*;
+    use crate::page::origin::Origin;
+
+    /// The open-loop load of this scenario adds clients during the run.
+    #[test]
+    fn the_timeline_and_the_trace_count_the_same_events_and_clients() {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/partition.yaml");
+        let source = Source::read(&path).expect("the scenario exists");
+        let catalogue = Catalogue::from_iter(sim_protocols::engines());
+        let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
+        let mut trace = Vec::new();
+        scenario.replay(0, None, &StoryOptions::default(), &mut trace).expect("in memory");
+        let trace = String::from_utf8(trace).expect("the trace is UTF-8");
+
+        let run = scenario.chronicle_without_states(0, None);
+        let (scenario, excerpt) = (&*scenario, &Excerpt::default());
+        let origin =
+            Origin { catalogue: &catalogue, path: &path, source: &source, scenario, excerpt };
+        let about = origin.about(&run);
+        let data = Data::new(&run, &about, None);
+        let clients = data.places.iter().filter(|place| place.client).count();
+        assert!(clients > run.world.clients.count as usize, "{clients}");
+        assert!(trace.contains(&format!("; {clients} clients; ")), "{trace}");
+        let ending = format!("passed: 20s, {} events", grouped(data.event_count));
+        assert!(data.is_whole && trace.contains(&ending), "{trace}");
+    }
 }

@@ -55,8 +55,8 @@ Object.assign(Painter.prototype, {
     const marks = [];
     if (span) marks.push({ y: this.above(span[0]), hue: colour.bad, text: "↓ decisive step" });
     if (sibling?.parting?.here) {
-      const how = sibling.breaks_ns === null ? "passes" : "lasts longer";
-      marks.push({ y: this.above(sibling.parting.here.event), hue: colour.good, text: "↗ a changed run diverges here and " + how });
+      const how = sibling.breaks_ns === null ? "passes" : "fails later";
+      marks.push({ y: this.above(sibling.parting.here.event), hue: colour.good, text: "↗ a run with one change diverges here and " + how });
     }
     let before = null;
     for (const mark of marks) {
@@ -97,25 +97,25 @@ Object.assign(Panel.prototype, {
 
   whenLost({ futures, is_complete }) {
     const heading = make("h3", {}, "The decisive step");
-    if (!futures) return [heading, make("p", {}, "The search ended before that was known.")];
+    if (!futures) return [heading, make("p", {}, "The search was stopped before it finished.")];
     const { of_each, until_ns, points, lost } = futures;
     const rows = points.map(({ at_ns, failing }, place) => {
       const percent = Math.floor((failing * 100) / of_each);
       const bar = make("i", {});
       bar.style.width = percent + "%";
       const link = this.link(Math.min(this.run.at(at_ns), this.run.count - 1),
-        make("span", { className: "when" }, this.words.clock(at_ns)), make("span", { className: "bar" }, bar), make("span", { className: "share" }, percent + " %"));
+        make("span", { className: "when" }, this.words.clock(at_ns)), make("span", { className: "bar" }, bar), make("span", { className: "share" }, percent + "%"));
       return make("li", { className: place === lost?.point ? "lost" : "" }, link);
     });
     const parts = [heading,
-      make("p", {}, `Of ${of_each} runs each, with new random values from a time on, this share breaks it by ${this.words.clock(until_ns)}:`),
+      make("p", {}, `The run was repeated ${of_each} times from each time below, with new random values from there on. The bars show how many of these runs violate the property by ${this.words.clock(until_ns)}:`),
       make("ol", { className: "chain shares" }, ...rows)];
     if (!lost) {
       const allFail = points.every(({ failing }) => failing === of_each);
-      return [...parts, make("p", {}, allFail ? "Random values have no influence: the scenario alone decides." : "No single step was decisive.")];
+      return [...parts, make("p", {}, allFail ? "Random values make no difference: the scenario alone causes the violation." : "No single step was decisive.")];
     }
     const [since, until] = [points[lost.point - 1].at_ns, points[lost.point].at_ns];
-    parts.push(make("p", {}, `The decisive step is between ${this.words.clock(since)} and ${this.words.clock(until)}. Its events, and the values drawn there:`));
+    parts.push(make("p", {}, `The chance of failure rises most between ${this.words.clock(since)} and ${this.words.clock(until)}. The events and random values in that interval:`));
     parts.push(make("ol", { className: "chain" }, ...lost.events.map(({ event }) => make("li", {}, this.line(event)))));
     parts.push(...lost.decisions.map((entry) => make("p", { className: "fine" }, entry[0][1] + ": " + outcome(entry))));
     return parts;
@@ -124,21 +124,21 @@ Object.assign(Panel.prototype, {
   averted({ sibling, is_complete }) {
     const heading = make("h3", {}, "A change that prevents it");
     if (!sibling) {
-      return [heading, make("p", {}, is_complete ? "No single changed decision does." : "Nothing was found before the search ended.")];
+      return [heading, make("p", {}, is_complete ? "Changing any single random decision does not prevent it." : "Nothing was found before the search ended.")];
     }
     const { entry, was, at_ns, is_threshold, breaks_ns, parting, event } = sibling;
     const how = breaks_ns === null
-      ? "The last decision whose change alone prevents it:"
-      : `No single changed decision prevents every violation. With this one the run lasts longest, until ${this.words.clock(breaks_ns)}:`;
+      ? "The latest random decision that prevents it when changed on its own:"
+      : `No change to a single random decision prevents all violations. This one postpones the failure the longest, until ${this.words.clock(breaks_ns)}:`;
     const parts = [heading, make("p", {}, how),
       make("pre", { className: "verdict good" }, entry.map(([key, value], i) => (i ? "  " : "- ") + key + ": " + value).join("\n")),
-      make("p", {}, `It was: ${outcome(was)}, `, this.link(event, "decided at " + this.words.clock(at_ns)), is_threshold ? "; a smaller change does not suffice." : ".")];
+      make("p", {}, `Originally: ${outcome(was)}, `, this.link(event, "chosen at " + this.words.clock(at_ns)), is_threshold ? ". A smaller change is not enough." : ".")];
     if (!parting) return parts;
     const { here, there } = parting;
-    const over = () => make("span", {}, "(the run is over)");
+    const over = () => make("span", {}, "(the run has ended)");
     const words = ({ time_ns, who, what }) => make("span", { className: "link" },
       make("span", { className: "when" }, this.words.clock(time_ns)), make("b", { className: "who" }, who), make("span", { className: "what" }, what));
-    parts.push(make("p", {}, "The runs diverge here, first this run, then the changed one:"));
+    parts.push(make("p", {}, "The first event that differs, in the original run and then in the changed one:"));
     parts.push(make("ol", { className: "chain parting" }, make("li", {}, here ? this.line(here.event) : over()), make("li", {}, there ? words(there) : over())));
     return parts;
   },

@@ -89,7 +89,7 @@ class Page {
     const { client } = this.run.places[place];
     const isChosen = this.run.about.play && !client;
     const width = lanes.reduce((sum, { slot }) => sum + slot, 0);
-    const head = make("button", { type: "button", className: client ? "lane client" : "lane", title: (isChosen ? "Change " : "Hide ") + name }, name);
+    const head = make("button", { type: "button", className: client ? "lane client" : "lane", title: (isChosen ? "Select " : "Hide ") + name }, name);
     head.style.left = left + "px";
     head.style.width = width - 4 + "px";
     head.classList.toggle("narrow", width < WIDE);
@@ -236,7 +236,7 @@ class Page {
     this.painter.resize(980, Math.min(1180, this.view.whole + 60), 2);
     this.view.center(held);
     this.drawNow();
-    const picture = make("img", { alt: "The run around the chosen event", src: this.canvas.toDataURL("image/png") });
+    const picture = make("img", { alt: "The timeline around the selected event", src: this.canvas.toDataURL("image/png") });
     const names = this.painter.lanes.map(({ place, left }) => {
       const name = make("b", {}, this.run.places[place].name);
       name.style.left = left / 9.8 + "%";

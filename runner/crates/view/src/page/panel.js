@@ -35,17 +35,18 @@ class Panel {
         make("span", { className: "badge " + run.verdict }, badge),
         make("span", { className: "property" }, run.property || run.about.protocol)),
       make("p", { className: "whence" },
-        make("b", {}, run.about.scenario), " · seed " + run.seed + " · " + run.count.toLocaleString("en") + " events " + this.span()),
+        make("b", {}, run.about.scenario), " · seed " + run.seed + " · " + this.size()),
       copy,
     );
     // The command gives another run than this one, once that is changed.
     copy.hidden = !run.about.replay;
   }
 
-  /** The time that the page covers: the whole run, or a part of it. */
-  span() {
+  /** The number of events in the run, and the time that the page covers: the whole run, or a part of it. */
+  size() {
     const { run } = this;
-    return run.began > 0 ? "from " + length(run.began) + " to " + length(run.ended) : "in " + length(run.ended);
+    const events = run.event_count.toLocaleString("en") + (run.event_count === 1 ? " event" : " events");
+    return events + (run.is_whole ? " in " : " in total · showing " + length(run.began) + " to ") + length(run.ended);
   }
 
   show(id) {
@@ -88,17 +89,18 @@ class Panel {
     const parts = [];
     if (run.violation !== null) {
       const { promise, flaw } = run.about;
-      parts.push(make("h2", {}, run.property + " does not hold"));
-      if (promise) parts.push(make("p", {}, "It says: " + promise + "."));
+      parts.push(make("h2", {}, run.property + " was violated"));
+      if (promise) parts.push(make("p", {}, "The property: " + promise + "."));
       parts.push(this.verdict());
-      if (flaw) parts.push(make("p", {}, "The flaw ", make("b", {}, flaw[0]), " is active: " + flaw[1] + "."));
+      if (flaw) parts.push(make("p", {}, "The flaw ", make("b", {}, flaw[0]), " is enabled: " + flaw[1] + "."));
       parts.push(make("p", {}, this.link(run.opens, "Go to the violation")));
     } else {
-      parts.push(make("h2", {}, run.verdict === "passed" ? "All judged properties hold" : "The result is undecided"));
+      parts.push(make("h2", {}, run.verdict === "passed" ? "All checked properties held" : "The result is undecided"));
       if (run.says) parts.push(this.verdict());
     }
     for (const { to, events } of run.chains) {
-      parts.push(make("h3", {}, "Events that led to " + to));
+      const node = to.match(/^the state of (.*)/)?.[1];
+      parts.push(make("h3", {}, node ? "Crashes, restarts and role changes of " + node : "Causal history of " + (to === "the end" ? "the violation" : to)));
       parts.push(make("ol", { className: "chain" }, ...events.map((id) => make("li", {}, this.line(id)))));
     }
     parts.push(...this.explained());
@@ -118,7 +120,7 @@ class Panel {
 
   event() {
     const { run, words, shown: id } = this;
-    if (id < 0) return [make("p", { className: "hint" }, "Choose an event: click or tap it, or step with ↑ and ↓ (← and → stay with one node).")];
+    if (id < 0) return [make("p", { className: "hint" }, "Click or tap an event to select it, or step through events with ↑ and ↓ (← and → stay on the same node).")];
     const role = run.text(run.role[id]);
     const parts = [
       make("h2", {}, make("span", { className: "who" }, words.place(run.place[id])), role ? make("span", { className: "role" }, role) : null,
@@ -188,19 +190,19 @@ class Panel {
     const blamed = run.operations.filter((it) => it.blamed);
     const rest = run.operations.filter((it) => !it.blamed).slice(0, most);
     const table = (operations) => make("table", { className: "history" },
-      make("thead", {}, make("tr", {}, ...["", "operation", "result", "from", "to"].map((it) => make("th", {}, it)))),
+      make("thead", {}, make("tr", {}, ...["", "operation", "result", "start", "end"].map((it) => make("th", {}, it)))),
       make("tbody", {}, ...operations.map((it) => this.operation(it))));
     const parts = [];
     if (blamed.length) parts.push(make("h3", {}, "Operations in the violation"), table(blamed), make("h3", {}, "Other operations"));
     parts.push(table(rest));
-    if (run.operations.length - blamed.length > most) parts.push(make("p", { className: "fine" }, "…and more: " + run.operations.length.toLocaleString("en") + " in all."));
+    if (run.operations.length - blamed.length > most) parts.push(make("p", { className: "fine" }, "The list is truncated. The run has " + run.operations.length.toLocaleString("en") + " operations in total."));
     return parts;
   }
 
   operation(it) {
     const { run } = this;
     const row = make("tr", { className: it.blamed ? "blamed" : it.ok ? "" : "open" },
-      make("td", {}, this.link(it.from, it.id)), make("td", {}, it.asked), make("td", {}, it.told ?? "no answer yet"),
+      make("td", {}, this.link(it.from, it.id)), make("td", {}, it.asked), make("td", {}, it.told ?? "no reply yet"),
       make("td", { className: "when" }, this.words.clock(run.time[it.from])),
       make("td", { className: "when" }, it.until === null ? "" : this.link(it.until, this.words.clock(run.time[it.until]))));
     return row;
@@ -209,15 +211,15 @@ class Panel {
   key() {
     const { painter, run } = this;
     const swatch = (hue, text) => make("li", {}, make("i", { style: "background:" + hue }), text);
-    const keys = [["↑ ↓", "the event before, the next one"], ["← →", "the same, at one node"], ["+ −", "zoom; so does Ctrl with the wheel, or two fingers"],
-      ["0", "the whole run"], ["v", "the violation"], ["l", "the decisive step, if it is known"], ["t", "time to scale, or a row for each event"], ["c", "highlight the causes and consequences of the event"],
-      ["o", "hide everything else"], ["/", "find"], ["Esc", "clear the selection"]];
+    const keys = [["↑ ↓", "previous or next event"], ["← →", "previous or next event on the same node"], ["+ −", "zoom (or use Ctrl and the mouse wheel, or pinch)"],
+      ["0", "show the whole run"], ["v", "go to the violation"], ["l", "go to the decisive step, if it is known"], ["t", "switch between linear time and one row per event"], ["c", "highlight the causes and consequences of the selected event"],
+      ["o", "hide unrelated events"], ["/", "find"], ["Esc", "clear the selection"]];
     return [
       make("h3", {}, "Messages"), make("ul", { className: "swatches" }, ...run.kinds.map((kind) => swatch(painter.hue(kind), kind))),
       make("h3", {}, "Roles"), make("ul", { className: "swatches" }, ...[...painter.hueOfRole].map(([role, hue]) => swatch(hue, role))),
-      make("h3", {}, "Marks"), make("p", {}, "A dot is a message that arrives, a clock face a timer, a square a disk, a triangle a start, a cross a crash. A small drum: the step writes to its disk. The broad red band shows the causes of the violation. A red cross at the end of an arrow: the message does not arrive. Dashes: it is lost, held or a duplicate. The bars at clients are their operations; the violation names the red ones. Tinted lanes are on one side of a partition, or affected by another fault."),
-      make("p", {}, make("span", { className: "past" }, "Left of a lane, blue"), ": what the chosen event depends on. ", make("span", { className: "future" }, "Orange"), ": what depends on it."),
-      make("h3", {}, "Keys"), make("dl", { className: "keys" }, ...keys.flatMap(([key, text]) => [make("dt", {}, key), make("dd", {}, text)])),
+      make("h3", {}, "Symbols"), make("p", {}, "A dot marks a received message, a clock face a timer, a square a disk event, a triangle a start, and a cross a crash. A small cylinder means that the step writes to disk. The wide red band traces the causes of the violation. An arrow that ends in a red cross is a message that was not delivered, and a dashed arrow is one that was lost, held back or duplicated. Bars in client lanes are operations; the red ones are involved in the violation. Tinted lanes are on one side of a partition, or affected by another fault."),
+      make("p", {}, make("span", { className: "past" }, "Blue"), " to the left of a lane marks the events that the selected event depends on. ", make("span", { className: "future" }, "Orange"), " marks the events that depend on it."),
+      make("h3", {}, "Keyboard shortcuts"), make("dl", { className: "keys" }, ...keys.flatMap(([key, text]) => [make("dt", {}, key), make("dd", {}, text)])),
     ];
   }
 }

@@ -26,13 +26,13 @@ Object.assign(Panel.prototype, {
     const id = this.shown;
     const parts = [];
     if (refused.length) parts.push(make("ul", { className: "refused" }, ...refused.map((why) => make("li", {}, why))));
-    if (sweep) parts.push(make("p", { className: "card" }, "Saved. Ten thousand seeds of it: ", make("code", {}, sweep)));
-    parts.push(make("p", { className: "hint" }, id < 0 ? "From the beginning:" : "After " + words.clock(run.time[id]) + ", " + words.place(run.place[id]) + ": " + words.origin(id)));
+    if (sweep) parts.push(make("p", { className: "card" }, "Saved. To run it with 10,000 seeds: ", make("code", {}, sweep)));
+    parts.push(make("p", { className: "hint" }, id < 0 ? "Changes apply from the start of the run." : "Changes apply after " + words.clock(run.time[id]) + ", " + words.place(run.place[id]) + ": " + words.origin(id)));
     parts.push(this.nodes(), ...this.links(), ...this.messages(id), ...this.request());
     parts.push(...this.following(id));
     parts.push(make("h3", {}, changes.length ? "Changes" : "No changes yet"),
       make("ol", { className: "changes" }, ...changes.map(([, entry]) => make("li", {}, make("code", {}, entry)))));
-    if (hasLostGoals) parts.push(make("p", { className: "fine" }, "No quorum remains, so no goal is judged."));
+    if (hasLostGoals) parts.push(make("p", { className: "fine" }, "No quorum remains, so liveness properties are not checked."));
     parts.push(this.ways());
     return parts;
   },
@@ -103,7 +103,7 @@ Object.assign(Panel.prototype, {
     const at = ", at: " + this.moment();
     const others = run.places.filter((it, place) => !it.client && place !== from);
     const cuts = others.map((it) => this.act(name + " → " + it.name, "faults", "cut: " + name + " -> " + it.name + at));
-    if (others.length > 1) cuts.push(this.act("cut " + name + " off", "faults", "partition: '" + name + " | " + others.map((it) => it.name).join() + "'" + at));
+    if (others.length > 1) cuts.push(this.act("isolate " + name, "faults", "partition: '" + name + " | " + others.map((it) => it.name).join() + "'" + at));
     if (run.about.play.changes.some(([, entry]) => /^(cut|partition)/.test(entry))) cuts.push(this.act("heal all links", "faults", "heal: all" + at));
     return cuts.length ? [make("h3", {}, "Cut a link"), make("p", { className: "hand" }, ...cuts)] : [];
   },
@@ -114,9 +114,9 @@ Object.assign(Panel.prototype, {
     if (id < 0) return [];
     const items = words.effects(id).filter(([, , message]) => message >= 0 && !run.message.copies.has(message)).map(([to, text, message]) => make("li", {},
       make("span", {}, to + " " + text), " ",
-      this.act("lose", "schedule", this.decide(message) + ", drop: true"),
-      this.act("hold for 1s", "schedule", this.decide(message) + ", delay: 1s")));
-    return items.length ? [make("h3", {}, "Its messages"), make("ul", { className: "effects" }, ...items)] : [];
+      this.act("drop", "schedule", this.decide(message) + ", drop: true"),
+      this.act("delay by 1s", "schedule", this.decide(message) + ", delay: 1s")));
+    return items.length ? [make("h3", {}, "Messages sent by this event"), make("ul", { className: "effects" }, ...items)] : [];
   },
 
   /** The name of a decision: the nth message of its kind on its link. A redirect is a reply, and a duplicate does not count. */
@@ -156,15 +156,15 @@ Object.assign(Panel.prototype, {
       const what = run.what[it];
       if (what === FAULT || what === FAULT_OVER || what === CRASH || what === VIOLATION || words.turns(it)) next.push(it);
     }
-    return next.length ? [make("h3", {}, "What follows"), make("ul", { className: "chain" }, ...next.map((it) => make("li", {}, this.line(it))))] : [];
+    return next.length ? [make("h3", {}, "What happens next"), make("ul", { className: "chain" }, ...next.map((it) => make("li", {}, this.line(it))))] : [];
   },
 
   /** Save, undo, another seed. */
   ways() {
     const { changes } = this.run.about.play;
-    const undo = make("button", { type: "button", className: "act", disabled: !changes.length }, "undo the last one");
+    const undo = make("button", { type: "button", className: "act", disabled: !changes.length }, "undo last change");
     undo.onclick = () => visit(changes.slice(0, -1), seedHere(), this.shown);
-    const another = make("button", { type: "button", className: "act" }, "another seed");
+    const another = make("button", { type: "button", className: "act" }, "try another seed");
     another.onclick = () => visit(changes, String(BigInt(this.run.seed) + 1n), -1);
     return make("div", { className: "hand" }, this.save(), undo, another);
   },

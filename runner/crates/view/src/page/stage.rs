@@ -63,7 +63,7 @@ impl Stage<'_> {
         excerpt.most_events = MOST_EVENTS;
         let Some(chronicle) = played.scenario.excerpt(seed, None, &excerpt) else {
             bail!(
-                "this run has more than {} events, too many for a page: shorten it, such as by --for 5s",
+                "this run has more than {} events, too many for the HTML timeline: shorten it, for example with --for 5s",
                 grouped(MOST_EVENTS as u64)
             );
         };

@@ -25,7 +25,7 @@ class Words {
   }
 
   place(place) {
-    return place < 0 ? "world" : this.run.places[place].name;
+    return place < 0 ? "global" : this.run.places[place].name;
   }
 
   /** A time: in milliseconds, to the microsecond, unless the run lasts for minutes. */
@@ -47,7 +47,7 @@ class Words {
       case DISK:
         return run.text(about);
       case DURABLE:
-        return "durable";
+        return "writes durable";
       case CRASH:
         return about < 0 ? "crashes" : "crashes " + run.text(about);
       case INVOKED:
@@ -103,15 +103,15 @@ class Words {
     const receiver = this.place(to[message]);
     switch (end[message]) {
       case END.received: {
-        if (at[message] === sent[message]) return "was sent before this page begins";
+        if (at[message] === sent[message]) return "was sent before the time range shown";
         const took = run.time[at[message]] - run.time[sent[message]];
         const waited = took - latency[message];
-        const late = waited > 0 ? ", and waited " + length(waited) + " there" : "";
-        const after = latency[message] > 0 ? "after " + length(latency[message]) : "at once";
+        const late = waited > 0 ? ", then waited " + length(waited) + " to be handled" : "";
+        const after = latency[message] > 0 ? "after " + length(latency[message]) : "immediately";
         return "arrived " + after + late;
       }
       case END.lost:
-        return "the network lost it";
+        return "lost by the network";
       case END.cut:
         return at[message] < 0 ? "the link was cut" : "the link was cut before it arrived";
       case END.down:
@@ -121,7 +121,7 @@ class Words {
       case END.held:
         return "held by the clogged link";
       default:
-        return "still in flight at the end, after " + length(run.ended - run.time[sent[message]]);
+        return "still in flight when the run ended, after " + length(run.ended - run.time[sent[message]]);
     }
   }
 
@@ -147,7 +147,7 @@ class Words {
         case WRITE: told.push(["disk", "writes " + text(), -1]); break;
         case CHECKPOINT: told.push(["disk", text(), -1]); break;
         case SYNC: told.push(["disk", text(), -1]); break;
-        case FLUSH: told.push(["disk", "waits until that is durable", -1]); break;
+        case FLUSH: told.push(["disk", "waits for its writes to be durable", -1]); break;
         case REACHED: told.push(["reached", text(), -1]); break;
         case BECOMES: told.push(["becomes", text() || "node", -1]); break;
         case COMPLETED: {

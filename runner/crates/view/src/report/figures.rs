@@ -98,14 +98,17 @@ impl Figures {
         let none = || String::from("–");
         let scale = Scale::of(self.sort, self.value.unwrap_or(0.0));
         let spread = self.high.zip(self.low).map(|(high, low)| (high - low) / 2.0);
-        let decimals = scale.decimals(spread.unwrap_or(0.0));
-        let show = |value| scale.show(value, decimals);
+        let show = |value| scale.show_with_error(value, spread.unwrap_or(0.0));
+        // With few runs, the normal approximation reaches beyond the values that are possible.
+        let is_share = self.sort == Sort::Share && self.value.is_some_and(|value| value <= 1.0);
+        let most = if is_share { 1.0 } else { f64::INFINITY };
+        let ends = self.low.zip(self.high);
+        let ends = ends.map(|(low, high)| (show(low.max(0.0)), show(high.min(most))));
         Shown {
             value: self.value.map_or_else(none, show),
-            interval: self
-                .low
-                .zip(self.high)
-                .map_or_else(none, |(low, high)| format!("{}..{}", show(low), show(high))),
+            interval: ends
+                .filter(|(low, high)| low != high)
+                .map(|(low, high)| format!("{low}..{high}")),
             law: self.law.map(|law| show(law.value)),
             sigmas: self.law.and_then(|law| law.sigmas).map(|sigmas| format!("{sigmas:+.1}σ")),
             lengths: self.lengths_ns.map(|lengths| {
@@ -123,10 +126,11 @@ impl Figures {
 /// An estimate for people.
 pub(crate) struct Shown {
     pub(crate) value: String,
-    pub(crate) interval: String,
+    /// The 95 % confidence interval; `None` if it is unknown or all runs agree.
+    pub(crate) interval: Option<String>,
     pub(crate) law: Option<String>,
     pub(crate) sigmas: Option<String>,
-    /// The durations that half, 99 % and all of the values do not exceed.
+    /// The p50, p99 and maximum of the durations.
     pub(crate) lengths: Option<[String; 3]>,
 }
 
@@ -143,7 +147,7 @@ mod tests {
             readings.for_each(|reading| estimate.add(&reading));
             let Shown { value, interval, law, sigmas, lengths } = Figures::of(&estimate).shown();
             let lengths = lengths.map(|lengths| lengths.join(" "));
-            [Some(value), Some(interval), law, sigmas, lengths].map(Option::unwrap_or_default)
+            [Some(value), interval, law, sigmas, lengths].map(Option::unwrap_or_default)
         };
         let point = |run| Reading::Reached((run < 274).then_some(sim_core::Time::from_nanos(run)));
         assert_eq!(
@@ -158,6 +162,14 @@ mod tests {
         let hops = |hops| Reading::Lengths(vec![Duration::from_secs(hops)]);
         let shown_hops = shown(Sort::Number, &mut (1..=9).map(hops));
         assert_eq!([&shown_hops[0], &shown_hops[4]], ["5.0", "5 9 9"]);
-        assert_eq!(shown(Sort::Share, &mut std::iter::empty())[..2], ["–", "–"]);
+        assert_eq!(shown(Sort::Share, &mut std::iter::empty())[..2], ["–", ""]);
+
+        let shares = |parts: [u64; 3]| {
+            shown(Sort::Share, &mut parts.into_iter().map(|part| Reading::Ratio(part, 10)))
+        };
+        assert_eq!(shares([0, 0, 9])[..2], ["30%", "0%..89%"], "no share is below 0 %");
+        assert_eq!(shares([10, 10, 1])[..2], ["70%", "11%..100%"], "nor above 100 %");
+        assert_eq!(shares([10, 10, 10])[..2], ["100%", ""]);
+        assert_eq!(shown(Sort::Lengths, &mut [0, 0].into_iter().map(length))[..2], ["0us", ""]);
     }
 }

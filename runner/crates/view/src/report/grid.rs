@@ -66,9 +66,13 @@ fn points(rows: &[Row<'_>]) -> Vec<&'static str> {
 }
 
 /// The columns: the axes, then the figures, then the points.
-fn names<'a>(matrix: &'a Matrix, points: &[&'static str]) -> Vec<&'a str> {
+fn names<'a>(
+    matrix: &'a Matrix,
+    figures: [&'static str; 5],
+    points: &[&'static str],
+) -> Vec<&'a str> {
     let axes = matrix.axes.iter().map(String::as_str);
-    axes.chain(Service::NAMES).chain(points.iter().copied()).collect()
+    axes.chain(figures).chain(points.iter().copied()).collect()
 }
 
 /// The cells of a row in these columns. A point has the share of seeds that reached it.
@@ -88,7 +92,9 @@ pub fn for_people(path: &str, matrix: &Matrix, rows: &[Row<'_>], elapsed: Durati
     let text = format!("{}: {cells}, {seeds} in {}\n\n", paths::visible(path), spent(elapsed));
     let points = points(rows);
     let tables = match &measures(rows)[..] {
-        [] => vec![table(names(matrix, &points), rows, |row| values(row, &points))],
+        [] => {
+            vec![table(names(matrix, Service::HEADINGS, &points), rows, |row| values(row, &points))]
+        }
         measures => measures.iter().map(|measure| table_of(measure, matrix, rows)).collect(),
     };
     text + &tables.join("\n")
@@ -102,10 +108,10 @@ fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
     // There is room for the law or for the distribution of durations.
     let more = match source {
         Some(source) => vec![source],
-        None if has_lengths => vec!["half in", "99 % in"],
+        None if has_lengths => vec!["p50", "p99"],
         None => vec![],
     };
-    let names = [vec![measure, "95 %"], more].concat();
+    let names = [vec![measure, "95% CI"], more].concat();
     let names = matrix.axes.iter().map(String::as_str).chain(names);
     table(names.collect(), rows, |row| {
         let shown = row.of(measure).map(Figures::shown);
@@ -113,7 +119,8 @@ fn table_of(measure: &str, matrix: &Matrix, rows: &[Row<'_>]) -> String {
             let law: Vec<String> = shown.law.into_iter().chain(shown.sigmas).collect();
             let [half, most, _] = shown.lengths.unwrap_or_default();
             let more = if source.is_some() { vec![law.join(", ")] } else { vec![half, most] };
-            [vec![shown.value, shown.interval], more].concat()
+            let interval = shown.interval.unwrap_or_else(|| String::from("–"));
+            [vec![shown.value, interval], more].concat()
         });
         row.cell.labels.iter().cloned().chain(figures).collect()
     })
@@ -140,7 +147,7 @@ pub fn csv(matrix: &Matrix, rows: &[Row<'_>]) -> anyhow::Result<String> {
     let points = points(rows);
     let measures = measures(rows);
     if measures.is_empty() {
-        table.write_record(names(matrix, &points))?;
+        table.write_record(names(matrix, Service::NAMES, &points))?;
         rows.iter().try_for_each(|row| table.write_record(values(row, &points)))?;
     } else {
         table.write_record(columns(matrix, &measures))?;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anstyle::Style;
 use sim_core::check::{Violation, builtin};
+use sim_core::counters::Counters;
 use sim_core::fault::Family;
 
 use crate::report::figures::Figures;
@@ -33,7 +34,7 @@ const MESSAGE_LINES: usize = 12;
 pub fn summary(report: &Report<'_>, session: &Session<'_>) -> String {
     let mut lines = header(report, session);
     lines.push(String::new());
-    lines.extend(properties(report.summary));
+    lines.extend(properties(report.summary, &report.prepared.invariants()));
     lines.push(String::new());
     lines.extend(measured(report.summary));
     lines.extend(exercised(report.summary));
@@ -89,7 +90,7 @@ pub fn seeds_of(summary: &Summary) -> String {
     }
 }
 
-fn properties(summary: &Summary) -> Vec<String> {
+fn properties(summary: &Summary, invariants: &[&str]) -> Vec<String> {
     let mut before = None;
     let row = |row: &PropertyResult| {
         let label =
@@ -104,7 +105,11 @@ fn properties(summary: &Summary) -> Vec<String> {
             }
             None => row.property.into(),
         };
-        [format!("{label:INDENT$}").trim_end().into(), name.into(), standing(row, summary)]
+        [
+            format!("{label:INDENT$}").trim_end().into(),
+            name.into(),
+            standing(row, summary, invariants),
+        ]
     };
     let mut rows: Vec<[Cell; 3]> = property_results(summary).iter().map(row).collect();
     if let Some(row) = rows.first_mut() {
@@ -116,43 +121,41 @@ fn properties(summary: &Summary) -> Vec<String> {
 }
 
 /// The result of a property, in a few words.
-fn standing(row: &PropertyResult, summary: &Summary) -> Cell {
+fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cell {
     let runs = many(row.runs, "run");
     let of = many(summary.ran, "run");
     let broken = grouped(row.broken);
     match (row.tense, row.how) {
         (Tense::Violated, Standing::Held) => {
-            format!("broken in {broken} of {of}, as expected").into()
+            format!("violated in {broken} of {of}, as expected").into()
         }
-        (Tense::Violated, Standing::Unmet) => Cell::styled(format!("NOT BROKEN in {of}"), BAD),
-        (_, Standing::Broken) => Cell::styled(format!("BROKEN in {broken} of {of}"), BAD),
+        (Tense::Violated, Standing::Unmet) => Cell::styled(format!("NOT VIOLATED in {of}"), BAD),
+        (_, Standing::Broken) => Cell::styled(format!("VIOLATED in {broken} of {of}"), BAD),
         (Tense::Measured, how) => {
             let (_, value) = summary.compared(row.property);
             match how {
-                Standing::Unmet => Cell::styled(format!("IS {value}"), BAD),
-                Standing::Held => format!("is {value}").into(),
+                Standing::Unmet => Cell::styled(format!("OUT OF RANGE: {value}"), BAD),
+                Standing::Held => format!("in range: {value}").into(),
                 _ if value.is_empty() => Cell::styled("NEVER MEASURED", DOUBTFUL),
                 _ => {
                     let enough = grouped(summary.expectations.enough_seeds);
-                    format!("is {value} so far; judged with {enough}+ seeds").into()
+                    format!("{value} so far (needs {enough}+ seeds)").into()
                 }
             }
         }
-        (Tense::Often, Standing::Unmet) => {
-            Cell::styled(format!("ONLY in {}", grouped(row.runs)), BAD)
-        }
+        (Tense::Often, Standing::Unmet) => Cell::styled(format!("REACHED IN ONLY {runs}"), BAD),
         (Tense::Sometimes | Tense::Often, Standing::Held) => {
-            let times = many(row.times, "time");
-            format!("{times}, in {}", many(row.runs, "seed")).into()
+            let times = if row.times == 1 { "once".into() } else { many(row.times, "time") };
+            format!("reached {times} in {runs}").into()
         }
-        (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER in {of}"), BAD),
+        (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER REACHED in {of}"), BAD),
         (Tense::Often, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("in {} so far; judged with {enough}+ seeds", grouped(row.runs)).into()
+            format!("{runs} so far (needs {enough}+ seeds)").into()
         }
         (Tense::Sometimes, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("not reached; judged with {enough}+ seeds").into()
+            format!("not reached yet (needs {enough}+ seeds)").into()
         }
         (_, Standing::Undecided) => {
             let undecided = many(row.undecided, "run");
@@ -161,14 +164,19 @@ fn standing(row: &PropertyResult, summary: &Summary) -> Cell {
                 DOUBTFUL,
             )
         }
-        // The property may have held until the runs ended early, but that proves little.
+        // An invariant was checked at every step until another violation ended the run, but that proves little.
         (_, Standing::NotJudged) if summary.broken_runs() == summary.ran && summary.ran > 0 => {
-            "no run got so far".into()
+            match row.property {
+                property if invariants.contains(&property) => "held until each run ended early",
+                builtin::SCRIPT => "incomplete: every run ended earlier",
+                _ => "not checked: every run ended earlier",
+            }
+            .into()
         }
-        (_, Standing::NotJudged) => Cell::styled("NEVER JUDGED", DOUBTFUL),
-        (Tense::Eventually, _) => {
-            let runs = many(row.runs, "judged run");
-            format!("held in {runs}").into()
+        (_, Standing::NotJudged) => Cell::styled("NEVER CHECKED", DOUBTFUL),
+        (Tense::Eventually, _) if row.runs < summary.ran => {
+            let others = grouped(summary.ran - row.runs);
+            format!("held in {runs}, not checked in {others}").into()
         }
         _ => format!("held in {runs}").into(),
     }
@@ -180,15 +188,16 @@ fn measured(summary: &Summary) -> Vec<String> {
     for figures in summary.estimates.iter().map(Figures::of) {
         let label = Cell::from(if rows.is_empty() { "measured" } else { "" }).at_least(INDENT - 2);
         let shown = figures.shown();
-        rows.push([label, figures.name.into(), shown.value.into(), shown.interval.into()]);
+        let interval = shown.interval.map(|it| format!("95% CI {it}")).unwrap_or_default();
+        rows.push([label, figures.name.into(), shown.value.into(), interval.into()]);
         if let Some((source, law)) = figures.law.map(|law| law.source).zip(shown.law) {
             let sigmas = shown.sigmas.unwrap_or_default();
             rows.push(["".into(), format!("  {source}").into(), law.into(), sigmas.into()]);
         }
         let Some([half, most, all]) = shown.lengths else { continue };
-        let what = if figures.sort == Sort::Point { " first reached in" } else { " in" };
-        let half = format!("{}{what} {half} (half)", figures.name);
-        lengths.extend(paragraph("", &[half, format!("{most} (99 %)"), format!("{all} (all)")]));
+        let what = if figures.sort == Sort::Point { " first reached at" } else { "" };
+        let half = format!("{}{what}: p50 {half}", figures.name);
+        lengths.extend(paragraph("", &[half, format!("p99 {most}"), format!("max {all}")]));
     }
     let mut lines = aligned(&rows);
     lines.extend(lengths);
@@ -202,15 +211,6 @@ fn measured(summary: &Summary) -> Vec<String> {
 fn exercised(summary: &Summary) -> Vec<String> {
     let totals = &summary.totals;
     let faults = faults(totals.faults, totals.cut_steps);
-    let messages = [
-        ("sent", totals.sent),
-        ("delivered", totals.delivered),
-        ("lost", totals.lost),
-        ("cut", totals.cut),
-        ("receiver down", totals.to_the_down),
-        ("duplicated", totals.duplicated),
-        ("held", totals.held),
-    ];
     let mut kinds: Vec<(&str, u64)> = summary
         .expectations
         .words
@@ -222,27 +222,65 @@ fn exercised(summary: &Summary) -> Vec<String> {
     kinds.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
     let mut lines = schedule(summary);
     lines.extend(paragraph("faults", &faults));
-    lines.extend(paragraph("messages", &counted(messages.into_iter())));
-    lines.extend(paragraph("", &counted(kinds.into_iter())));
+    lines.extend(traffic(totals, &kinds));
     if summary.expectations.has_clients {
         let ok = summary.latencies.count();
-        let requests = [("ok", ok), ("refused", summary.refused), ("unknown", summary.unknown)];
-        let mut requests = counted(requests.into_iter());
+        let requests =
+            [("ok", ok), ("refused", summary.refused), ("outcome unknown", summary.unknown)];
+        lines.extend(paragraph("requests", &breakdown("in total", &requests)));
         if let Some(waited) = summary.reached.get(builtin::CLIENT_BUSY) {
-            requests.push(format!("{} waited for their client", grouped(waited.times)));
+            let waited = format!("{} had to wait for a busy client", many(waited.times, "request"));
+            lines.extend(paragraph("", &[waited]));
         }
-        lines.extend(paragraph("requests", &requests));
         let [median, most] = [500, 990].map(|permille| summary.latencies.permille(permille));
         if let (Some(median), Some(most)) = (median, most) {
             let longest = rough(summary.latencies.longest());
             let (median, most) = (rough(median), rough(most));
-            lines.push(format!(
-                "{:INDENT$}answered in {median} (half), {most} (99 %), {longest} (all)",
-                ""
-            ));
+            lines.push(format!("{:INDENT$}p50 {median}, p99 {most}, max {longest}", "latency"));
         }
     }
     lines
+}
+
+/// The message counts, grouped so that the parts on each line add up to a stated total.
+///
+/// `sent` and `delivered` count only messages between nodes, and `delivered` includes duplicates. The other counters
+/// also include the requests and replies of clients, so they are not parts of `sent`.
+fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
+    let mut lines = Vec::new();
+    if totals.sent > 0 {
+        let (sent, delivered) = (grouped(totals.sent), grouped(totals.delivered));
+        let items = match totals.sent.checked_sub(totals.delivered) {
+            Some(rest) if totals.duplicated == 0 => breakdown(
+                "sent between nodes",
+                &[("delivered", totals.delivered), ("not delivered", rest)],
+            ),
+            _ => vec![format!(
+                "{sent} sent between nodes ({delivered} deliveries, counting duplicates)"
+            )],
+        };
+        lines.extend(paragraph("messages", &items));
+        lines.extend(paragraph("  by type", &counted(kinds.iter().copied())));
+    }
+    let dropped =
+        [("lost", totals.lost), ("link cut", totals.cut), ("receiver down", totals.to_the_down)];
+    lines.extend(paragraph("dropped", &breakdown("including client traffic", &dropped)));
+    for (label, count) in [("duplicated", totals.duplicated), ("held back", totals.held)] {
+        if count > 0 {
+            lines.push(format!("{label:INDENT$}{} including client traffic", grouped(count)));
+        }
+    }
+    lines
+}
+
+/// A total and its parts: `12 in total: ok 10`, `refused 2`. Empty if all parts are zero.
+fn breakdown(what: &str, parts: &[(&str, u64)]) -> Vec<String> {
+    let total = grouped(parts.iter().map(|(_, count)| count).sum());
+    let mut items = counted(parts.iter().copied());
+    if let Some(first) = items.first_mut() {
+        *first = format!("{total} {what}: {first}");
+    }
+    items
 }
 
 /// The coverage of the runs: the inputs that each role handled, the role changes, and the words that no run covered.
@@ -286,7 +324,7 @@ fn coverage(summary: &Summary) -> Vec<String> {
     let mut label = "not covered";
     for (sort, words) in coverage.never(words, &summary.reached) {
         let mut words: Vec<String> = words.into_iter().map(String::from).collect();
-        words[0] = format!("{sort} {}", words[0]);
+        words[0] = format!("{sort}: {}", words[0]);
         lines.extend(paragraph(std::mem::take(&mut label), &words));
     }
     lines
@@ -299,15 +337,15 @@ fn schedule(summary: &Summary) -> Vec<String> {
     if decisions.len() > SHOWN {
         let taken = summary.taken.iter().filter(|runs| **runs > 0).count() as u64;
         let all = many(decisions.len() as u64, "decision");
-        return paragraph("schedule", &[format!("{} of {all} taken", grouped(taken))]);
+        return paragraph("schedule", &[format!("{} of {all} applied", grouped(taken))]);
     }
     let rows = decisions.iter().zip(&summary.taken).enumerate();
     let rows: Vec<[Cell; 3]> = rows
         .map(|(place, ((_, anchor), &runs))| {
             let label = if place == 0 { "schedule" } else { "" };
             let taken = match runs {
-                0 => Cell::styled(String::from("NEVER TAKEN"), DOUBTFUL),
-                runs => format!("taken in {}", many(runs, "run")).into(),
+                0 => Cell::styled(String::from("NEVER APPLIED"), DOUBTFUL),
+                runs => format!("applied in {}", many(runs, "run")).into(),
             };
             [Cell::from(label).at_least(INDENT - 2), anchor.as_str().into(), taken]
         })
@@ -315,13 +353,13 @@ fn schedule(summary: &Summary) -> Vec<String> {
     aligned(&rows)
 }
 
-/// Each family of faults: `crash 10,000 (997 within a step)`.
+/// Each family of faults: `crash 10,000 (997 mid-step)`.
 fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<String> {
     let fault = |family: Family| {
         let number = Some(numbers[family as usize]).filter(|number| *number > 0)?;
         let cut = match family {
             Family::Crash if cut_steps > 0 => {
-                format!(" ({} within a step)", grouped(cut_steps))
+                format!(" ({} mid-step)", grouped(cut_steps))
             }
             _ => String::new(),
         };
@@ -365,10 +403,7 @@ fn about_the_sweep(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     let summary = report.summary;
     let speed = [
         pace(summary.ran, " seeds", session.elapsed),
-        format!(
-            "{} simulated seconds a second",
-            grouped(speed_up(summary.simulated_ns, session.elapsed))
-        ),
+        format!("{}x real time", grouped(speed_up(summary.simulated_ns, session.elapsed))),
         many(session.jobs as u64, "thread"),
     ];
     let mut lines = paragraph("speed", &speed);
@@ -395,13 +430,13 @@ fn failures(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     for (property, failures) in groups(report.summary) {
         let Some(shown) = report.summary.shown(property) else { continue };
         let style = if report.summary.is_lesson(property) { GOOD } else { BAD };
-        let room = WIDTH.saturating_sub(property.chars().count() + " broken on ".len());
+        let room = WIDTH.saturating_sub(property.chars().count() + " violated on ".len());
         let seeds = seeds(failures, room);
         lines.push(String::new());
-        lines.push(format!("{style}{property}{style:#} broken on {seeds}"));
+        lines.push(format!("{style}{property}{style:#} violated on {seeds}"));
         let anomalies = report.summary.anomalies(property).into_iter();
         let mut ways: Vec<_> =
-            anomalies.map(|(name, way)| (format!("by the anomaly `{name}`"), way)).collect();
+            anomalies.map(|(name, way)| (format!("anomaly: {name}"), way)).collect();
         if ways.is_empty() {
             ways.extend(failures.ways().into_iter().map(|(it, way)| (it.in_words(), way)));
         }
@@ -420,13 +455,12 @@ fn in_ways(ways: &[(String, &Way)]) -> Vec<String> {
     let told = ways.len().min(WAYS);
     for (place, (signature, way)) in ways[..told].iter().enumerate() {
         let cheapest = &way.cheapest;
-        let count =
-            if ways.len() > 1 { format!("in {} ", many(way.count, "run")) } else { String::new() };
-        let mut line = format!("  {count}{signature}");
-        if place > 0 {
-            let events = many(cheapest.violation.event, "event");
-            line.push_str(&format!(" (seed {}, {events})", cheapest.seed));
-        }
+        let (runs, events) = (many(way.count, "run"), many(cheapest.violation.event, "event"));
+        let line = match (ways.len(), place) {
+            (1, _) => format!("  {signature}"),
+            (_, 0) => format!("  {signature} ({runs})"),
+            _ => format!("  {signature} ({runs}; shortest: seed {}, {events})", cheapest.seed),
+        };
         lines.extend(wrapped(&line, WIDTH));
         if place == 0 {
             lines.extend(example(cheapest));
@@ -435,7 +469,7 @@ fn in_ways(ways: &[(String, &Way)]) -> Vec<String> {
     if ways.len() > told {
         let (more, of) = (ways.len() - told, &ways[told..]);
         let runs = of.iter().map(|(_, way)| way.count).sum();
-        let more = many(more as u64, "more signature");
+        let more = many(more as u64, "more failure pattern");
         lines.push(format!("  and {more}, in {}", many(runs, "run")));
     }
     lines
@@ -512,8 +546,8 @@ fn difference(report: &Report<'_>) -> Vec<String> {
     match parting {
         Some(parting) => {
             lines.push(format!("  they diverge at event {}:", grouped(parting.event as u64)));
-            for (which, what) in [("once", &parting.first), ("again", &parting.second)] {
-                let what = what.as_deref().unwrap_or("(the run was over)");
+            for (which, what) in [("run 1", &parting.first), ("run 2", &parting.second)] {
+                let what = what.as_deref().unwrap_or("(the run had ended)");
                 let what = wrapped(what, WIDTH - 11);
                 let labels = std::iter::once(which).chain(std::iter::repeat(""));
                 for (label, line) in labels.zip(what) {
@@ -525,7 +559,7 @@ fn difference(report: &Report<'_>) -> Vec<String> {
             }
         }
         None => lines.push(String::from(
-            "  two further runs were equal: the result depends on the runs before",
+            "  two more runs were identical, so the result depends on earlier runs",
         )),
     }
     lines
@@ -576,13 +610,32 @@ mod tests {
     }
 
     #[test]
+    fn message_counts_add_up_to_a_stated_total() {
+        // Most of the messages that found their receiver down were requests, which `sent` does not count.
+        let totals =
+            Counters { sent: 430, delivered: 20, cut: 5, to_the_down: 430, ..Counters::default() };
+        let expected = [
+            "messages    430 sent between nodes: delivered 20, not delivered 410",
+            "  by type   Ping 400, Pong 30",
+            "dropped     435 including client traffic: link cut 5, receiver down 430",
+        ];
+        assert_eq!(traffic(&totals, &[("Ping", 400), ("Pong", 30)]), expected);
+        let totals = Counters { sent: 10, delivered: 12, duplicated: 3, ..Counters::default() };
+        let expected = [
+            "messages    10 sent between nodes (12 deliveries, counting duplicates)",
+            "duplicated  3 including client traffic",
+        ];
+        assert_eq!(traffic(&totals, &[]), expected);
+    }
+
+    #[test]
     fn crashes_within_a_step_are_no_fault_of_their_own() {
         let mut numbers = [0; Family::ALL.len()];
         assert_eq!(faults(numbers, 0), ["none"]);
         numbers[Family::Crash as usize] = 10_000;
         numbers[Family::Pause as usize] = 1;
         assert_eq!(faults(numbers, 0), ["crash 10,000", "pause 1"]);
-        let some = ["crash 10,000 (997 within a step)", "pause 1"];
+        let some = ["crash 10,000 (997 mid-step)", "pause 1"];
         assert_eq!(faults(numbers, 997), some);
     }
 }

@@ -23,7 +23,7 @@ pub(super) fn text(suite: &Suite<'_>) -> String {
         text += &format!("#### {}\n\n{}\n\n", code(path), block(&strip_str(brief).to_string()));
     }
     if let Some(more) = suite.failed().count().checked_sub(SPELT_OUT).filter(|more| *more > 0) {
-        text += &format!("{more} more are in the log.\n\n");
+        text += &format!("See the log for {more} more.\n\n");
     }
     text.push_str("<details><summary>All scenarios</summary>\n\n");
     text.push_str("| verdict | scenario | seeds | time |\n|---|---|---|---|\n");

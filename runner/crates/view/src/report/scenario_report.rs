@@ -55,7 +55,7 @@ pub fn broken(report: &Report<'_>, session: &Session<'_>, written: &str) -> Vec<
         text.push(session.replay(report, shown.seed));
         broken.push(Broken {
             line: line_of(written, property),
-            title: format!("{property} was broken in {runs} of {of}"),
+            title: format!("{property} was violated in {runs} of {of}"),
             text: text.iter().map(|line| line.trim()).collect::<Vec<_>>().join("\n"),
         });
     }

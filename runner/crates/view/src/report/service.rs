@@ -40,7 +40,11 @@ impl Service {
         }
     }
 
-    /// The names of the figures.
+    /// The headings of the figures in a table for people.
+    pub(crate) const HEADINGS: [&'static str; 5] =
+        ["msgs/reply", "p50", "p99", "replies/s", "available"];
+
+    /// The column names of the figures in CSV.
     pub(crate) const NAMES: [&'static str; 5] =
         ["messages", "half in", "99% in", "answers/s", "available"];
 

@@ -131,10 +131,10 @@ impl Recorder {
                 ("ok", text, Tone::Good)
             }
             Outcome::Refused => {
-                ("refused", format!("{id} {asked}: no effect, after {after}"), Tone::Doubt)
+                ("refused", format!("{id} {asked} after {after}; it had no effect"), Tone::Doubt)
             }
             Outcome::Unknown => {
-                let text = format!("{id} {asked}: no answer in {after}, may still take effect");
+                let text = format!("{id} {asked}: no reply in {after}, may still take effect");
                 ("unknown", text, Tone::Doubt)
             }
         };

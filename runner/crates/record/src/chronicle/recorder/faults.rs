@@ -73,13 +73,13 @@ impl Recorder {
         let SeatState { since, refuses, .. } = self.seats[seat.index()];
         let in_step = self.transcript.open().is_some_and(|block| block.actor == me);
         if refuses {
-            self.transcript.did_not_wait(seat, "refused");
+            self.transcript.did_not_wait(seat, "write failed");
         }
         let text = match cut {
             None => "volatile state lost".into(),
-            Some(cut) if refuses => format!("the disk refused, {}", how_far(cut)),
+            Some(cut) if refuses => format!("on a disk error, {}", how_far(cut)),
             Some(cut) if in_step => how_far(cut),
-            Some(cut) => format!("in the step of {since}, {}", how_far(cut)),
+            Some(cut) => format!("during the step from {since}, {}", how_far(cut)),
         };
         if in_step && cut.is_some() {
             self.transcript.add(line("crash", &text));
@@ -109,8 +109,8 @@ fn line(op: &str, text: &str) -> Line {
 fn how_far((done, all): (usize, usize)) -> String {
     let effects = if all == 1 { "1 effect".into() } else { format!("{all} effects") };
     match all {
-        0 => "after a step without effects".into(),
-        all if all == done => format!("after all of its {effects}"),
-        _ => format!("after {done} of {effects}: the rest never happens"),
+        0 => "after a step that had no effects".into(),
+        all if all == done => format!("after the whole step ({effects})"),
+        _ => format!("after {done} of {effects}; the rest are lost"),
     }
 }

@@ -17,7 +17,7 @@ use sim_text::{durations, names};
 /// A state is printed after each step, and may grow with the run: without a limit, a run of minutes would take hours.
 const MOST_PRINTED: usize = 1 << 30;
 
-const NO_MORE_STATES: &str = "(the states so far are a gigabyte of text, so later ones are left out; --from begins with later ones)";
+const NO_MORE_STATES: &str = "(later states are omitted because those so far exceed a gigabyte of text; use --from to see them)";
 
 impl Recorder {
     pub(super) fn input(
@@ -68,7 +68,7 @@ impl Recorder {
     }
 
     pub(super) fn effect(&mut self, seat: Seat, effect: &Done<'_>) {
-        self.transcript.did_not_wait(seat, "durable at once");
+        self.transcript.did_not_wait(seat, "writes are durable immediately");
         let line = words::effect(&self.named, effect);
         let kind = match effect {
             Done::Send { message, .. } => names::message(self.kinds, message.kind),
@@ -111,21 +111,21 @@ impl Recorder {
                 Effect::Flush
             }
             Done::Reached { point } => Effect::Reached(point),
-            Done::Halt => Effect::Note("halts: it cannot continue".into()),
+            Done::Halt => Effect::Note("halts: the node cannot continue".into()),
             _ => Effect::Note(text.into()),
         }
     }
 
     pub(super) fn durable(&mut self, time: Time, seat: Seat) {
         let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
-        let text = format!("durable: the step of {} goes on", state.since);
+        let text = format!("durable; resumes the step from {}", state.since);
         let step = state.waiting.take();
         self.happens(time, me, What::Durable, step);
         self.write_cause(time, me, Line::new("disk", text, Sort::Disk, Tone::Plain));
     }
 
     pub(super) fn stepped(&mut self, seat: Seat, process: &Process<'_>) {
-        self.transcript.did_not_wait(seat, "durable at once");
+        self.transcript.did_not_wait(seat, "writes are durable immediately");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
         let printed = self.excerpt.has_states.then(|| format!("{:#?}", process.state));
         self.printed += printed.as_ref().map_or(0, String::len);

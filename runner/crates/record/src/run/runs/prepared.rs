@@ -40,6 +40,12 @@ impl Prepared for Runs {
         self.facts.name
     }
 
+    fn invariants(&self) -> Vec<&'static str> {
+        let mut invariants = self.judged_on_the_way();
+        invariants.retain(|property| *property != sim_core::check::builtin::SCRIPT);
+        invariants
+    }
+
     fn roles(&self) -> Option<String> {
         if self.facts.roles.len() < 2 {
             return None;

@@ -14,9 +14,10 @@ fn a_write_is_followed_from_its_client_to_every_disk_and_back() {
     assert_story(
         &told,
         "
-seed 7: A, B, C, for 100ms
+seed 7: nodes A, B, C; 1 client; duration 100ms
 
-     time  who        from/to   what (<- -> nodes, <= => clients, * others)
+(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)
+     time  who        action    details
 
   0.000ms  A primary  start
   0.000ms  B backup   start
@@ -24,20 +25,20 @@ seed 7: A, B, C, for 100ms
   5.000ms  c1         => A      c1#1 Put(41)
   5.000ms  A primary  <= c1#1   Put(41)
                       disk      Value(41)
-                      disk      waits until that is durable
-  6.000ms  A primary  disk      durable: the step of 5.000ms goes on
+                      disk      waits for its writes to be durable
+  6.000ms  A primary  disk      durable; resumes the step from 5.000ms
                       -> *      Copy { value: 41 }
                       timer     Again in 30ms
                       becomes   busy, was primary
   8.000ms  B backup   <- A      Copy { value: 41 }
                       disk      Value(41)
-                      disk      waits until that is durable
+                      disk      waits for its writes to be durable
   8.000ms  C backup   <- A      Copy { value: 41 }
                       disk      Value(41)
-                      disk      waits until that is durable
-  9.000ms  B backup   disk      durable: the step of 8.000ms goes on
+                      disk      waits for its writes to be durable
+  9.000ms  B backup   disk      durable; resumes the step from 8.000ms
                       -> A      Copied { value: 41 }
-  9.000ms  C backup   disk      durable: the step of 8.000ms goes on
+  9.000ms  C backup   disk      durable; resumes the step from 8.000ms
                       -> A      Copied { value: 41 }
  11.000ms  A busy     <- B      Copied { value: 41 }
                       note      a majority has it value=41
@@ -49,7 +50,7 @@ seed 7: A, B, C, for 100ms
  11.000ms  c1         <= A      c1#1 Put(41) = 41 after 6ms
 
 passed: 100ms, 13 events
-reached: copied 1
+coverage points reached: copied 1
 ",
     );
 }
@@ -61,9 +62,10 @@ fn faults_stand_across_the_page_with_what_they_do_below() {
     assert_story(
         &told,
         "
-seed 7: A, B, C, for 100ms
+seed 7: nodes A, B, C; 2 clients; duration 100ms
 
-     time  who        from/to   what (<- -> nodes, <= => clients, * others)
+(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)
+     time  who        action    details
 
   0.000ms  A primary  start
   0.000ms  B backup   start
@@ -78,8 +80,8 @@ seed 7: A, B, C, for 100ms
  68.000ms  c1         => A      c1#1 Put(42)
  68.000ms  A primary  <= c1#1   Put(42)
                       disk      Value(42)
-                      disk      waits until that is durable
- 69.000ms  A primary  disk      durable: the step of 68.000ms goes on
+                      disk      waits for its writes to be durable
+ 69.000ms  A primary  disk      durable; resumes the step from 68.000ms
                       -> *      Copy { value: 42 }
                       timer     Again in 30ms
                       becomes   busy, was primary
@@ -88,8 +90,8 @@ seed 7: A, B, C, for 100ms
  71.000ms  B down     x  A      Copy { value: 42 }: B is down
  71.000ms  C backup   <- A      Copy { value: 42 }
                       disk      Value(42)
-                      disk      waits until that is durable
- 72.000ms  C backup   disk      durable: the step of 71.000ms goes on
+                      disk      waits for its writes to be durable
+ 72.000ms  C backup   disk      durable; resumes the step from 71.000ms
                       -> A      Copied { value: 42 }
  74.000ms  A busy     <- C      Copied { value: 42 }
                       note      a majority has it value=42
@@ -103,7 +105,7 @@ seed 7: A, B, C, for 100ms
                       warning   was down
 
 passed: 100ms, 18 events, 2 faults
-reached: copied 1
+coverage points reached: copied 1
 ",
     );
 }
@@ -114,9 +116,10 @@ fn a_violation_cannot_be_overlooked() {
     assert_story(
         &told,
         "
-seed 7: A, B, C, for 100ms
+seed 7: nodes A, B, C; 1 client; duration 100ms
 
-     time  who        from/to   what (<- -> nodes, <= => clients, * others)
+(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)
+     time  who        action    details
 
   0.000ms  A primary  start
   0.000ms  B backup   start
@@ -124,15 +127,15 @@ seed 7: A, B, C, for 100ms
   5.000ms  c1         => A      c1#1 Put(13)
   5.000ms  A primary  <= c1#1   Put(13)
                       disk      Value(13)
-                      disk      waits until that is durable
-  6.000ms  A primary  disk      durable: the step of 5.000ms goes on
+                      disk      waits for its writes to be durable
+  6.000ms  A primary  disk      durable; resumes the step from 5.000ms
                       -> *      Copy { value: 13 }
                       timer     Again in 30ms
                       becomes   busy, was primary
                       VIOLATED  no_thirteen
 
 ━━ VIOLATED: no_thirteen ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━
-A broke it at 6.000ms, in event 6.
+Detected on A at 6.000ms, in event 6.
 
 n0 stores 13, which no node may store, and which no client that knows the rules
 of this register would ever have asked it to store.

@@ -94,7 +94,7 @@ impl Evidence<'_> {
                 continue;
             }
             let what = match run.event(ended).what {
-                What::Crash { .. } => format!("crash ends timer {name} (never set again)"),
+                What::Crash { .. } => format!("crash cancels timer {name} (never set again)"),
                 _ => format!("timer {name} fires (never set again)"),
             };
             let told = Told { gist: what.clone(), what, kind: 1.0 };
