@@ -42,15 +42,21 @@ fn failures_of_protocols_that_embed_raft_replay() {
     assert_replays(Path::new(SIM), "transfers.json");
 }
 
-/// Builds a generated crate with its own manifest and profiles, sweeps `scenario`, and returns the program.
+/// Builds a generated crate with its own manifest and profiles, runs its tests, sweeps `scenario`, and returns the program.
 ///
 /// The lock file comes from this repository, so that a new version of a dependency cannot fail the test.
 fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
     let folder = release().join(folder);
     fs::copy(workspace().join(lock_file), folder.join("Cargo.lock")).expect("a lock file");
     let target = workspace().join("target/starters");
-    let mut cargo = Command::new(env!("CARGO"));
-    Said::by(cargo.args(["build", "--target-dir"]).arg(&target).current_dir(&folder)).ends_with(0);
+    let cargo = |command: &str| {
+        let mut cargo = Command::new(env!("CARGO"));
+        Said::by(cargo.args([command, "--target-dir"]).arg(&target).current_dir(&folder))
+            .ends_with(0)
+    };
+    let tested = cargo("test");
+    assert!(tested.out.contains("3 passed"), "{}", tested.out);
+    cargo("build");
 
     let name = folder.file_name().expect("the folder is named after the crate");
     let program = target.join("debug").join(name).with_extension(std::env::consts::EXE_EXTENSION);

@@ -12,12 +12,13 @@ use sim_scenario::{ScenarioErrors, Source};
 use sim_search::sweep::{Plan, sweep};
 use sim_view::report::{Determinism, Difference, Ending, Word};
 
-/// Runs a scenario on all its seeds and panics unless it passes, with the verdict and the story of a failing seed: the
-/// body of a `#[test]`. `set` changes the scenario, as `--set` does. The first seed runs twice, so a protocol whose runs
-/// differ, as by the order of a `HashMap`, does not pass either.
+/// Runs a scenario on all its seeds, for use as the body of a `#[test]`. `set` overrides values in the scenario, as
+/// `--set` does. The first seed runs twice, so a protocol that is not deterministic, for example because it iterates
+/// over a `HashMap`, does not pass either.
 ///
 /// # Panics
-/// If the scenario does not pass, or cannot be read.
+/// If the scenario cannot be read or does not pass. After a violation, the message contains `PROPERTY was broken` and
+/// the trace of a failing seed.
 #[track_caller]
 pub fn assert_passes(catalogue: &Catalogue, scenario: impl AsRef<Path>, set: &[&str]) {
     match failure(catalogue, scenario.as_ref(), set) {
@@ -55,7 +56,10 @@ fn failure(
     if ending.word == Word::Passed {
         return Ok(None);
     }
-    let mut report = format!("{}: {}", ending.word.name().to_uppercase(), ending.why.join("; "));
+    // Users' tests match this message with `#[should_panic = "PROPERTY was broken"]`, as `sim new` taught them to, so
+    // it keeps the released wording.
+    let why = ending.why.join("; ").replace(" violated in ", " broken in ");
+    let mut report = format!("{}: {why}", ending.word.name().to_uppercase());
     if let Some(parting) = parting {
         let told = |event: Option<String>| event.unwrap_or_else(|| "(no more events)".into());
         let (first, second) = (told(parting.first), told(parting.second));
