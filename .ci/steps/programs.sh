@@ -54,7 +54,7 @@ check_examples() { # the `sim` binary, and the runtime
         [ "$5" != nothing ] || expected=0
         show "$sim" run "maelstrom/$3" --program "$scratch/$1.wasm" --set "config.args=[$2]" --seeds "$4" \
             --set "config.runtime=$runtime" --out "$out/programs" "${@:6}" >"$scratch/report" || code=$?
-        if [ $code != $expected ] || { [ $code = 1 ] && ! grep -q "^FAILED: $5 was " "$scratch/report"; }; then
+        if [ $code != $expected ] || { [ $code = 1 ] && ! grep -q "^FAILED: $5 was violated" "$scratch/report"; }; then
             cat "$scratch/report"
             echo "the exit code is $code, but the program should violate $5" >&2
             exit 1

@@ -1,18 +1,45 @@
-//! Rules of the house that no compiler knows.
+//! Tests that keep the documentation true: its commands, quotations, tables, links and examples.
 
+#[cfg(unix)]
+mod commands;
 mod examples;
 mod links;
-mod words;
+mod quotations;
+mod tables;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Every file below a folder with one of these endings, in order; nothing hidden, and nothing that a build or a sweep
-/// wrote.
+/// The root of the repository.
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// The text of a file, by its path in the repository.
+fn read(path: &str) -> String {
+    fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+/// The language and content of each fenced code block.
+fn blocks(page: &str) -> Vec<(String, String)> {
+    let mut blocks: Vec<(String, String)> = Vec::new();
+    let mut is_inside = false;
+    for line in page.lines() {
+        if let Some(language) = line.strip_prefix("```") {
+            is_inside = !is_inside;
+            blocks.extend(is_inside.then(|| (language.to_owned(), String::new())));
+        } else if let Some((_, content)) = blocks.last_mut().filter(|_| is_inside) {
+            *content += &format!("{line}\n");
+        }
+    }
+    blocks
+}
+
+/// Every file below a folder that has one of these extensions, sorted, except for hidden and generated folders.
 fn files(folder: &Path, endings: &[&str]) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("the folder is there");
+    let entries = fs::read_dir(folder).expect("the folder exists");
     let mut entries: Vec<PathBuf> =
-        entries.map(|entry| entry.expect("it can be read").path()).collect();
+        entries.map(|entry| entry.expect("the folder can be listed").path()).collect();
     entries.sort();
     let mut files = Vec::new();
     for path in entries {

@@ -21,7 +21,7 @@ const RESULTS: [&str; 7] =
 /// Points and measured values are judged on more seeds than these, in the sweeps of the release build.
 #[test]
 fn every_command_of_the_index_gives_its_answer() {
-    let page = fs::read_to_string(root().join("scenarios/index.md")).expect("a page");
+    let page = fs::read_to_string(root().join("docs/worked-examples.md")).expect("a page");
     let explored = root().join("runner/tests/explored.txt");
     let explored = fs::read_to_string(explored).expect("the results of the searches");
     let scenarios = scenarios();

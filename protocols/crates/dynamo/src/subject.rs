@@ -167,9 +167,12 @@ mod tests {
         for text in ["get x at two", "get x at", "cas x 1 2", "put x at one", ""] {
             assert!(printed(text).is_err_and(|help| help.starts_with("write `put x 1`")), "{text}");
         }
-        let other_key = "`key1` is no key: write x, y, z, k3, k4, …";
+        let other_key = "`key1` is not a key: write x, y, z, k3, k4, …";
         assert_eq!(printed("put key1 1 at one"), Err(other_key.into()));
-        assert_eq!(printed("put x dark"), Err("`dark` is no value: write a whole number".into()));
+        assert_eq!(
+            printed("put x dark"),
+            Err("`dark` is not a value: write a whole number".into())
+        );
         for text in ["done", "nothing", "5", "5 and 7"] {
             assert_eq!(format!("{:?}", Told::parse(text).expect(text)), text);
         }

@@ -274,7 +274,7 @@ pub fn parse_key(text: &str) -> Result<Key, String> {
         "z" => Some(2),
         _ => text.strip_prefix('k').and_then(|number| number.parse().ok()).filter(|&k| k > 2),
     };
-    number.map(Key).ok_or_else(|| format!("`{text}` is no key: write x, y, z, k3, k4, …"))
+    number.map(Key).ok_or_else(|| format!("`{text}` is not a key: write x, y, z, k3, k4, …"))
 }
 
 /// A value as a script writes it.
@@ -282,7 +282,7 @@ pub fn parse_key(text: &str) -> Result<Key, String> {
 /// # Errors
 /// The accepted form.
 pub fn parse_value(text: &str) -> Result<u64, String> {
-    text.parse().map_err(|_| format!("`{text}` is no value: write a whole number"))
+    text.parse().map_err(|_| format!("`{text}` is not a value: write a whole number"))
 }
 
 /// A command as reads and writes of a register, with its result if that is known. A deletion has no
@@ -389,8 +389,8 @@ mod tests {
     fn parse_errors_name_the_accepted_forms() {
         for (text, hint) in [
             ("put x", "write `put x 1`"),
-            ("put k1 1", "`k1` is no key"),
-            ("put x one", "`one` is no value"),
+            ("put k1 1", "`k1` is not a key"),
+            ("put x one", "`one` is not a value"),
         ] {
             let error = parse_command(text).expect_err(text);
             assert!(error.starts_with(hint), "{text}: {error}");

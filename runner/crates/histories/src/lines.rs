@@ -1,4 +1,4 @@
-//! Histories as `sim replay --export history` writes them, described in `results/README.md`: a JSON object a line for each
+//! Histories as `sim replay --export history` writes them, described in `docs/reference/exports.md`: a JSON object a line for each
 //! operation, with the times of its invocation and of its return.
 
 use std::collections::BTreeMap;

@@ -1,5 +1,5 @@
 //! The results of a sweep as files: `<out>/<scenario>/summary.json`, and `failures/<property>-<seed>.json` for the kept
-//! failures. `results/README.md` describes them.
+//! failures. `docs/reference/file-formats.md` describes them.
 //!
 //! Every file is complete or missing, because it is written beside its place and then renamed. While a sweep runs, its
 //! summary is that of an interrupted one: a process that is killed leaves this. The failures of an earlier sweep of the

@@ -1,5 +1,5 @@
 //! A failure that a sweep kept in a file, with all that a replay needs in this build or a later one.
-//! `results/README.md` describes the file.
+//! `docs/reference/file-formats.md` describes the file.
 //!
 //! Schema 1 had a seed and a fingerprint, and worked with one build only. Schema 2 adds the run itself: the world that
 //! the seed drew as a scenario, every decision, and every event. Since schema 3, requests of an open load do not wait

@@ -1,5 +1,5 @@
 //! A shard: a part of a sweep that runs on a machine of its own, and its file, of which `sim merge` makes the result of
-//! the whole sweep. `results/README.md` describes the file.
+//! the whole sweep. `docs/reference/file-formats.md` describes the file.
 
 use std::fmt;
 use std::fs::{self, File};

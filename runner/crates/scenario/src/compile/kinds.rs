@@ -210,7 +210,7 @@ mod tests {
 
     #[test]
     fn the_manual_has_each_kind_with_its_further_keys() {
-        let manual = include_str!("../../../../../scenarios/README.md");
+        let manual = include_str!("../../../../../docs/reference/scenarios/faults.md");
         for kind in KINDS.iter().filter(|kind| !kind.tampers()) {
             let begins = format!("| `{}: ", kind.key);
             let row = manual.lines().find(|line| line.starts_with(&begins));

@@ -1,5 +1,5 @@
 //! A whole run in lines of JSON: first every event, then every message, then every operation. Described in
-//! `results/README.md`.
+//! `docs/reference/exports.md`.
 
 use std::io;
 

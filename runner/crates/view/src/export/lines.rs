@@ -1,5 +1,5 @@
 //! A history in lines of JSON, an object for each operation, in order of invocation. Described in
-//! `results/README.md`.
+//! `docs/reference/exports.md`.
 
 use serde::Serialize;
 use serde_json::Value as Json;

@@ -1,0 +1,133 @@
+//! Runs the commands in the manual's `console` blocks, and compares the sample output below them.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use crate::{blocks, files, root};
+
+/// A command of the manual, with the lines that the manual shows below it.
+struct Example {
+    command: String,
+    expected: Vec<String>,
+}
+
+/// The commands of a `console` block. A backslash continues a command on the next line.
+fn examples(block: &str) -> Vec<Example> {
+    let mut examples: Vec<Example> = Vec::new();
+    for line in block.replace("\\\n", " ").lines() {
+        match (line.strip_prefix("$ "), examples.last_mut()) {
+            (Some(command), _) => {
+                examples.push(Example { command: command.to_owned(), expected: Vec::new() });
+            }
+            (None, Some(example)) => example.expected.push(line.to_owned()),
+            (None, None) => panic!("a console block must begin with a command:\n{block}"),
+        }
+    }
+    examples
+}
+
+/// The first piece of expected text that is missing from the output, or out of order. Line breaks and indentation are
+/// ignored, because they depend on the width of the terminal.
+fn first_missing(expected: &[String], output: &str) -> Option<String> {
+    let normalise = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let output = normalise(output);
+    let mut rest = output.as_str();
+    for piece in expected.iter().flat_map(|line| line.split("...")).map(normalise) {
+        match rest.split_once(&piece) {
+            Some((_, after)) => rest = after,
+            None => return Some(piece),
+        }
+    }
+    None
+}
+
+/// Runs a command in a shell in which `sim` is the program under test.
+fn check(example: &Example, sim: &Path, folder: &Path) -> Result<(), String> {
+    let script = format!("sim() {{ \"$SIM\" \"$@\"; }}\nexec 2>&1\n{}", example.command);
+    let mut shell = Command::new("sh");
+    shell.args(["-c", &script]).env("SIM", sim).current_dir(folder).stdin(Stdio::null());
+    // Under Cargo, `sim` would suggest `cargo run` in the commands that it prints.
+    let ran = shell.env_remove("CARGO").env("NO_COLOR", "1").output().expect("a shell exists");
+    let output = String::from_utf8_lossy(&ran.stdout);
+    let shows = |words: &[&str]| {
+        example.expected.iter().any(|line| words.iter().any(|word| line.starts_with(word)))
+    };
+    // A violation is a normal result here. A refused or inconclusive command must be shown as one.
+    let is_accepted = match ran.status.code() {
+        Some(0 | 1) => true,
+        Some(2) => shows(&["error"]),
+        Some(3) => shows(&["INCONCLUSIVE", "UNKNOWN"]),
+        _ => false,
+    };
+    match first_missing(&example.expected, &output) {
+        _ if !is_accepted => Err(format!("it ended with {}:\n{output}", ran.status)),
+        Some(missing) => Err(format!("`{missing}` is not in its output:\n{output}")),
+        None => Ok(()),
+    }
+}
+
+/// A new folder with a copy of the shipped scenarios, as a checkout has them.
+fn scratch_folder() -> tempfile::TempDir {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    for file in files(&root().join("scenarios"), &["yaml"]) {
+        let copy = folder.path().join(file.strip_prefix(root()).expect("it is in the repository"));
+        fs::create_dir_all(copy.parent().expect("a file is in a folder")).expect("a new folder");
+        fs::copy(&file, copy).expect("a scenario can be copied");
+    }
+    folder
+}
+
+/// The path and text of the README and of each page of the manual.
+fn pages() -> Vec<(String, String)> {
+    let paths = files(&root().join("docs"), &["md"]).into_iter().chain([root().join("README.md")]);
+    let page = |path: PathBuf| {
+        let name =
+            path.strip_prefix(root()).expect("it is in the repository").display().to_string();
+        (name, fs::read_to_string(&path).expect("a page can be read"))
+    };
+    paths.map(page).collect()
+}
+
+/// `PAGE=TEXT` restricts the test to the pages whose paths contain that text.
+#[test]
+#[ignore = "has sweeps that need a release build: `.ci/run manual`"]
+fn every_command_runs_and_prints_what_the_manual_shows() {
+    let sim =
+        std::env::var_os("SIM").map_or_else(|| env!("CARGO_BIN_EXE_sim").into(), PathBuf::from);
+    let only = std::env::var_os("PAGE").unwrap_or_default().to_string_lossy().into_owned();
+    let (mut ran, mut problems) = (0, Vec::new());
+    for (name, text) in pages().into_iter().filter(|(name, _)| name.contains(&only)) {
+        if !text.contains("\n$ sim") {
+            continue;
+        }
+        let folder = scratch_folder();
+        for (language, block) in blocks(&text) {
+            let file = block.lines().next().and_then(|line| line.strip_prefix("# "));
+            if let Some(file) = file.filter(|file| file.ends_with(".yaml") && !file.contains(' ')) {
+                fs::write(folder.path().join(file), &block).expect("a new file");
+            }
+            let examples = if language == "console" { examples(&block) } else { Vec::new() };
+            for example in examples.iter().filter(|example| !example.command.starts_with("cargo")) {
+                ran += 1;
+                if let Err(problem) = check(example, &sim, folder.path()) {
+                    problems.push(format!("{name}: $ {}\n{problem}", example.command));
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    assert!(ran > if only.is_empty() { 100 } else { 0 }, "only {ran} commands");
+}
+
+#[test]
+fn output_that_is_missing_or_out_of_order_is_found() {
+    let [example] = &examples("$ sim run \\\n  x\nheld in ... runs\n...\nPASSED\n")[..] else {
+        panic!("the block has one command");
+    };
+    assert_eq!(example.command.split_whitespace().collect::<Vec<_>>(), ["sim", "run", "x"]);
+    let missing = |output| first_missing(&example.expected, output);
+    assert_eq!(missing("a  held in 5\n runs\nmore\nPASSED: all"), None);
+    assert_eq!(missing("held in 5 runs\nFAILED").as_deref(), Some("PASSED"));
+    assert_eq!(missing("PASSED\nheld in 5 runs").as_deref(), Some("PASSED"));
+}

@@ -1,0 +1,71 @@
+//! The manual's tables agree with the catalogue, the stored measurements and the formulas.
+
+use sim_runner::Catalogue;
+
+use crate::{read, root};
+
+#[test]
+fn each_protocol_has_a_row_and_a_page() {
+    let index = read("docs/reference/protocols/README.md");
+    for name in Catalogue::standard().entries().map(|entry| entry.name()) {
+        assert!(index.contains(&format!("\n| [`{name}`]({name}.md) |")), "{name} has no row");
+        let page = read(&format!("docs/reference/protocols/{name}.md"));
+        assert!(page.starts_with(&format!("# {name}\n")), "{name} has another title");
+    }
+}
+
+#[test]
+fn large_sweeps_agree_with_what_was_proved() {
+    let reference = root().join("results/reference");
+    let mut compared = 0;
+    for name in ["confirmations", "selfish_revenue", "slow_blocks"] {
+        let path = reference.join("nakamoto").join(name).join("matrix.csv");
+        let mut table = csv::Reader::from_path(&path).expect("a table");
+        let names = table.headers().expect("names of columns").clone();
+        let of_sigmas = names.iter().position(|name| name.ends_with(" sigmas")).expect("a law");
+        for row in table.records() {
+            let row = row.expect("a row");
+            let Ok(sigmas) = row[of_sigmas].parse::<f64>() else { continue };
+            assert!(sigmas.abs() < 4.0, "{name}: {row:?}");
+            compared += 1;
+        }
+    }
+    assert!(compared > 50, "only {compared} numbers have a law");
+}
+
+#[test]
+fn the_figures_of_decisions_are_measured() {
+    let reference = root().join("results/reference");
+    let page = read("docs/choosing-a-protocol.md");
+    let path = reference.join("decisions/matrix.csv");
+    let mut table = csv::Reader::from_path(&path).expect("a table");
+    let cells: Vec<_> = table.records().map(|cell| cell.expect("a row")).collect();
+    let figure = |system: &str, faults: &str, column| {
+        let found = cells.iter().find(|cell| cell[0] == *system && cell[1] == *faults);
+        &found.unwrap_or_else(|| panic!("no run of {system}, {faults}"))[column]
+    };
+    let mut compared = 0;
+    for row in page.lines().filter(|line| line.starts_with("| ") && line.contains(".yaml)")) {
+        let row: Vec<&str> = row.split(" | ").collect();
+        let system = row[2].trim_matches('`');
+        assert_eq!(row[3], figure(system, "none", 2), "messages of {system}");
+        assert_eq!(row[4], figure(system, "none", 3), "latency of {system}");
+        let replies = row[5].split(" of ").next().unwrap_or_default();
+        assert_eq!(replies, figure(system, "partition", 5), "replies of {system}");
+        compared += 1;
+    }
+    assert_eq!(compared, 16, "needs");
+}
+
+#[test]
+fn the_two_laws_of_double_spending_match_the_manual() {
+    use sim_protocols::nakamoto::laws::{Race, double_spend, double_spend_by_poisson};
+    let page = read("docs/experiments.md");
+    for (percent, blocks) in [(10, 1), (10, 6), (10, 10), (30, 1), (30, 6), (30, 10)] {
+        let q = f64::from(percent) / 100.0;
+        let laws = [double_spend(q, blocks, Race::CLASSIC), double_spend_by_poisson(q, blocks)];
+        let [exactly, by_poisson] = laws.map(|chance| format!("{:.4} %", chance * 100.0));
+        let row = format!("| {percent} % | {blocks} | {exactly} | {by_poisson} |");
+        assert!(page.contains(&row), "{row}");
+    }
+}
