@@ -76,7 +76,8 @@ impl<M: Clone> Connection<M> {
         }
         // A message to an earlier process of this node, or to none, is lost; its sender learns of this one.
         if packet.to == me {
-            let unheard = usize::try_from(self.sent - packet.heard).expect("it fits in memory");
+            let unheard = usize::try_from(self.sent - packet.heard)
+                .expect("the number of unacknowledged messages fits in a usize");
             let heard = self.unheard.len().saturating_sub(unheard);
             self.unheard.drain(..heard);
             if let Some(message) = packet.message.clone().filter(|_| packet.number > self.heard) {

@@ -10,6 +10,8 @@ pub(crate) const fn flaw(
     trigger: &'static str,
     scenario: &'static str,
 ) -> Flaw {
-    let [breaks, or_breaks @ ..] = breaks else { panic!("a flaw breaks something") };
+    let [breaks, or_breaks @ ..] = breaks else {
+        panic!("a flaw must violate at least one property")
+    };
     Flaw { name, about, breaks, or_breaks, trigger, scenario, swarm: None }
 }

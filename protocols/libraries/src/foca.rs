@@ -151,7 +151,8 @@ impl Protocol for Process {
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
         match timer {
             Timer::Event(number) => {
-                let event = self.events.remove(&number).expect("each event happens once");
+                let event =
+                    self.events.remove(&number).expect("each scheduled event fires only once");
                 self.call(cx, |library, runtime| library.handle_timer(event, runtime));
             }
             Timer::Join => {
@@ -206,7 +207,7 @@ impl Process {
             }
         }
         while let Some((after, event)) = runtime.to_schedule() {
-            let after = u64::try_from(after.as_nanos()).expect("it comes from a config");
+            let after = u64::try_from(after.as_nanos()).expect("a configured delay fits in a u64");
             cx.set_timer(Timer::Event(self.next), Duration::from_nanos(after));
             self.events.insert(self.next, event);
             self.next += 1;
@@ -239,7 +240,7 @@ impl Config {
     fn of_the_library(&self, nodes: u32) -> ::foca::Config {
         let length = |time: Duration| std::time::Duration::from_nanos(time.as_nanos());
         let every = |frequency| PeriodicParams { frequency, num_members: self.helpers };
-        let nodes = NonZeroU32::new(nodes).expect("a group has members");
+        let nodes = NonZeroU32::new(nodes).expect("the group has at least one member");
         let forsakes = self.flaw == Some(Mistake::ForsakesTheDead);
         ::foca::Config {
             probe_period: length(self.period),
@@ -261,7 +262,7 @@ const fn any(node: NodeId) -> Id {
 }
 
 fn header(mut bytes: &[u8]) -> ::foca::Header<Id> {
-    PostcardCodec.decode_header(&mut bytes).expect("the network alters no message")
+    PostcardCodec.decode_header(&mut bytes).expect("the network does not corrupt messages")
 }
 
 /// So the goals of the catalogue's SWIM judge it.
@@ -312,7 +313,7 @@ impl Subject for FocaMembers {
     type Client = NoClient;
 
     const NAME: &'static str = "foca";
-    const PROMISE: &'static str = "the library `foca` tells which members of a group are up";
+    const PROMISE: &'static str = "the library `foca` detects which members of a group are up";
     const MESSAGES: &'static [&'static str] = &[
         "Ping",
         "Ack",
@@ -327,14 +328,14 @@ impl Subject for FocaMembers {
         "TurnUndead",
     ];
     const POINTS: &'static [Point] = &[
-        point("helped", "a member answered a helper, and not the one that asks"),
-        point("declared_dead", "a suspected member did not refute that in time"),
+        point("helped", "a member answered an indirect ping after the direct ping had failed"),
+        point("declared_dead", "a suspected member did not refute the suspicion in time"),
         point("refuted", "a member that was declared dead turned out to be alive"),
     ];
     const PROPERTIES: &'static [Property<Self>] = &[
         Property {
             name: "completeness",
-            about: "all members that are up believe all that are down to be dead",
+            about: "every member that is up believes that every member that is down is dead",
             check: Check::Goal(|cluster| {
                 Box::new(Shared(Completeness::new(cluster), Completeness::see))
             }),
@@ -348,21 +349,21 @@ impl Subject for FocaMembers {
     const FLAWS: &'static [Flaw] = &[
         flaw(
             "one_identity",
-            "a node has one identity for ever, and cannot come back once it was declared dead",
+            "a node never renews its identity, so it cannot rejoin after being declared dead",
             &["accuracy"],
             "declared_dead",
             "swim/paused",
         ),
         flaw(
             "forsakes_the_dead",
-            "no message goes to members that were declared dead, as with `Config::simple`",
+            "no messages are sent to members that were declared dead, as with `Config::simple`",
             &["accuracy"],
             "declared_dead",
             "swim/partition",
         ),
         flaw(
             "joins_once",
-            "a member announces itself when it starts, and never again",
+            "a member announces itself only once, when it starts",
             &["accuracy"],
             "declared_dead",
             "swim/partition",

@@ -14,5 +14,5 @@ pub(crate) fn hash_printed(value: &impl Debug, state: &mut impl Hasher) {
         }
     }
 
-    write!(Text(state), "{value:?}").expect("a hasher takes any text");
+    write!(Text(state), "{value:?}").expect("writing to a hasher cannot fail");
 }

@@ -9,7 +9,7 @@ pub(crate) fn number(node: NodeId) -> u64 {
 
 /// The node with this number; zero is none.
 pub(crate) fn node(number: u64) -> Option<NodeId> {
-    number.checked_sub(1).map(|node| NodeId(u32::try_from(node).expect("a node of the cluster")))
+    number.checked_sub(1).map(|node| NodeId(u32::try_from(node).expect("a node ID fits in a u32")))
 }
 
 /// Lets the goals judge a type that the invariants judge as a [`Node`](sim_raft::Node). Rust allows no implementation for

@@ -101,7 +101,8 @@ impl Protocol for Server {
             self.learn(&change);
             self.disk.restore(change);
         }
-        let nodes = u32::try_from(self.connections.len()).expect("they have numbers");
+        let nodes =
+            u32::try_from(self.connections.len()).expect("the number of nodes fits in a u32");
         self.library = start(self.me, nodes, &self.config, &self.disk);
     }
 
@@ -152,7 +153,7 @@ impl Protocol for Server {
         }
         self.store.expect(id);
         let proposal = Proposal { term: self.term(), id, command };
-        self.call(cx, |library| library.append(proposal).expect("the members never change"));
+        self.call(cx, |library| library.append(proposal).expect("the membership never changes"));
     }
 
     fn kind(packet: &Packet<Sent>) -> Kind {
@@ -244,7 +245,9 @@ fn start(me: NodeId, nodes: u32, config: &Config, disk: &Disk) -> OmniPaxos<Prop
         resend_message_tick_timeout: ticks(config.election_timeout.longest()),
         ..ServerConfig::default()
     };
-    cluster.build_for_server(server, disk.clone()).expect("a cluster has several nodes")
+    cluster
+        .build_for_server(server, disk.clone())
+        .expect("the cluster must have more than one node")
 }
 
 impl fmt::Debug for Server {
@@ -311,16 +314,19 @@ impl Subject for OmniPaxosKv {
     const ROLES: &'static [&'static str] = &["follower", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const POINTS: &'static [Point] = &[
-        point("leader_elected", "a majority promised a ballot to its node"),
-        point("leader_deposed", "a leader heard of a higher ballot"),
+        point("leader_elected", "a candidate received promises from a majority"),
+        point("leader_deposed", "a leader learned of a higher ballot"),
         point("log_truncated", "a node replaced entries that its leader does not have"),
-        point("session_answered", "a retry was answered from the client session"),
+        point(
+            "session_answered",
+            "a retry was answered from the client session instead of being applied again",
+        ),
     ];
     const PROPERTIES: &'static [Property<Self>] = &properties();
     const FLAWS: &'static [Flaw] = &[
         flaw(
             "no_fsync",
-            "it sends promises and acknowledgements before the disk has synced",
+            "a node sends promises and acknowledgements before its writes are durable",
             &[
                 "commit_monotone",
                 "state_machine_safety",
@@ -333,14 +339,15 @@ impl Subject for OmniPaxosKv {
         ),
         flaw(
             "no_promise",
-            "it stores the log, and not the promises",
+            "a node persists its log but not its promises",
             &["commit_monotone", "leader_completeness", "state_machine_safety"],
             "leader_elected",
             "multi_paxos/swarm",
         ),
         flaw(
             "datagrams",
-            "it hands over late messages and copies, where the library counts on connections",
+            "a node passes late and duplicate messages to the library, which assumes ordered \
+             connections",
             &[
                 "reply",
                 "same_log",

@@ -68,29 +68,51 @@ where
     S::Client: sim_core::client::Client<S::Protocol, Asked = Command, Told = Output>,
 {
     [
-        Property::always::<OneLeaderPerTerm>("one_leader_per_term", "a term has one leader"),
-        Property::always::<OneVotePerTerm>("one_vote_per_term", "a node votes once per term"),
-        Property::always::<LeaderAppendOnly>("leader_append_only", "a leader only appends"),
-        Property::always::<LogMatching>("log_matching", "logs that share an entry are equal to it"),
+        Property::always::<OneLeaderPerTerm>(
+            "one_leader_per_term",
+            "a term has at most one leader",
+        ),
+        Property::always::<OneVotePerTerm>(
+            "one_vote_per_term",
+            "a node votes for at most one candidate per term",
+        ),
+        Property::always::<LeaderAppendOnly>(
+            "leader_append_only",
+            "a leader never rewrites its own log",
+        ),
+        Property::always::<LogMatching>(
+            "log_matching",
+            "if two logs share an entry, they also share all earlier entries",
+        ),
         Property::always::<LeaderCompleteness>(
             "leader_completeness",
             "a leader has every entry that was committed in an earlier term",
         ),
         Property::always::<StateMachineSafety>(
             "state_machine_safety",
-            "no two nodes commit different entries at one position",
+            "no two nodes commit different entries at the same index",
         ),
-        Property::always::<CommitMonotone>("commit_monotone", "commits and terms never go back"),
+        Property::always::<CommitMonotone>(
+            "commit_monotone",
+            "commit indexes and terms never decrease",
+        ),
         Property::always::<AcknowledgedIsCommitted>(
             "acknowledged_is_committed",
             "a client gets a reply only when its command is committed",
         ),
         Property::of_the_history(
             "linearizable",
-            "every operation takes effect at one instant between its request and its answer",
+            "every operation appears to take effect at a single instant between its request and \
+             its reply",
             Kv::linearizable,
         ),
-        Property::eventually::<StableLeader<Term>>("stable_leader", "one leader, which stays"),
-        Property::eventually::<SameLog<Term>>("same_log", "all nodes that are up have one log"),
+        Property::eventually::<StableLeader<Term>>(
+            "stable_leader",
+            "there is exactly one leader, and it does not change",
+        ),
+        Property::eventually::<SameLog<Term>>(
+            "same_log",
+            "all members that are up have the same log and commit index",
+        ),
     ]
 }

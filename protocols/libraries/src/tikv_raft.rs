@@ -126,7 +126,9 @@ impl Protocol for Member {
     fn on_message(&mut self, cx: &mut Context<Self>, _: NodeId, packet: Packet) {
         let message = packet.message();
         // It refuses messages of a node that is no member, and there are none.
-        self.call(cx, |library| library.step(message).expect("a message of a member"));
+        self.call(cx, |library| {
+            library.step(message).expect("the message comes from a cluster member")
+        });
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, Tick: Tick) {
@@ -268,13 +270,14 @@ fn start(me: NodeId, config: &Config, storage: MemStorage) -> RawNode<MemStorage
         ..::raft::Config::default()
     };
     let logger = slog::Logger::root(slog::Discard, slog::o!());
-    RawNode::new(&settings, storage, &logger).expect("an election takes longer than a heartbeat")
+    RawNode::new(&settings, storage, &logger)
+        .expect("the election timeout must be longer than the heartbeat interval")
 }
 
 fn send(cx: &mut Context<Member>, messages: Vec<Message>) {
     for message in messages {
         let to = node(message.to).expect("a message has a receiver");
-        let bytes = message.write_to_bytes().expect("it is complete").into();
+        let bytes = message.write_to_bytes().expect("the message can be serialised").into();
         let (kind, is_rejection, term) = (message.msg_type, message.reject, Term(message.term));
         cx.send(to, Packet { kind, is_rejection, term, bytes });
     }
@@ -292,13 +295,13 @@ fn decoded(entry: &Entry) -> Option<(RequestId, Command)> {
     let (number, text) = rest.split_first_chunk()?;
     let client = ClientId(u32::from_le_bytes(*client));
     let id = RequestId { client, number: u32::from_le_bytes(*number) };
-    let text = std::str::from_utf8(text).expect("it was written as text");
-    Some((id, parse_command(text).expect("it was written as a command")))
+    let text = std::str::from_utf8(text).expect("the entry was written as UTF-8");
+    Some((id, parse_command(text).expect("the entry contains a valid command")))
 }
 
 impl Packet {
     fn message(&self) -> Message {
-        Message::parse_from_bytes(&self.bytes).expect("the network changes no message")
+        Message::parse_from_bytes(&self.bytes).expect("the network does not corrupt messages")
     }
 }
 
@@ -375,17 +378,20 @@ impl Subject for TikvRaft {
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const POINTS: &'static [Point] = &[
-        point("leader_elected", "a candidate received the votes of a majority"),
-        point("leader_deposed", "a leader heard of a later term"),
-        point("split_vote", "an election timed out without a winner"),
-        point("log_truncated", "a follower replaced entries that its leader does not have"),
-        point("session_answered", "a retry was answered from the client session"),
+        point("leader_elected", "a candidate received votes from a majority"),
+        point("leader_deposed", "a leader learned of a higher term"),
+        point("split_vote", "a candidate's election timed out before it had won"),
+        point("log_truncated", "a follower removed entries that its leader does not have"),
+        point(
+            "session_answered",
+            "a retry was answered from the client session instead of being applied again",
+        ),
     ];
     const PROPERTIES: &'static [Property<Self>] = &properties();
     const FLAWS: &'static [Flaw] = &[
         flaw(
             "no_fsync",
-            "it sends votes and acknowledgements before the disk has synced",
+            "a node sends votes and acknowledgements before its writes are durable",
             &[
                 "one_vote_per_term",
                 "leader_completeness",
@@ -402,7 +408,7 @@ impl Subject for TikvRaft {
         ),
         flaw(
             "no_hard_state",
-            "it stores the entries, and not the term and the vote",
+            "a node persists its log entries but not its term and vote",
             &["commit_monotone", "one_vote_per_term", "one_leader_per_term", "no_panic"],
             "leader_elected",
             "raft/lost_vote",

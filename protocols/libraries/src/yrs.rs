@@ -62,7 +62,7 @@ impl Default for Config {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Mistake {
-    /// All documents have the same client id.
+    /// All documents use the same client ID.
     OneClientId,
     /// It broadcasts an edit before it is durable, and goes on with the same client id after a crash.
     NoFsync,
@@ -139,7 +139,8 @@ impl Protocol for Copy {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         match message {
             Message::StateVector(known) => {
-                let known = StateVector::decode_v1(&known).expect("the network alters no message");
+                let known =
+                    StateVector::decode_v1(&known).expect("the network does not corrupt messages");
                 let document = self.document.transact();
                 if known != document.state_vector() {
                     cx.reached("told_again");
@@ -199,8 +200,9 @@ impl Protocol for Copy {
 
 /// Takes in an update. The document keeps it aside as long as an earlier one is missing.
 fn take_in(document: &mut TransactionMut<'_>, update: &[u8]) {
-    let update = Update::decode_v1(update).expect("the network and the disk alter no update");
-    document.apply_update(update).expect("it comes from a document");
+    let update =
+        Update::decode_v1(update).expect("the network and the disk do not corrupt updates");
+    document.apply_update(update).expect("the update was produced by a valid document");
 }
 
 /// All that a node lacks which knows this.
@@ -227,7 +229,7 @@ impl Editor for Copy {
         let erased = self.document.transact().snapshot().delete_set;
         let numbers = |letters: &IdSet| -> Vec<u32> {
             let ranges = letters.iter().flat_map(|(client, ranges)| {
-                let client = u32::try_from(client.get()).expect("the number of a node");
+                let client = u32::try_from(client.get()).expect("the client ID is a node ID");
                 ranges.into_iter().flat_map(move |range| [client, range.start, range.end])
             });
             ranges.collect()
@@ -274,44 +276,48 @@ impl Subject for YrsText {
     type Client = StaysWithIt<Command>;
 
     const NAME: &'static str = "yrs";
-    const PROMISE: &'static str = "the library `yrs` keeps copies of a text equal";
+    const PROMISE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";
     const MESSAGES: &'static [&'static str] = &["Update", "StateVector"];
     const OPERATIONS: OperationsOf<Self> = CollaborativeText::OPERATIONS;
     const POINTS: &'static [Point] = &[
-        point("heard_again", "a node received an update that it knew"),
-        point("heard_too_early", "a node received an update before one that it builds on"),
-        point("told_again", "a node sent another one the edits that it lacked"),
-        point("asked_again", "a user retried a request that was already done"),
+        point("heard_again", "a node received an update that it already had"),
+        point("heard_too_early", "a node received an update before one that it depends on"),
+        point("told_again", "a node sent another node the edits that it was missing"),
+        point("asked_again", "a user retried a request that had already completed"),
     ];
     const PROPERTIES: &'static [Property<Self>] = &[
         Property::always::<SameEditsSameText>(
             "same_edits_same_text",
-            "nodes that know the same edits have the same text, in whatever order these arrived",
+            "nodes that know the same edits have the same text, in whatever order the edits \
+             arrived",
         ),
         Property::always::<AnsweredIsKept>(
             "answered_is_kept",
-            "after a crash a node has every letter that it confirmed to its users",
+            "after a crash, a node still has every edit that it confirmed to its users",
         ),
-        Property::eventually::<SameCopies<String>>("same_text", "nodes that are up have one text"),
+        Property::eventually::<SameCopies<String>>(
+            "same_text",
+            "all nodes that are up have the same text",
+        ),
     ];
     const FLAWS: &'static [Flaw] = &[
         flaw(
             "one_client_id",
-            "all documents have the same client id",
+            "all documents use the same client ID",
             &["same_edits_same_text", "same_text"],
             "Update",
             "shared_text/swarm",
         ),
         flaw(
             "no_fsync",
-            "it broadcasts edits before they are durable, and uses the client id again after a crash",
+            "a node broadcasts edits before they are durable, and reuses its client ID after a crash",
             &["same_edits_same_text", "answered_is_kept", "same_text"],
             "Update",
             "shared_text/swarm",
         ),
         flaw(
             "no_sync",
-            "it never asks for lost edits",
+            "a node never requests the edits that it has missed",
             &["same_text"],
             "Update",
             "shared_text/swarm",

@@ -87,7 +87,7 @@ impl Disk {
 }
 
 /// The reason why the parts of a [`Storage`] for snapshots and new members are not needed.
-const UNUSED: &str = "the store takes no snapshot and keeps its members";
+const UNUSED: &str = "this store does not support snapshots or membership changes";
 
 impl Storage<Proposal> for Disk {
     fn write_atomically(&mut self, changes: Vec<StorageOp<Proposal>>) -> StorageResult<()> {
@@ -190,6 +190,6 @@ pub(super) fn term(ballot: Ballot) -> Term {
 }
 
 fn ballot(Term(term): Term) -> Ballot {
-    let n = u32::try_from(term / NODES).expect("it was a ballot");
+    let n = u32::try_from(term / NODES).expect("the term was derived from a ballot");
     if term == 0 { Ballot::default() } else { Ballot::with(1, n, 0, term % NODES) }
 }
