@@ -117,7 +117,7 @@ pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<
         let is_directory = disk.is_directory(&from);
         if is_directory {
             if !disk.is_empty(&from) {
-                let what = "has files, and the simulation can only rename an empty directory";
+                let what = "is not empty, and the simulation can only rename empty directories";
                 return Err(failed(io::ErrorKind::Unsupported, &from, what));
             }
             if disk.is_directory(&to) && !disk.is_empty(&to) {
@@ -170,7 +170,7 @@ macro_rules! links {
             /// Always.
             pub async fn $name($($argument: impl AsRef<Path>),+) -> io::Result<$returns> {
                 $(let _ = $argument.as_ref();)+
-                let text = "the disk of a simulated node has no links";
+                let text = "the simulated disk does not support links";
                 Err(io::Error::new(io::ErrorKind::Unsupported, text))
             }
         )+

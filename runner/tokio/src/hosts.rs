@@ -108,8 +108,11 @@ impl Builder {
     /// # Panics
     /// If it is no share.
     pub fn fail_rate(&mut self, share: f64) -> &mut Self {
-        assert!((0.0..=1.0).contains(&share), "{share} is not from 0 to 1");
-        self.loss = Chance::from_ppm((share * 1e6) as u32).expect("it is at most a million");
+        assert!(
+            (0.0..=1.0).contains(&share),
+            "the fail rate must be between 0 and 1, but is {share}"
+        );
+        self.loss = Chance::from_ppm((share * 1e6) as u32).expect("the rate is at most 1");
         self
     }
 
@@ -247,7 +250,7 @@ impl Sim {
             Some(violation) => violation.message.clone().into(),
             None => {
                 let (length, running) = (self.settings.length, &self.progress.borrow().running);
-                format!("after {length:?} these clients have not finished: {running:?}").into()
+                format!("these clients did not finish within {length:?}: {running:?}").into()
             }
         })
     }
@@ -255,7 +258,8 @@ impl Sim {
     fn fault(&self, during: &Range<Duration>, planned: &Planned) -> Fault {
         let seat = |host: &String| {
             let place = self.hosts.iter().position(|(name, _)| name == host);
-            Seat(place.unwrap_or_else(|| panic!("a fault names {host:?}, which is no host")) as u32)
+            Seat(place.unwrap_or_else(|| panic!("a fault refers to the unknown host {host:?}"))
+                as u32)
         };
         let kind = match planned {
             Planned::Crash(host) => FaultKind::Crash { seats: vec![seat(host)], mid_step: false },

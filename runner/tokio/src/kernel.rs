@@ -154,8 +154,8 @@ impl Kernel {
 /// Calls the kernel of the node that runs.
 pub(crate) fn with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> T {
     try_with(act).expect(
-        "the simulated tokio was called outside of a node: only the program below `sim_tokio::run`, and tasks that it \
-         spawned through tokio, can use it",
+        "the simulated tokio was called outside of a node: it can only be used by the future passed \
+         to `sim_tokio::run`, and by tasks that this future spawns through tokio",
     )
 }
 
@@ -182,8 +182,8 @@ impl Handle {
         with(|kernel| {
             assert!(
                 kernel.number == self.kernel,
-                "{} used a socket, file or timer of another node or of an earlier process: a static or a global \
-                 variable shares it",
+                "{} used a socket, file or timer that belongs to another node or to a process from \
+                 before a restart: check whether it is shared through a static or global variable",
                 kernel.machine.me()
             );
             act(kernel, self.slot)
@@ -271,7 +271,8 @@ impl<F: Future> Future for Within<F> {
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<F::Output> {
         let mut this = self.project();
         let _entered = Entered::new(this.kernel);
-        let polled = this.future.as_mut().as_pin_mut().expect("it has not returned").poll(cx);
+        let polled =
+            this.future.as_mut().as_pin_mut().expect("the future has not completed").poll(cx);
         if polled.is_ready() {
             this.future.set(None);
         }

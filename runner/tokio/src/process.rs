@@ -10,8 +10,10 @@ use std::process::{ExitStatus, Output, Stdio};
 pub struct Command(std::process::Command);
 
 fn refuse<T>(command: &std::process::Command) -> io::Result<T> {
-    let text =
-        format!("a simulated node cannot start {:?}: it runs one program", command.get_program());
+    let text = format!(
+        "a simulated node cannot start {:?}: child processes are not supported",
+        command.get_program()
+    );
     Err(io::Error::new(io::ErrorKind::Unsupported, text))
 }
 

@@ -72,8 +72,8 @@ impl Handle {
 
 fn refuse() -> ! {
     panic!(
-        "block_on cannot run in a simulation, where every node is async from its first line: call the async function \
-         inside your main from sim_tokio::run"
+        "block_on is not supported in a simulation, because every node is already async: move the body \
+         of your main into an async function, and pass its future to sim_tokio::run"
     )
 }
 
@@ -87,7 +87,7 @@ pub struct TryCurrentError(());
 
 impl fmt::Display for TryCurrentError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the simulated tokio was called outside of a node: only the program below `sim_tokio::run` can use it")
+        f.write_str("the simulated tokio was called outside of a node: it can only be used inside `sim_tokio::run`")
     }
 }
 

@@ -35,7 +35,7 @@ impl fmt::Display for Id {
 /// Outside of a task that was spawned.
 #[must_use]
 pub fn id() -> Id {
-    try_id().expect("only a task that was spawned has a number")
+    try_id().expect("a task ID is only available inside a spawned task")
 }
 
 /// The number of the task that runs, if it was spawned.
@@ -156,7 +156,7 @@ impl<F: Future> Future for Job<F> {
         let result = if this.control.is_aborted.load(Ordering::Relaxed) {
             Err(JoinError { id: this.control.id })
         } else {
-            let future = this.future.as_mut().as_pin_mut().expect("it has not returned");
+            let future = this.future.as_mut().as_pin_mut().expect("the future has not completed");
             let outside = with(|kernel| kernel.task.replace(Some(this.control.id)));
             let polled = future.poll(cx);
             with(|kernel| kernel.task.set(outside));

@@ -144,7 +144,7 @@ impl SubAssign<Duration> for Instant {
 
 /// A wait for a moment: see [`sleep`].
 #[derive(Debug)]
-#[must_use = "it waits only when it is awaited"]
+#[must_use = "this future does nothing unless it is awaited"]
 pub struct Sleep {
     deadline: Instant,
     /// The sleep of the node, once it has begun.
@@ -215,7 +215,7 @@ impl Drop for Sleep {
 pin_project! {
     /// A future with a time limit: see [`timeout`].
     #[derive(Debug)]
-    #[must_use = "it runs only when it is awaited"]
+    #[must_use = "this future does nothing unless it is awaited"]
     pub struct Timeout<F> {
         #[pin]
         future: F,

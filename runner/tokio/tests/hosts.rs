@@ -28,7 +28,7 @@ fn a_client_that_does_not_finish_is_named() {
         sleep(Duration::from_secs(6)).await;
         Ok(())
     });
-    assert_eq!(error, "after 5s these clients have not finished: [\"client\"]");
+    assert_eq!(error, "these clients did not finish within 5s: [\"client\"]");
 }
 
 #[test]

@@ -201,7 +201,7 @@ fn the_program_sees_what_tcp_would_show_it() {
             let refused = TcpStream::connect("server:81").await.expect_err("nothing listens");
             assert_eq!(refused.kind(), ErrorKind::ConnectionRefused);
             let unknown = TcpStream::connect("sever:80").await.expect_err("there is no such host");
-            assert_eq!(unknown.to_string(), "no host \"sever\": the nodes are server, client");
+            assert_eq!(unknown.to_string(), "unknown host \"sever\": the nodes are server, client");
             let nowhere = TcpStream::connect("192.0.2.1:80").await.expect_err("it is no node");
             assert_eq!(nowhere.kind(), ErrorKind::HostUnreachable);
             let (mut reads, mut writes) =

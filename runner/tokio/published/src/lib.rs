@@ -69,7 +69,8 @@ impl<S: Store> Subject for Simulated<S> {
     type Client = OneReply<Process<Self>>;
 
     const NAME: &'static str = S::NAME;
-    const PROMISE: &'static str = "every operation takes effect at one instant while it runs";
+    const PROMISE: &'static str = "every operation appears to take effect at a single instant between its request and its \
+         reply";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = S::OPERATIONS;

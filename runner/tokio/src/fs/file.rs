@@ -135,7 +135,9 @@ impl File {
     #[must_use]
     pub fn from_std(file: std::fs::File) -> Self {
         drop(file);
-        panic!("a file of std::fs is on the real disk: open it with tokio::fs::File::open")
+        panic!(
+            "a std::fs::File uses the real disk: open the file with tokio::fs::File::open instead"
+        )
     }
 
     /// Refuses: a file of the standard library would be on the real disk.
@@ -144,7 +146,7 @@ impl File {
     /// Always.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn into_std(self) -> std::fs::File {
-        panic!("a file of std::fs would be on the real disk: use tokio::fs::File")
+        panic!("a std::fs::File would use the real disk: keep using tokio::fs::File instead")
     }
 
     /// Refuses, as [`into_std`](Self::into_std).

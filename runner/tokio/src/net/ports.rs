@@ -80,7 +80,7 @@ impl<T> Ports<T> {
     }
 
     pub(super) fn at(&mut self, place: Place) -> &mut T {
-        self.0.get_mut(&place).expect("its socket lives")
+        self.0.get_mut(&place).expect("the port's socket is still open")
     }
 
     pub(super) fn is_open(&self, place: Place) -> bool {

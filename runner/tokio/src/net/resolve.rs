@@ -32,7 +32,7 @@ impl Network {
             return Ok((NodeId(node), to.port()));
         }
         let last = address(NodeId(self.nodes - 1));
-        let text = format!("{to} is no node of the simulation: they are 10.0.0.1 to {last}");
+        let text = format!("{to} is not a simulated node: the nodes are 10.0.0.1 to {last}");
         Err(io::Error::new(io::ErrorKind::HostUnreachable, text))
     }
 
@@ -41,7 +41,8 @@ impl Network {
         match self.find(at) {
             Ok((node, _)) if node == self.me || node == LOOPBACK => Ok(()),
             _ => {
-                let text = format!("{at} is not an address of this node, {}", address(self.me));
+                let text =
+                    format!("{at} is not local: this node's address is {}", address(self.me));
                 Err(io::Error::new(io::ErrorKind::AddrNotAvailable, text))
             }
         }
@@ -57,7 +58,7 @@ impl Network {
             Some(node) => Ok(vec![SocketAddr::new(shown(node), port)]),
             None => {
                 let hosts = self.hosts.join(", ");
-                let text = format!("no host {host:?}: the nodes are {hosts}");
+                let text = format!("unknown host {host:?}: the nodes are {hosts}");
                 Err(io::Error::new(io::ErrorKind::NotFound, text))
             }
         }
@@ -103,7 +104,7 @@ impl ToSocketAddrs for str {
     fn resolve(&self) -> io::Result<Vec<SocketAddr>> {
         let parts = self.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
         let Some((host, port)) = parts else {
-            let text = format!("{self:?} has no port: write \"host:80\"");
+            let text = format!("{self:?} has no port: use the form \"host:80\"");
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         };
         (host, port).resolve()

@@ -49,8 +49,8 @@ impl TcpListener {
     /// Always.
     pub fn from_std(listener: std::net::TcpListener) -> io::Result<Self> {
         drop(listener);
-        let text = "a listener of std::net is on the real network: bind it with tokio::net::TcpListener::bind, and \
-                    give it to a tonic server by serve_with_incoming";
+        let text = "a std::net::TcpListener uses the real network: use tokio::net::TcpListener::bind \
+                    instead (for a tonic server, pass the listener to serve_with_incoming)";
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 
@@ -59,7 +59,7 @@ impl TcpListener {
     /// # Errors
     /// Always.
     pub fn into_std(self) -> io::Result<std::net::TcpListener> {
-        let text = "a listener of std::net would be on the real network";
+        let text = "a std::net::TcpListener would use the real network";
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 

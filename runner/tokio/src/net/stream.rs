@@ -305,7 +305,7 @@ impl TcpStream {
     pub fn from_std(stream: std::net::TcpStream) -> io::Result<Self> {
         let lent = with(|kernel| kernel.lent.borrow_mut().remove(&stream.as_raw_fd()));
         lent.ok_or_else(|| {
-            let text = "a stream of std::net is on the real network: connect it with tokio::net::TcpStream::connect";
+            let text = "a std::net::TcpStream uses the real network: use tokio::net::TcpStream::connect instead";
             io::Error::new(io::ErrorKind::Unsupported, text)
         })
     }
@@ -366,7 +366,8 @@ impl AsFd for TcpStream {
         use std::sync::LazyLock;
 
         static SOCKET: LazyLock<Socket> = LazyLock::new(|| {
-            Socket::new(Domain::IPV4, Type::STREAM, None).expect("the system has a socket left")
+            Socket::new(Domain::IPV4, Type::STREAM, None)
+                .expect("the operating system can create a socket")
         });
         SOCKET.as_fd()
     }
@@ -417,7 +418,7 @@ impl OwnedReadHalf {
         match other.0.take() {
             Some(writes) if Arc::ptr_eq(&self.0, &writes) => {
                 drop(writes);
-                Ok(Arc::try_unwrap(self.0).expect("there were two halves"))
+                Ok(Arc::try_unwrap(self.0).expect("only the two halves shared the stream"))
             }
             writes => {
                 other.0 = writes;
@@ -466,7 +467,7 @@ parts!(
     ReadHalf<'_>: |half| half.0,
     WriteHalf<'_>: |half| half.0,
     OwnedReadHalf: |half| &half.0,
-    OwnedWriteHalf: |half| half.0.as_ref().expect("it was not forgotten"),
+    OwnedWriteHalf: |half| half.0.as_ref().expect("the write half still holds its stream"),
     TcpStream: |stream| stream
 );
 

@@ -57,7 +57,7 @@ impl UdpSocket {
     pub fn from_std(socket: std::net::UdpSocket) -> io::Result<Self> {
         drop(socket);
         let text =
-            "a socket of std::net is on the real network: bind it with tokio::net::UdpSocket::bind";
+            "a std::net::UdpSocket uses the real network: use tokio::net::UdpSocket::bind instead";
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 
@@ -134,7 +134,8 @@ impl UdpSocket {
 
     fn deliver(&self, bytes: &[u8], to: (NodeId, u16)) -> io::Result<usize> {
         if bytes.len() > MOST {
-            let text = format!("a datagram has at most {MOST} bytes, and this one {}", bytes.len());
+            let text =
+                format!("a datagram is limited to {MOST} bytes, but this one has {}", bytes.len());
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
         if self.mailbox(|mailbox| std::mem::take(&mut mailbox.is_refused)) {
@@ -243,7 +244,7 @@ impl UdpSocket {
             sender = Some(from);
             Ok(length)
         })?;
-        Ok((length, sender.expect("it has received")))
+        Ok((length, sender.expect("a datagram was received")))
     }
 
     /// Receives a datagram that is there behind the contents of a buffer, and returns its length.
@@ -407,7 +408,7 @@ impl UdpSocket {
     /// # Errors
     /// Always.
     pub fn join_multicast_v4(&self, _: Ipv4Addr, _: Ipv4Addr) -> io::Result<()> {
-        let text = "there is no multicast in a simulation: send to each node";
+        let text = "the simulation does not support multicast: send to each node separately";
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 }

@@ -130,7 +130,8 @@ pub fn on_new_thread(run: &mut dyn FnMut()) {
     };
     thread::scope(|threads| {
         let thread = thread::Builder::new().name("run".into()).stack_size(STACK);
-        let thread = thread.spawn_scoped(threads, run).expect("the system has a thread left");
+        let thread =
+            thread.spawn_scoped(threads, run).expect("the operating system can spawn a thread");
         if let Err(panic) = thread.join() {
             resume_unwind(panic);
         }

@@ -30,6 +30,6 @@ pub(crate) fn assert_recorded(program: &str, runs: impl IntoIterator<Item = u64>
     assert_eq!(
         golden,
         Some(&*now),
-        "{program}: {runs:016x?}; BLESS=1 cargo test records them anew"
+        "{program}: {runs:016x?}; run `BLESS=1 cargo test` to record the new fingerprints"
     );
 }

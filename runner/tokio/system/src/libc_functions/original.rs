@@ -40,7 +40,7 @@ macro_rules! original {
                 // The macro that makes names into C strings is not stable.
                 match ::std::ffi::CStr::from_bytes_with_nul(concat!(stringify!($name), "\0").as_bytes()) {
                     Ok(name) => name,
-                    Err(_) => panic!("a name has no zero byte"),
+                    Err(_) => panic!("the function name is not a valid C string"),
                 },
             );
         type Function = unsafe extern "C" fn($($type),+) -> $returns;

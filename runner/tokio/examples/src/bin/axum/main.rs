@@ -74,7 +74,7 @@ impl Program for Payments {
 }
 
 async fn run_bank(node: &Node<Payments>) {
-    let bank = Bank::open(node.config().flaw).await.expect("the disk is well");
+    let bank = Bank::open(node.config().flaw).await.expect("disk operations succeed");
     // The service shares its state with the invariants, and need not know them.
     node.publish(bank.books.clone());
     let clients = node.clone();
@@ -106,7 +106,7 @@ async fn pay(client: &Client<HttpConnector, String>, payment: u64) {
     loop {
         let request =
             Request::put(format!("http://10.0.0.1/payments/{payment}")).body(String::new());
-        let answer = client.request(request.expect("it is a valid request"));
+        let answer = client.request(request.expect("the request is valid"));
         match timeout(Duration::from_millis(300), answer).await {
             Ok(Ok(answer)) if answer.status().is_success() => return,
             _ => sleep(Duration::from_millis(50)).await,
@@ -216,7 +216,7 @@ impl Goal<Process<Payments>> for ConfirmedIsCredited {
     }
 
     fn waiting_for(&self) -> String {
-        format!("{} confirmed payments are not in the books of the bank", self.missing.len())
+        format!("{} confirmed payments are missing from the bank's ledger", self.missing.len())
     }
 }
 
@@ -245,7 +245,7 @@ impl Subject for Payments {
     const FLAWS: &'static [subject::Flaw] = &[
         subject::Flaw {
             name: "unlocks_between",
-            about: "the lock is given away between the check whether a payment is new and its entry",
+            about: "the bank releases the lock between checking for a duplicate and recording a payment",
             breaks: "credited_once",
             or_breaks: &[],
             trigger: "Data",
@@ -254,7 +254,7 @@ impl Subject for Payments {
         },
         subject::Flaw {
             name: "early_ack",
-            about: "the bank answers before its journal is durable",
+            about: "the bank replies before its journal is durable",
             breaks: "confirmed_is_credited",
             or_breaks: &[],
             trigger: "Data",
@@ -263,7 +263,7 @@ impl Subject for Payments {
         },
         subject::Flaw {
             name: "drops_half",
-            about: "a client that disconnects drops a payment between the journal and the books",
+            about: "a client disconnect can cancel a payment after it is journalled but before it is credited",
             breaks: "credited_once",
             or_breaks: &[],
             trigger: "Data",
@@ -293,8 +293,9 @@ mod tests {
         let catalogue = Catalogue::standard().with::<Payments>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..30"]);
 
-        let scenario =
-            Source::read(scenario).and_then(|it| catalogue.prepare(&it)).expect("it passed");
+        let scenario = Source::read(scenario)
+            .and_then(|it| catalogue.prepare(&it))
+            .expect("the scenario is valid");
         let mut worker = scenario.worker();
         recorded::assert_recorded("axum", (0..3).map(|seed| worker.run(seed).fingerprint));
     }

@@ -25,9 +25,9 @@ pub struct Bank {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Flaw {
-    /// Gives the lock away between the check whether a payment is new and its entry.
+    /// Releases the lock between checking for a duplicate and recording a payment.
     UnlocksBetween,
-    /// Answers before the journal is durable.
+    /// Replies before the journal is durable.
     EarlyAck,
     /// Credits in the handler itself, which is dropped when the client disconnects.
     DropsHalf,

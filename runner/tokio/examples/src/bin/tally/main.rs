@@ -52,7 +52,7 @@ fn parse(text: &str) -> Result<Ask, String> {
         ["add", counter, by] => by
             .parse()
             .map(|by| Ask::Add(counter.into(), by))
-            .map_err(|_| format!("`{by}` is no number")),
+            .map_err(|_| format!("`{by}` is not a number")),
         _ => Err("write `add x 2` or `get x`".into()),
     }
 }
@@ -80,7 +80,9 @@ impl Program for Counters {
                 _ => std::future::pending().await,
             }
         };
-        sim_tokio::run(node.clone(), &HOSTS, program).await.expect("it runs until a crash");
+        sim_tokio::run(node.clone(), &HOSTS, program)
+            .await
+            .expect("the program runs until the node crashes");
     }
 
     fn kind(packet: &Packet) -> Kind {
@@ -112,7 +114,7 @@ struct Config {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 enum Flaw {
-    /// The lock is given away while the disk syncs, so two additions may read the same value.
+    /// The lock is released while the disk syncs, so two additions may read the same value.
     #[breaks(linearizable)]
     #[flaw(trigger = "Data", scenario = "tally")]
     Races,
@@ -155,7 +157,7 @@ impl Subject for Counters {
     type Client = OneReply<Process<Self>>;
 
     const NAME: &'static str = "tally";
-    const PROMISE: &'static str = "counters that lose no addition";
+    const PROMISE: &'static str = "the counters never lose an addition";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = Operations {
@@ -170,7 +172,8 @@ impl Subject for Counters {
     const POINTS: &'static [Point] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[Property::of_the_history(
         "linearizable",
-        "every operation takes effect at one instant while it runs",
+        "every operation appears to take effect at a single instant between its request and its \
+         reply",
         linearizable::judge::<Counter>,
     )];
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -197,8 +200,9 @@ mod tests {
         let catalogue = Catalogue::standard().with::<Counters>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..20"]);
 
-        let scenario =
-            Source::read(scenario).and_then(|it| catalogue.prepare(&it)).expect("it passed");
+        let scenario = Source::read(scenario)
+            .and_then(|it| catalogue.prepare(&it))
+            .expect("the scenario is valid");
         let mut worker = scenario.worker();
         recorded::assert_recorded("tally", (0..3).map(|seed| worker.run(seed).fingerprint));
     }

@@ -124,12 +124,12 @@ impl Tally {
 /// Sends each entry until the auditors have taken it.
 async fn copy(to: String, mut entries: mpsc::UnboundedReceiver<Entry>, stop: CancellationToken) {
     let client = reqwest::Client::builder().timeout(Duration::from_millis(500)).build();
-    let client = client.expect("the settings are right");
+    let client = client.expect("the HTTP client settings are valid");
     while let Some(entry) = entries.recv().await {
         loop {
             match client.post(&to).json(&entry).send().await.and_then(|it| it.error_for_status()) {
                 Ok(_) => break,
-                Err(error) => warn!(id = %entry.id, %error, "no auditor has taken it"),
+                Err(error) => warn!(id = %entry.id, %error, "no auditor accepted the entry"),
             }
             let wait = Duration::from_millis(rand::random_range(20..100));
             tokio::select! {

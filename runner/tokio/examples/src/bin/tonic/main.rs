@@ -64,7 +64,7 @@ impl Program for Follow {
 }
 
 async fn run_store(node: &Node<Follow>) {
-    let store = Store::open(node.config().flaw).await.expect("the file is whole");
+    let store = Store::open(node.config().flaw).await.expect("the log file is intact");
     node.publish(Copy(store.log.clone()));
     let clients = node.clone();
     tokio::task::spawn_local(async move {
@@ -140,7 +140,7 @@ impl Goal<Process<Follow>> for CaughtUp {
     }
 
     fn waiting_for(&self) -> String {
-        format!("the logs of the nodes have {:?} entries", self.lengths)
+        format!("the nodes' logs have lengths {:?}", self.lengths)
     }
 }
 
@@ -157,7 +157,8 @@ impl Subject for Follow {
     const PROPERTIES: &'static [Property<Self>] = &[
         Property::of_the_history(
             "linearizable",
-            "every operation takes effect at one instant while it runs",
+            "every operation appears to take effect at a single instant between its request and \
+             its reply",
             Kv::linearizable,
         ),
         Property::eventually::<CaughtUp>("caught_up", "every replica has the whole log"),
@@ -165,7 +166,7 @@ impl Subject for Follow {
     const FLAWS: &'static [subject::Flaw] = &[
         subject::Flaw {
             name: "executes_again",
-            about: "a command that its client sends again is executed again",
+            about: "a command is executed again when its client retries it",
             breaks: "linearizable",
             or_breaks: &["reply"],
             trigger: "Data",
@@ -174,7 +175,7 @@ impl Subject for Follow {
         },
         subject::Flaw {
             name: "renames_early",
-            about: "the file is replaced by a new one that is not yet durable",
+            about: "the log file is replaced by a new one that is not yet durable",
             breaks: "linearizable",
             or_breaks: &["no_panic"],
             trigger: "Data",
@@ -183,7 +184,7 @@ impl Subject for Follow {
         },
         subject::Flaw {
             name: "reads_at_once",
-            about: "a replica answers reads without asking how long the log is",
+            about: "a replica serves reads without checking that its log is up to date",
             breaks: "linearizable",
             or_breaks: &[],
             trigger: "Data",
@@ -213,8 +214,9 @@ mod tests {
         let catalogue = Catalogue::standard().with::<Follow>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..10"]);
 
-        let scenario =
-            Source::read(scenario).and_then(|it| catalogue.prepare(&it)).expect("it passed");
+        let scenario = Source::read(scenario)
+            .and_then(|it| catalogue.prepare(&it))
+            .expect("the scenario is valid");
         let mut worker = scenario.worker();
         recorded::assert_recorded("tonic", (0..3).map(|seed| worker.run(seed).fingerprint));
     }

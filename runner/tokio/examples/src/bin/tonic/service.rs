@@ -28,11 +28,11 @@ pub mod proto {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Flaw {
-    /// Executes a command again when its client sends it again.
+    /// Executes a command again when its client retries it.
     ExecutesAgain,
     /// Replaces the file by a new one that is not yet durable.
     RenamesEarly,
-    /// Reads from the replica without asking how long the log is.
+    /// Reads from the replica without checking that its log is up to date.
     ReadsAtOnce,
 }
 
@@ -194,8 +194,10 @@ impl Replica {
             }
         };
         let mut log = self.log.subscribe();
-        let log =
-            log.wait_for(|log| log.len() >= length).await.expect("this replica has the sender");
+        let log = log
+            .wait_for(|log| log.len() >= length)
+            .await
+            .expect("this replica keeps the channel's sender alive");
         value(&log, key)
     }
 }

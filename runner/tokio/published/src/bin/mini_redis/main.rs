@@ -58,7 +58,9 @@ impl Store for Redis {
             let listener = TcpListener::bind("0.0.0.0:6379").await.expect("the port is free");
             mini_redis::server::run(listener, std::future::pending::<()>()).await
         };
-        sim_tokio::run(node.clone(), &HOSTS, program).await.expect("it runs until a crash");
+        sim_tokio::run(node.clone(), &HOSTS, program)
+            .await
+            .expect("the program runs until the node crashes");
     }
 }
 
@@ -71,7 +73,9 @@ async fn ask(host: &str, command: Command) -> Option<Output> {
         return redis.set(key, value).await.ok().map(|()| Output::Done);
     }
     let value = redis.get(key).await.ok()?;
-    Some(value.map_or(Output::Absent, |value| Output::Value(value.parse().expect("a number"))))
+    Some(value.map_or(Output::Absent, |value| {
+        Output::Value(value.parse().expect("the stored value is a number"))
+    }))
 }
 
 /// Writes to both servers, and reads from either.

@@ -34,11 +34,11 @@ const CLIENT: NodeId = NodeId(3);
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 enum Flaw {
-    /// The storage confirms entries that are not durable.
+    /// The storage layer acknowledges entries before they are durable.
     #[breaks(linearizable)]
     #[flaw(trigger = "Data", scenario = "faults")]
     AcksEarly,
-    /// A node answers reads without asking whether it still leads.
+    /// A node serves reads without confirming that it is still the leader.
     #[breaks(linearizable)]
     #[flaw(trigger = "Data", scenario = "faults")]
     ReadsAtOnce,
@@ -61,7 +61,9 @@ impl Store for Cluster {
                 serve(node.me().0.into(), node.config().flaw).await
             }
         };
-        sim_tokio::run(node.clone(), &HOSTS, program).await.expect("it runs until a crash");
+        sim_tokio::run(node.clone(), &HOSTS, program)
+            .await
+            .expect("the program runs until the node crashes");
     }
 }
 
@@ -75,7 +77,7 @@ async fn serve(me: u64, flaw: Option<Flaw>) -> io::Result<()> {
         max_in_snapshot_log_to_keep: 5,
         ..openraft::Config::default()
     };
-    let config = Arc::new(config.validate().expect("the times fit"));
+    let config = Arc::new(config.validate().expect("the configured timeouts are valid"));
     let (log, machine) = (Log::open(flaw).await?, Machine::open().await?);
     let raft = Raft::new(me, config, Network::default(), log, machine.clone());
     let raft = raft.await.map_err(io::Error::other)?;

@@ -115,7 +115,7 @@ impl Node {
 
     /// The result of a command, or the leader if this node certainly did not execute it.
     async fn execute(self, text: &str) -> (StatusCode, String) {
-        let command = parse_command(text).expect("a client wrote it");
+        let command = parse_command(text).expect("clients send valid commands");
         let leader = |leader: Option<u64>| {
             (StatusCode::MISDIRECTED_REQUEST, leader.map_or_else(String::new, |it| it.to_string()))
         };

@@ -203,7 +203,7 @@ impl Machine {
     }
 
     pub async fn get(&self, command: &Command) -> Output {
-        self.0.lock().await.values.read(command).expect("it only reads")
+        self.0.lock().await.values.read(command).expect("the command is read-only")
     }
 }
 
@@ -249,7 +249,7 @@ impl RaftStateMachine<Store> for Machine {
             outputs.push(match payload {
                 EntryPayload::Blank => String::new(),
                 EntryPayload::Normal(command) => {
-                    let command = parse_command(&command).expect("a client wrote it");
+                    let command = parse_command(&command).expect("clients send valid commands");
                     format!("{:?}", state.values.apply(&command))
                 }
                 EntryPayload::Membership(membership) => {

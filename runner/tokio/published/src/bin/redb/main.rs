@@ -22,7 +22,7 @@ use sim_tokio_published::{Simulated, Store};
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 enum Flaw {
-    /// The storage does not sync.
+    /// The storage backend never syncs its writes to disk.
     #[breaks(linearizable, no_panic)]
     #[flaw(trigger = "Data", scenario = "power_cuts")]
     ForgetsSyncs,
@@ -37,7 +37,7 @@ impl Store for Redb {
 
     async fn run(node: Node<Simulated<Self>>) {
         let program = async {
-            let file = BlockingFile::open("store.redb").expect("the path is right");
+            let file = BlockingFile::open("store.redb").expect("the path is valid");
             let disk = Disk { file, flaw: node.config().flaw };
             let database = Arc::new(Database::builder().create_with_backend(disk)?);
             let me = node.me();
@@ -46,12 +46,12 @@ impl Store for Redb {
                 move |_| me,
                 move |_, command| {
                     let database = Arc::clone(&database);
-                    async move { Some(execute(&database, &command).expect("the disk is well")) }
+                    async move { Some(execute(&database, &command).expect("disk operations succeed")) }
                 },
             );
             std::future::pending::<Result<(), redb::Error>>().await
         };
-        sim_tokio::run(node.clone(), &["store"], program).await.expect("the database is whole");
+        sim_tokio::run(node.clone(), &["store"], program).await.expect("the database is intact");
     }
 }
 
