@@ -1,9 +1,9 @@
-// A node of the workload echo. With the argument `last` it replies with the request before.
+// A node for the echo workload. The argument `last` switches on a bug: the node echoes the previous request.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-// The value of a field of a flat JSON object, up to its end.
+// Copies the value of a field of a flat JSON object into `value`. Returns 0 if it is missing or too long.
 static int field(const char *line, const char *name, char *value, size_t room) {
     const char *at = strstr(line, name);
     if (!at) return 0;

@@ -1,7 +1,7 @@
-// A node of the workload unique-ids: each identifier is the name of the node and a number.
+// A node for the unique-ids workload. Each ID consists of the node's name and a counter.
 //
-// The number survives a crash, because it is on the disk before the reply leaves. With the argument `memory` it does not,
-// and after a crash the node generates identifiers that clients have already.
+// The counter survives a crash, because it is synced to disk before the reply is sent. The argument `memory` switches
+// on a bug: the counter is kept only in memory, so after a crash the node generates duplicate IDs.
 package main
 
 import (
@@ -44,7 +44,7 @@ func main() {
 			reply["type"] = "generate_ok"
 			reply["id"] = fmt.Sprintf("%s-%d", request.Dest, count)
 		}
-		// Maelstrom has no node `sim`.
+		// Report the state only when running under sim, because Maelstrom has no node named `sim`.
 		if os.Getenv("SIM") != "" {
 			send(request.Dest, "sim", map[string]any{"type": "state", "state": map[string]any{"count": count}})
 		}
@@ -60,7 +60,7 @@ func send(from, to string, body map[string]any) {
 	fmt.Println(string(text))
 }
 
-// save replaces the file at once: a crash leaves the old number or the new one.
+// save replaces the file atomically, so a crash leaves either the old count or the new one.
 func save(count int) {
 	next, err := os.Create(file + ".new")
 	if err != nil {

@@ -1,6 +1,6 @@
-"""A node of the workload broadcast: it sends each message to all other nodes, and again until they acknowledge it.
+"""A node for the broadcast workload. It sends each message to all other nodes, and retries until they acknowledge it.
 
-With the argument `once` it does not send again, and a message that a partition dropped never arrives.
+The argument `once` switches on a bug: the node does not retry, so a message dropped by a partition never arrives.
 """
 
 import json
@@ -19,7 +19,7 @@ def send(receiver, **body):
 
 
 def tell_sim(**body):
-    # Maelstrom has no such node.
+    # Send this only when running under sim, because Maelstrom has no node named `sim`.
     if "SIM" in os.environ:
         send("sim", **body)
 
@@ -63,7 +63,8 @@ def send_again():
             gossip(node, open_messages)
 
 
-# WASI has no threads, so one loop waits for input and for the time. It reads without a buffer, which `select` cannot see.
+# WASI has no threads, so a single loop waits for both input and the retry timer. Reads are unbuffered, because
+# `select` cannot see data that is already in a buffer.
 unread, due = b"", time.monotonic() + AGAIN
 while True:
     if select.select([0], [], [], max(0, due - time.monotonic()))[0]:

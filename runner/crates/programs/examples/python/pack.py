@@ -1,6 +1,6 @@
-"""Packs scripts with CPython for WASI and its standard library into one program, which `sim` runs as a node.
+"""Bundles your scripts, CPython for WASI and its standard library into one program that `sim` can run as a node.
 
-The files lie in custom sections of the module, so the hash of the program covers them.
+The files are stored in custom sections of the WebAssembly module, so the program's hash covers them.
 """
 
 import argparse
@@ -9,12 +9,12 @@ import marshal
 import sys
 from pathlib import Path
 
-# Most of the library's size, and of no use to a node.
+# These folders make up most of the standard library's size, and a node does not need them.
 LEFT_OUT = {"__pycache__", "ensurepip", "idlelib", "lib2to3", "pydoc_data", "site-packages", "test", "tests", "tkinter"}
 
 
 def number(value):
-    """A length as WebAssembly writes it: LEB128."""
+    """Encodes a length as LEB128, the integer format of WebAssembly."""
     return bytes([value]) if value < 128 else bytes([value & 127 | 128]) + number(value >> 7)
 
 
@@ -25,12 +25,12 @@ def section(name, data):
 
 
 def is_own(library):
-    """Whether this Python has the version of that library, and so writes bytecode that the other one reads."""
+    """Whether the running Python has the same version as the library, so that their bytecode is compatible."""
     return library.name == "python%d.%d" % sys.version_info[:2]
 
 
 def module(library, path, file):
-    """A module, as bytecode if possible: otherwise a node compiles it at each start."""
+    """Packs a module, as bytecode if possible. Otherwise a node has to compile it every time it starts."""
     data = file.read_bytes()
     if is_own(library):
         code = compile(data, file.name, "exec", dont_inherit=True)
@@ -48,8 +48,8 @@ def library(folder):
 
 
 def command(*arguments):
-    """The environment and the arguments of the interpreter."""
-    # -B: no bytecode on the node's disk. -S: no search for installed packages.
+    """Returns the sections that set the interpreter's environment and arguments."""
+    # -B: do not write bytecode to the node's disk. -S: do not search for installed packages.
     arguments = [section("sim:arg", it.encode()) for it in ["-B", "-S", *arguments]]
     return [section("sim:env", b"PYTHONHOME=/"), *arguments]
 
