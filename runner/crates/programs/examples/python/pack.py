@@ -66,7 +66,7 @@ def main():
     try:
         parts = [given.python.read_bytes(), *library(given.library.resolve())]
         if not parts[0].startswith(b"\0asm"):
-            parser.error(f"{given.python} is no WebAssembly; name a CPython that was built for WASI")
+            parser.error(f"{given.python} is not WebAssembly; pass a CPython that was built for WASI")
         parts += [section("sim:file:node/" + script.name, script.read_bytes()) for script in given.scripts]
         parts += command("/node/" + given.scripts[0].name)
         given.output.write_bytes(b"".join(parts))
