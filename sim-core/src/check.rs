@@ -19,6 +19,7 @@ pub use self::released::isolation;
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
 use crate::observe::history::History;
+pub use crate::observe::violation::Violation;
 use crate::values::hash::{Names, content};
 use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::time::Time;
@@ -475,34 +476,6 @@ pub enum Judgement {
     Violated(String),
     /// The verdict is unknown: the budget ran out.
     Unknown(String),
-}
-
-/// A violated property.
-///
-/// ```
-/// use sim_core::check::builtin;
-/// use sim_core::{Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// setup.world.limits.events = 10;
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// let violation = run.violation().expect("the run would go on for longer");
-/// assert_eq!((violation.property, violation.event), (builtin::NO_RUNAWAY, 11));
-/// assert!(violation.message.starts_with("more than 10 events in one run"));
-/// ```
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Violation {
-    /// The property's name.
-    pub property: &'static str,
-    /// The simulated time.
-    pub time: Time,
-    /// The number of the event at which it was detected.
-    pub event: u64,
-    /// The seat whose step violated it, if a step did.
-    pub seat: Option<Seat>,
-    /// An explanation.
-    pub message: String,
 }
 
 /// Properties that the simulator itself judges in every run.

@@ -21,7 +21,8 @@ pub use self::facts::{Facts, PropertyFacts, QuantityFacts, Tense, Unit};
 pub use self::plan::{ConfigId, Demand, Load, OnTask, Plan, ResultId, TaskId};
 pub use self::simulator::{Amount, Operation, Simulator};
 pub use self::terms::{Terms, TermsOf};
-pub use self::tracer::{TracedNodes, Tracer, tracer};
+pub use self::tracer::{TracedNodes, tracer};
+pub use crate::observe::tracer::Tracer;
 
 use std::marker::PhantomData;
 
@@ -29,7 +30,7 @@ use serde::de::DeserializeOwned;
 
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::contract::subject::{ConfigOf, Subject, TaskOf, ToldOf};
+use crate::subject::{ConfigOf, Subject, TaskOf, ToldOf};
 
 /// A subject that can be run from a file, on many threads.
 ///

@@ -103,6 +103,9 @@
 #[cfg(feature = "testing")]
 extern crate self as sim_core;
 
+// The modules form layers, and each imports only from those to its left:
+//
+//     values < contract < environment < observe < check < run < explore < subject < engine
 pub mod check;
 #[cfg(feature = "serde")]
 pub mod engine;
@@ -110,6 +113,7 @@ pub mod engine;
 #[doc(hidden)]
 pub mod example;
 pub mod explore;
+pub mod subject;
 
 mod contract;
 mod environment;
@@ -118,16 +122,16 @@ mod run;
 mod values;
 
 // Each module has one path, whatever folder it lies in.
-pub use contract::{choice, client, context, files, process, protocol, signed, subject};
-pub use environment::{adversary, fault, scheduler, swarm, trap, world};
-pub use observe::{decide, events, history, schedule, trace};
-pub use run::{counters, sim};
+pub use contract::{choice, client, context, decide, files, process, protocol, signed};
+pub use environment::{adversary, fault, schedule, swarm, trap, world};
+pub use observe::{events, history, trace};
+pub use run::{counters, scheduler, sim};
 pub use values::{chance, hash, id, rng, time, units};
 
 pub use context::Context;
-pub use environment::network::Fate;
 pub use id::{NodeId, RequestId, Seat};
 pub use protocol::{Cluster, Protocol};
 pub use run::node::Status;
 pub use sim::{Setup, Simulation};
 pub use time::{Duration, Time};
+pub use values::fate::Fate;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::observe::decide::SharedDecider;
+use crate::contract::decide::SharedDecider;
 use crate::values::chance::Chance;
 use crate::values::id::Seat;
 use crate::values::rng::{Draw, Key};

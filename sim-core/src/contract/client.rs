@@ -13,8 +13,8 @@ use std::panic::Location;
 pub use self::settings::{ClientSettings, Pace};
 use crate::contract::context::Line;
 use crate::contract::protocol::Protocol;
-use crate::observe::history::Outcome;
 use crate::values::id::{ClientId, NodeId, RequestId};
+use crate::values::outcome::Outcome;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 

@@ -1,7 +1,7 @@
 //! A description of a protocol that needs no run.
 
 use super::Tracer;
-use crate::contract::subject::{Check, Flaw, Gauge, Point, Subject};
+use crate::subject::{Check, Flaw, Gauge, Point, Subject};
 
 /// A description of a protocol: all names that a scenario can use and a table can list.
 ///

@@ -4,9 +4,9 @@ use std::fmt::{self, Debug};
 use std::rc::Rc;
 
 use crate::contract::client::Scripted;
+use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
 use crate::environment::world::{Traffic, World};
-use crate::observe::decide::SharedDecider;
 use crate::run::sim::Reseed;
 use crate::values::id::RequestId;
 use crate::values::time::Duration;

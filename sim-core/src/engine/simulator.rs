@@ -7,13 +7,13 @@ use super::plan::{Load, OnTask, Plan, TaskId};
 use super::terms::TermsOf;
 use crate::check::{Judgement, Violation};
 use crate::contract::protocol::Protocol;
-use crate::contract::subject::{Check, Gauge, JudgeOf, Scope, Subject, TaskOf};
 use crate::environment::world::World;
 use crate::observe::events::{Follower, Untyped};
 use crate::observe::history::{Moment, Outcome, Reading};
 use crate::run::counters::Counters;
 use crate::run::node::Status;
 use crate::run::sim::{Setup, Simulation, Workload};
+use crate::subject::{Check, Gauge, JudgeOf, Scope, Subject, TaskOf};
 use crate::values::id::{RequestId, Seat};
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
@@ -183,9 +183,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
             setup.schedulers.push((scheduler.name, scheduler.puts_off));
         }
         for demand in &plan.demands {
-            let named = |property: &&crate::contract::subject::Property<S>| {
-                property.name == demand.property
-            };
+            let named = |property: &&crate::subject::Property<S>| property.name == demand.property;
             let property = S::PROPERTIES.iter().find(named);
             match (property.map(|property| &property.check), demand.within) {
                 (Some(Check::Invariant(make)), _) => {

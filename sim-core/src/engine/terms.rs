@@ -7,9 +7,9 @@ use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, SimulatorOf};
 use crate::contract::client::{Expected, Scripted};
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::contract::subject::{Check, ConfigOf, NodeByName, Subject, TaskOf, ToldOf};
 use crate::environment::world::World;
 use crate::explore::{Budget, Exploration, Model};
+use crate::subject::{Check, ConfigOf, NodeByName, Subject, TaskOf, ToldOf};
 use crate::values::id::NodeId;
 
 /// The values of a scenario that have the protocol's types: read once, kept here, and referred to

@@ -13,8 +13,9 @@ use serde::de::DeserializeOwned;
 use super::Runnable;
 use crate::check::Step;
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::contract::subject::{Check, ConfigOf, InvariantOf, Subject};
 use crate::observe::events::Process;
+use crate::observe::tracer::Tracer;
+use crate::subject::{Check, ConfigOf, InvariantOf, Subject};
 use crate::values::id::{NodeId, Seat};
 use crate::values::time::Time;
 
@@ -92,42 +93,6 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
         has_restarted: bool,
         name: &dyn Fn(NodeId) -> String,
     ) -> Vec<Self::Event>;
-}
-
-/// Reads and writes the traces of one protocol.
-///
-/// ```
-/// use sim_core::engine::{self, Engine};
-/// # use sim_core::example::HighestNumber;
-///
-/// let facts = engine::of::<HighestNumber>().facts();
-/// assert!(facts.tracer.is_none(), "this protocol does not say what an event means");
-/// ```
-pub trait Tracer {
-    /// The invariants that traces decide: see [`TracedNodes::JUDGES`].
-    fn judges(&self) -> &'static [[&'static str; 2]];
-
-    /// Reads an event of a node. Returns the invariants that it violates, each with an explanation.
-    /// Each is judged up to its first violation.
-    ///
-    /// # Errors
-    /// If it is no event, or cannot follow those before it.
-    fn read(
-        &mut self,
-        node: NodeId,
-        event: &mut dyn Deserializer<'_>,
-        named: &mut dyn FnMut(&str) -> NodeId,
-    ) -> Result<Vec<(&'static str, String)>, String>;
-
-    /// Writes the events that lead a node from its last state to this one.
-    fn write(
-        &mut self,
-        node: NodeId,
-        process: &Process<'_>,
-        has_restarted: bool,
-        name: &dyn Fn(NodeId) -> String,
-        out: &mut dyn FnMut(&dyn Writable),
-    );
 }
 
 /// A tracer for a subject: the value of [`Subject::TRACER`].

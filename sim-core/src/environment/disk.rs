@@ -10,9 +10,9 @@ use std::hash::{Hash, Hasher};
 use self::log::{Log, Written};
 pub use self::settings::DiskSettings;
 use self::volume::{Leave, Volume};
+use crate::contract::decide::Left;
 use crate::contract::protocol::{Found, Protocol, Recovered};
 use crate::environment::fault::Ailment;
-use crate::observe::decide::Left;
 use crate::values::chance::{Chance, Delay};
 use crate::values::rng::Draw;
 

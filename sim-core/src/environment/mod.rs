@@ -2,7 +2,7 @@
 
 pub mod adversary;
 pub mod fault;
-pub mod scheduler;
+pub mod schedule;
 pub mod swarm;
 pub mod trap;
 pub mod world;

@@ -15,6 +15,7 @@ pub use self::settings::{LinkSettings, NetworkSettings, Regions};
 use self::traffic::Lanes;
 pub use self::traffic::Traffic;
 use crate::values::chance::{Chance, Delay};
+use crate::values::fate::Fate;
 use crate::values::hash::size;
 use crate::values::id::Endpoint;
 use crate::values::rng::Key;
@@ -23,37 +24,6 @@ use crate::values::time::{Duration, Time};
 /// An endpoint by number: the seats first, then the clients.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Port(pub(crate) u32);
-
-/// The fate of a message.
-///
-/// ```
-/// use sim_core::{Duration, Fate};
-///
-/// /// The number of times that a message arrives.
-/// fn arrivals(fate: Fate) -> u32 {
-///     match fate {
-///         Fate::Cut | Fate::Lost => 0,
-///         Fate::Arrives { copy, .. } => 1 + u32::from(copy.is_some()),
-///     }
-/// }
-/// let ms = Duration::from_millis;
-/// assert_eq!(arrivals(Fate::Arrives { after: ms(1), copy: Some(ms(4)) }), 2);
-/// assert_eq!(arrivals(Fate::Lost), 0);
-/// ```
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Fate {
-    /// The link is cut.
-    Cut,
-    /// It is lost.
-    Lost,
-    /// It arrives.
-    Arrives {
-        /// The latency.
-        after: Duration,
-        /// The latency of a duplicate, if there is one.
-        copy: Option<Duration>,
-    },
-}
 
 /// Whether a message that is due gets through.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -11,7 +11,7 @@
 
 use crate::contract::protocol::Kind;
 use crate::environment::fault::{Family, FaultKind};
-use crate::observe::schedule::StepName;
+use crate::environment::schedule::StepName;
 use crate::values::chance::{Chance, Delay};
 use crate::values::id::Seat;
 use crate::values::rng::Draw;

@@ -12,14 +12,14 @@ mod values;
 
 use std::fmt::{self, Debug};
 
-use crate::check::Violation;
 use crate::contract::client::Answer;
 use crate::contract::context::Destination;
 use crate::contract::protocol::{DiskDone, Tag};
 use crate::environment::fault::Fault;
-use crate::environment::network::Fate;
 use crate::observe::history::Outcome;
+use crate::observe::violation::Violation;
 use crate::values::chance::Delay;
+use crate::values::fate::Fate;
 use crate::values::id::{ClientId, Endpoint, NodeId, RequestId, Seat};
 
 pub use crate::observe::trace::Undelivered;

@@ -2,9 +2,9 @@
 
 mod reading;
 
-use std::fmt;
-
 pub use reading::{Access, Reading, Value};
+
+pub use crate::values::outcome::Outcome;
 
 use crate::values::id::{ClientId, RequestId};
 use crate::values::time::Time;
@@ -26,50 +26,6 @@ pub struct Moment {
     pub time: Time,
     /// The position among all invocations and completions of the run.
     pub order: u64,
-}
-
-/// The outcome of an operation, as its client knows it.
-///
-/// ```
-/// use sim_core::history::Outcome;
-///
-/// /// Whether an operation may have taken effect.
-/// fn may_count<R>(outcome: &Outcome<R>) -> bool {
-///     !matches!(outcome, Outcome::Refused)
-/// }
-/// assert!(may_count(&Outcome::Ok(7)));
-/// assert!(may_count(&Outcome::<u64>::Unknown), "a timeout says nothing");
-/// ```
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Outcome<R> {
-    /// The client got this result.
-    Ok(R),
-    /// It certainly had no effect and never will.
-    Refused,
-    /// The operation may take effect at any time from its invocation on, or never. A timeout means
-    /// this, not that nothing happened.
-    Unknown,
-}
-
-impl<R: fmt::Debug> Outcome<R> {
-    /// The same, with the result behind a trait object.
-    pub(crate) fn untyped(&self) -> Outcome<&dyn fmt::Debug> {
-        match self {
-            Self::Ok(result) => Outcome::Ok(result),
-            Self::Refused => Outcome::Refused,
-            Self::Unknown => Outcome::Unknown,
-        }
-    }
-}
-
-impl<R: fmt::Debug> fmt::Display for Outcome<R> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Ok(result) => write!(f, "{result:?}"),
-            Self::Refused => f.write_str("refused"),
-            Self::Unknown => f.write_str("unknown"),
-        }
-    }
 }
 
 /// One operation of one client.

@@ -1,7 +1,9 @@
-//! A run as its observers see it: its events, histories and decisions.
+//! A run as its observers see it: its events, its history and its violations.
 
-pub mod decide;
 pub mod events;
 pub mod history;
-pub mod schedule;
 pub mod trace;
+
+#[cfg(feature = "serde")]
+pub(crate) mod tracer;
+pub(crate) mod violation;

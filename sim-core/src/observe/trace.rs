@@ -7,13 +7,13 @@ use std::cell::RefCell;
 use std::panic::Location;
 use std::rc::Rc;
 
-use crate::check::Violation;
 use crate::contract::client::{Answer, Client};
 use crate::contract::context::Effect;
 use crate::contract::protocol::{DiskDone, Protocol, Recovered};
 use crate::environment::fault::Fault;
-use crate::environment::network::Fate;
 use crate::observe::history::Outcome;
+use crate::observe::violation::Violation;
+use crate::values::fate::Fate;
 use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
 use crate::values::time::Time;

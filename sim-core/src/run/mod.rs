@@ -1,6 +1,7 @@
 //! A run: the event loop, its queue, and the nodes with their timers.
 
 pub mod counters;
+pub mod scheduler;
 pub mod sim;
 
 pub(crate) mod holders;

@@ -7,5 +7,8 @@ pub mod rng;
 pub mod time;
 pub mod units;
 
+pub(crate) mod fate;
+pub(crate) mod outcome;
+
 #[cfg(feature = "serde")]
 mod serde_impls;

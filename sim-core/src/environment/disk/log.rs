@@ -3,8 +3,8 @@
 use std::fmt;
 
 use super::{Losses, Unsynced};
+use crate::contract::decide::Left;
 use crate::contract::protocol::{Found, Recovered};
-use crate::observe::decide::Left;
 
 #[derive(Clone, Hash)]
 pub(super) struct Log<R> {

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use super::{Losses, Unsynced};
+use crate::contract::decide::Left;
 use crate::contract::files::{Call, SECTOR, put};
-use crate::observe::decide::Left;
 
 /// Decides how many writes to one place become durable at a sync or a crash.
 ///

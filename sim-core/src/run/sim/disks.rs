@@ -2,9 +2,9 @@
 
 use super::{Event, Simulation};
 use crate::contract::client::Client;
+use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::{DiskDone, Protocol, Tag};
 use crate::environment::fault::Family;
-use crate::observe::decide::{Decider, ask};
 use crate::observe::trace::Happening;
 use crate::run::holders::Holder;
 use crate::run::node::{Input, Status};

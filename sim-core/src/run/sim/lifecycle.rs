@@ -3,8 +3,8 @@
 use super::{Code, Simulation};
 use crate::contract::choice::Stream;
 use crate::contract::client::Client;
+use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::Protocol;
-use crate::observe::decide::{Decider, ask};
 use crate::observe::trace::Happening;
 use crate::run::node::{Input, Status};
 use crate::values::id::Seat;

@@ -3,14 +3,14 @@
 use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
+use crate::contract::decide::{MidStepCrash, StepCause, ask};
 use crate::contract::protocol::{Kind, Protocol};
 use crate::environment::fault::Fault;
-use crate::environment::network::Fate;
+use crate::environment::schedule::StepName;
 use crate::environment::trap::{Blow, StandIns, Tampering, Trap, Trigger};
 use crate::environment::world::World;
-use crate::observe::decide::{MidStepCrash, StepCause, ask};
-use crate::observe::schedule::StepName;
 use crate::observe::trace::Happening;
+use crate::values::fate::Fate;
 use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};

@@ -5,9 +5,9 @@ use super::{Code, Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::network::Port;
-use crate::environment::scheduler::{Due, PutsOff};
 use crate::observe::trace::{Happening, Undelivered};
 use crate::run::node::Input;
+use crate::run::scheduler::{Due, PutsOff};
 use crate::values::id::{ClientId, Endpoint, RequestId, Seat};
 use crate::values::time::{Duration, Time};
 

@@ -3,9 +3,9 @@
 use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
+use crate::contract::decide::{StepBegun, StepCause, ask};
 use crate::contract::protocol::{Kind, Protocol};
 use crate::environment::fault::Family;
-use crate::observe::decide::{StepBegun, StepCause, ask};
 use crate::run::holders::Holder;
 use crate::run::node::{Input, Unplanned};
 use crate::values::id::Seat;

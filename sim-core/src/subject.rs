@@ -66,8 +66,10 @@ use crate::check::{Goal, Invariant, Judge, Remembers};
 use crate::contract::client::Client;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::Forge;
-use crate::environment::scheduler::PutsOff;
 use crate::explore::{Exploration, Model};
+#[cfg(feature = "serde")]
+use crate::observe::tracer::Tracer;
+use crate::run::scheduler::PutsOff;
 use crate::values::id::NodeId;
 
 /// The config of a subject's nodes.
@@ -94,7 +96,7 @@ pub type JudgeOf<S> = Box<dyn Judge<AskedOf<S>, ToldOf<S>>>;
 /// A protocol with everything that a scenario can name.
 ///
 /// ```
-#[doc = include_str!("../example/highest_number.rs")]
+#[doc = include_str!("example/highest_number.rs")]
 ///
 /// assert_eq!((HighestNumber::OPERATIONS.parse)("offer 7", &|_| None), Ok(7));
 /// # use sim_core::id::{ClientId, RequestId};
@@ -159,7 +161,7 @@ pub trait Subject: 'static {
     /// Judges the traces of other implementations by its invariants:
     /// [`engine::tracer`](crate::engine::tracer), for a protocol that says what an event means.
     #[cfg(feature = "serde")]
-    const TRACER: Option<fn() -> Box<dyn crate::engine::Tracer>> = None;
+    const TRACER: Option<fn() -> Box<dyn Tracer>> = None;
 
     /// Whether two nodes of a cluster are interchangeable: if they swapped names from the
     /// beginning, every run would be the same but for the names. [`EXPLORE`](Self::EXPLORE) then

@@ -10,7 +10,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use crate::contract::protocol::Kind;
-use crate::environment::network::Fate;
+use crate::values::fate::Fate;
 use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, Seat};
 use crate::values::rng::Key;

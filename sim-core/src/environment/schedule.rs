@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use crate::contract::decide::{Decider, Left, MidStepCrash, Sent, StepBegun, StepCause};
 use crate::contract::protocol::Kind;
-use crate::environment::network::Fate;
-use crate::observe::decide::{Decider, Left, MidStepCrash, Sent, StepBegun, StepCause};
+use crate::values::fate::Fate;
 use crate::values::id::{ClientId, Seat};
 use crate::values::time::Duration;
 

@@ -1,0 +1,43 @@
+//! The interface for reading and writing the traces of other implementations of a protocol.
+
+use erased_serde::{Deserializer, Serialize as Writable};
+
+use crate::observe::events::Process;
+use crate::values::id::NodeId;
+
+/// Reads and writes the traces of one protocol.
+///
+/// ```
+/// use sim_core::engine::{self, Engine};
+/// # use sim_core::example::HighestNumber;
+///
+/// let facts = engine::of::<HighestNumber>().facts();
+/// assert!(facts.tracer.is_none(), "this protocol does not say what an event means");
+/// ```
+pub trait Tracer {
+    /// The invariants that traces decide: see
+    /// [`TracedNodes::JUDGES`](crate::engine::TracedNodes::JUDGES).
+    fn judges(&self) -> &'static [[&'static str; 2]];
+
+    /// Reads an event of a node. Returns the invariants that it violates, each with an explanation.
+    /// Each is judged up to its first violation.
+    ///
+    /// # Errors
+    /// If it is no event, or cannot follow those before it.
+    fn read(
+        &mut self,
+        node: NodeId,
+        event: &mut dyn Deserializer<'_>,
+        named: &mut dyn FnMut(&str) -> NodeId,
+    ) -> Result<Vec<(&'static str, String)>, String>;
+
+    /// Writes the events that lead a node from its last state to this one.
+    fn write(
+        &mut self,
+        node: NodeId,
+        process: &Process<'_>,
+        has_restarted: bool,
+        name: &dyn Fn(NodeId) -> String,
+        out: &mut dyn FnMut(&dyn Writable),
+    );
+}

@@ -1,0 +1,32 @@
+//! The report of a violated property.
+
+use crate::values::id::Seat;
+use crate::values::time::Time;
+
+/// A violated property.
+///
+/// ```
+/// use sim_core::check::builtin;
+/// use sim_core::{Simulation, Time};
+/// # let mut setup = sim_core::example::asking(&[7]);
+///
+/// setup.world.limits.events = 10;
+/// let mut run = Simulation::new(setup);
+/// run.run();
+/// let violation = run.violation().expect("the run would go on for longer");
+/// assert_eq!((violation.property, violation.event), (builtin::NO_RUNAWAY, 11));
+/// assert!(violation.message.starts_with("more than 10 events in one run"));
+/// ```
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Violation {
+    /// The property's name.
+    pub property: &'static str,
+    /// The simulated time.
+    pub time: Time,
+    /// The number of the event at which it was detected.
+    pub event: u64,
+    /// The seat whose step violated it, if a step did.
+    pub seat: Option<Seat>,
+    /// An explanation.
+    pub message: String,
+}

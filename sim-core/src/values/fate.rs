@@ -1,0 +1,34 @@
+//! What the network does with a message.
+
+use crate::values::time::Duration;
+
+/// The fate of a message.
+///
+/// ```
+/// use sim_core::{Duration, Fate};
+///
+/// /// The number of times that a message arrives.
+/// fn arrivals(fate: Fate) -> u32 {
+///     match fate {
+///         Fate::Cut | Fate::Lost => 0,
+///         Fate::Arrives { copy, .. } => 1 + u32::from(copy.is_some()),
+///     }
+/// }
+/// let ms = Duration::from_millis;
+/// assert_eq!(arrivals(Fate::Arrives { after: ms(1), copy: Some(ms(4)) }), 2);
+/// assert_eq!(arrivals(Fate::Lost), 0);
+/// ```
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Fate {
+    /// The link is cut.
+    Cut,
+    /// It is lost.
+    Lost,
+    /// It arrives.
+    Arrives {
+        /// The latency.
+        after: Duration,
+        /// The latency of a duplicate, if there is one.
+        copy: Option<Duration>,
+    },
+}
