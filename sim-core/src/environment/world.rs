@@ -88,12 +88,6 @@ impl World {
         }
     }
 
-    /// A clone that is compiled once: a derived `clone` is inlined, and so compiled for each
-    /// protocol.
-    pub(crate) fn copy(&self) -> Self {
-        self.clone()
-    }
-
     /// A fault of the schedule, by its number.
     pub(crate) fn fault(&self, number: u32) -> Fault {
         self.faults[number as usize].clone()

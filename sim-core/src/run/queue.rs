@@ -76,7 +76,7 @@ impl<E> Queue<E> {
         self.push_apart(time, arrival, event);
     }
 
-    /// As [`push`](Self::push), for a kind of event that is rare.
+    /// As [`push`](Self::push), for a kind of event that is too rare to be worth inlining the code.
     pub(crate) fn push_rare(&mut self, time: Time, event: E) {
         let arrival = self.arrive();
         self.push_apart(time, arrival, event);

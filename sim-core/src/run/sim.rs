@@ -14,42 +14,37 @@ mod messages;
 mod properties;
 mod reseed;
 mod setup;
+mod state;
 mod step;
 mod swap;
 mod traps;
 mod turn;
 mod unplanned;
 
+use std::mem::{replace, swap, take};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use crate::check::{Violation, builtin};
 use crate::contract::client::{Answer, Client, NoClient, Scripted};
 use crate::contract::context::{Context, Effect};
-use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::{Cluster, Protocol, Tag};
 use crate::environment::adversary::Forge;
-use crate::environment::clock::Clock;
-use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::network::{Link, Network, Positions};
-use crate::environment::world::{Limits, Traffic, World};
+use crate::environment::network::Link;
+use crate::environment::world::{Traffic, World};
 use crate::observe::history::History;
 use crate::observe::trace::{Happening, Trace};
 use crate::run::counters::Counters;
 use crate::run::node::{Input, Node, Status};
-use crate::run::panics::panic_message;
 use crate::run::queue::{Arrival, Queue};
 use crate::run::scheduler::PutsOff;
 use crate::run::timers::{Deadline, Surfaced};
-use crate::values::hash::{Fingerprint, content};
+use crate::values::hash::content;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
-use crate::values::rng::Keys;
 use crate::values::time::{Duration, Time};
 
 use clients::ClientSeat;
-use deadlines::Deadlines;
 use properties::Properties;
-use swap::Swap;
-use traps::Traps;
+use state::{Planned, RunState};
 
 pub use reseed::Reseed;
 pub use setup::{Setup, Workload};
@@ -71,24 +66,16 @@ pub use setup::{Setup, Workload};
 /// assert_eq!(run.process(Seat(2)).map(|node| node.seen), Some(0), "there was no request");
 /// ```
 pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
-    keys: Keys,
-    world: World,
+    /// Everything that does not depend on the types of the protocol.
+    state: RunState,
     cluster: Cluster<P::Config>,
     upgrades: Vec<P::Config>,
-    now: Time,
-    /// The number of events at this instant.
-    at_this_instant: u32,
     queue: Queue<Event<P>>,
-    network: Network,
-    positions: Positions,
     nodes: Vec<Node<P>>,
     clients: Vec<ClientSeat<P, C>>,
     workload: Option<std::rc::Rc<Workload<C::Task>>>,
     script: Vec<Scripted<C::Task, C::Told>>,
     history: History<C::Asked, C::Told>,
-    /// The operations, by their place in the history, that had arrived before they were invoked.
-    late: Vec<(usize, Time)>,
-    begins_when_free: bool,
     /// The context that handlers run in. A step takes it out, so that its recorded effects can be
     /// applied in place; after a panic in a step it is missing (rule 12).
     cx: Option<Box<Context<P>>>,
@@ -97,33 +84,12 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     /// Messages that a clog holds back, oldest first.
     held: Vec<(Link, Event<P>)>,
     properties: Properties<P>,
-    deadlines: Deadlines,
-    counters: Counters,
-    /// When each coverage point was first reached.
-    firsts: Vec<Time>,
-    fingerprint: Fingerprint,
-    violation: Option<Violation>,
     trace: Option<Box<dyn Trace<P, C>>>,
-    decider: Option<SharedDecider>,
     forgeries: Vec<(&'static str, Forge<P>)>,
     /// The adversarial scheduler and its delay, if the world has one.
     scheduler: Option<(PutsOff<P>, Duration)>,
-    /// Whether a decider, a trap or a Byzantine node can change steps.
-    intercepted: bool,
-    /// Whether an invariant, a goal, a trace or a trap observes steps.
-    observed: bool,
-    /// The traps of the world, if it has any.
-    traps: Option<Box<Traps>>,
-    /// The reply to swap, if one is to be.
-    swap: Option<Box<Swap>>,
     /// The input of the current step, if there is a decider or a trap.
     cause: Option<unplanned::InputKind<P::Timer>>,
-    /// The number of crashes outside the fault schedule.
-    unplanned_crashes: u32,
-    /// The seat whose handler runs: a panic is attributed to it.
-    running: Option<Seat>,
-    /// A handler panicked, so the state of this simulation is unreliable (rule 12).
-    poisoned: bool,
 }
 
 enum Event<P: Protocol> {
@@ -177,49 +143,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// If the cluster does not have one config for each node of the world.
     #[must_use]
     pub fn new(mut setup: Setup<P, C>) -> Self {
-        setup.world.seat_twins();
-        let keys = Keys::new(setup.seed);
-        let seats = setup.world.seats();
-        let mut simulation = Self {
-            keys,
-            now: Time::ZERO,
-            at_this_instant: 0,
-            queue: Queue::new(),
-            network: Network::new(keys.network, seats, &setup.world.network),
-            positions: Positions::new(),
-            nodes: Vec::new(),
-            clients: Vec::new(),
-            workload: None,
-            script: Vec::new(),
-            history: History::default(),
-            late: Vec::new(),
-            begins_when_free: false,
-            cx: None,
-            spare: Vec::new(),
-            held: Vec::new(),
-            properties: Properties { invariants: Vec::new(), goals: Vec::new() },
-            deadlines: Deadlines::default(),
-            counters: Counters::default(),
-            firsts: Vec::new(),
-            fingerprint: Fingerprint::default(),
-            violation: None,
-            trace: None,
-            decider: None,
-            traps: None,
-            forgeries: Vec::new(),
-            scheduler: None,
-            intercepted: false,
-            observed: false,
-            swap: None,
-            cause: None,
-            unplanned_crashes: 0,
-            running: None,
-            poisoned: false,
-            world: setup.world.copy(),
-            cluster: setup.cluster.clone(),
-            upgrades: Vec::new(),
-        };
-        simulation.restart(setup);
+        let reseeds = take(&mut setup.reseeds);
+        let mut simulation = Self::without_buffers(setup);
+        simulation.prepare(&reseeds);
         simulation
     }
 
@@ -243,69 +169,89 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// If the cluster does not have one config for each node of the world, or if the world names an
     /// unknown scheduler.
     pub fn restart(&mut self, mut setup: Setup<P, C>) {
-        if self.poisoned {
-            *self = Self::new(setup);
+        let reseeds = take(&mut setup.reseeds);
+        let last = replace(self, Self::without_buffers(setup));
+        self.reuse_buffers(last);
+        self.prepare(&reseeds);
+    }
+
+    /// A run that has no nodes, clients or events yet.
+    #[inline(never)]
+    fn without_buffers(setup: Setup<P, C>) -> Self {
+        let state = RunState::new(
+            setup.seed,
+            setup.world,
+            setup.cluster.size(),
+            setup.reply_within,
+            setup.decider,
+        );
+        let scheduler = turn::scheduler_of(&state.world, &setup.schedulers);
+        Self {
+            state,
+            cluster: setup.cluster,
+            upgrades: setup.upgrades,
+            queue: Queue::new(),
+            nodes: Vec::new(),
+            clients: Vec::new(),
+            workload: setup.workload,
+            script: setup.script,
+            history: History::default(),
+            cx: None,
+            spare: Vec::new(),
+            held: Vec::new(),
+            properties: Properties { invariants: setup.invariants, goals: setup.goals },
+            trace: None,
+            forgeries: setup.forgeries,
+            scheduler,
+            cause: None,
+        }
+    }
+
+    /// Takes over the buffers of an earlier run, unless it panicked (rule 12).
+    /// [`prepare`](Self::prepare) empties them.
+    fn reuse_buffers(&mut self, mut last: Self) {
+        if last.state.poisoned {
             return;
         }
-        assert_eq!(setup.cluster.size(), setup.world.nodes, "a config for each node of the world");
-        setup.world.seat_twins();
-        self.keys = Keys::new(setup.seed);
-        self.now = Time::ZERO;
-        self.at_this_instant = 0;
-        self.queue.clear(setup.world.seeded_ties.then_some(self.keys.ties));
-        let seats = setup.world.seats();
-        self.network = Network::new(self.keys.network, seats, &setup.world.network);
-        self.positions.clear();
+        self.state.reuse_buffers(&mut last.state);
+        swap(&mut self.queue, &mut last.queue);
+        swap(&mut self.nodes, &mut last.nodes);
+        swap(&mut self.clients, &mut last.clients);
+        swap(&mut self.history, &mut last.history);
+        swap(&mut self.cx, &mut last.cx);
+        swap(&mut self.spare, &mut last.spare);
+        swap(&mut self.held, &mut last.held);
+    }
+
+    /// Empties the buffers, creates the nodes and clients, and queues the first events.
+    #[inline(never)]
+    fn prepare(&mut self, reseeds: &[Reseed]) {
+        self.queue.clear(self.state.world.seeded_ties.then_some(self.state.keys.ties));
         let cx = self.cx.get_or_insert_with(|| Box::new(Context::new(NodeId(0), 0)));
-        cx.resize(setup.world.nodes);
+        cx.resize(self.state.world.nodes);
         cx.disarm_all();
         cx.choices_mut().decided_by(None, Seat(0));
         self.held.clear();
-        self.deadlines.restart(&setup.world, setup.reply_within);
-        for (name, within, goal) in &setup.goals {
-            self.deadlines.watch(name, *within, goal.must_last());
-        }
-        self.properties = Properties { invariants: setup.invariants, goals: setup.goals };
         self.history.clear();
-        self.late.clear();
-        self.begins_when_free = false;
-        self.counters.clear();
-        self.firsts.clear();
-        self.fingerprint = Fingerprint::default();
-        self.violation = None;
-        self.trace = None;
-        self.running = None;
-        self.cluster = setup.cluster;
-        self.upgrades = setup.upgrades;
-        self.world = setup.world;
-        self.workload = setup.workload;
-        self.script = setup.script;
-        self.decider = setup.decider;
-        self.traps = Traps::of(&self.world);
-        self.scheduler = self.scheduler_of(&setup.schedulers);
-        if self.traps.is_some() || self.scheduler.is_some() {
-            self.network.inspect_all();
+        for (name, within, goal) in &self.properties.goals {
+            self.state.deadlines.watch(name, *within, goal.must_last());
         }
-        self.forgeries = setup.forgeries;
-        self.intercepted = self.traps.is_some() || self.decider.is_some();
         self.update_observed();
-        (self.swap, self.cause) = (None, None);
-        self.unplanned_crashes = 0;
         self.reset_seats();
-        self.plan_reseeds(&setup.reseeds);
+        self.plan_reseeds(reseeds);
         self.plan_beginning();
     }
 
     /// Sets limits for links and nodes. Before the first event: messages that are on their way keep
     /// their time.
     pub fn limit(&mut self, traffic: Traffic) {
-        self.network.limit(traffic);
+        self.state.network.limit(traffic);
     }
 
     /// From now on, a request that arrives while its client is busy begins when the client is free, and counts from then.
     /// So did all runs of the first release: a run that was recorded then is repeated in this way.
     pub const fn begin_when_free(&mut self) {
-        self.begins_when_free = true;
+        self.state.begins_when_free = true;
     }
 
     /// Swaps one reply of this run for another one that the same kind of request got earlier. The node stays correct to all
@@ -322,14 +268,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// assert_eq!(run.swapped(), None, "there was no other reply");
     /// ```
     pub fn swap_a_reply(&mut self) {
-        self.swap = Some(Box::new(Swap::new(&self.keys, &self.world)));
-        self.intercepted = true;
+        self.state.swap_a_reply();
     }
 
     /// The kind of the request whose reply was swapped, if one was.
     #[must_use]
     pub fn swapped(&self) -> Option<&str> {
-        self.swap.as_ref()?.done()
+        self.state.swap.as_ref()?.done()
     }
 
     /// Shows the run to a [`Trace`] from now on, in place of an earlier one.
@@ -381,14 +326,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             true
         };
         catch_unwind(AssertUnwindSafe(part)).unwrap_or_else(|panic| {
-            self.poisoned = true;
-            // Invariants, workloads and the engine itself can panic too.
-            let place = match self.running {
-                Some(_) => "a handler panicked",
-                None => "the run panicked outside a handler",
-            };
-            let message = format!("{place}: {}", panic_message(&*panic));
-            self.violate(builtin::NO_PANIC, self.running, message);
+            let message = self.state.panicked(&*panic);
+            self.violate(builtin::NO_PANIC, self.state.running, message);
             false
         })
     }
@@ -396,13 +335,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// The time of the last event, or the end of the run once it has been reached.
     #[must_use]
     pub const fn now(&self) -> Time {
-        self.now
+        self.state.now
     }
 
     /// The first violation, if there is one. It ends the run.
     #[must_use]
     pub const fn violation(&self) -> Option<&Violation> {
-        self.violation.as_ref()
+        self.state.violation.as_ref()
     }
 
     /// A violation that was found in the history of the whole run, dated at the end of the run.
@@ -420,7 +359,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     #[must_use]
     pub const fn violation_at_end(&self, property: &'static str, message: String) -> Violation {
-        Violation { property, time: self.now, event: self.counters.events, seat: None, message }
+        Violation {
+            property,
+            time: self.state.now,
+            event: self.state.counters.events,
+            seat: None,
+            message,
+        }
     }
 
     /// The operations of the clients, with their results.
@@ -435,10 +380,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// If the history has no such operation.
     #[must_use]
     pub fn arrived(&self, operation: usize) -> Time {
-        match self.late.binary_search_by_key(&operation, |late| late.0) {
-            Ok(place) => self.late[place].1,
-            Err(_) => self.history.operations()[operation].invoked.time,
-        }
+        let arrived = self.state.arrived_early(operation);
+        arrived.unwrap_or_else(|| self.history.operations()[operation].invoked.time)
     }
 
     /// When the requests arrived that still wait for their client, which is busy.
@@ -449,19 +392,19 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Counters of events, messages and faults.
     #[must_use]
     pub const fn counters(&self) -> &Counters {
-        &self.counters
+        &self.state.counters
     }
 
     /// When each coverage point was first reached, in the order of the points of [`Counters`].
     #[must_use]
     pub fn first_reached(&self) -> &[Time] {
-        &self.firsts
+        &self.state.firsts
     }
 
     /// The hash over all events so far (rule 11).
     #[must_use]
     pub const fn fingerprint(&self) -> u64 {
-        self.fingerprint.value()
+        self.state.fingerprint.value()
     }
 
     /// The process in a seat, if there is one.
@@ -483,7 +426,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// The processes that are up or paused, in the order of their seats.
     pub fn processes(&self) -> impl Iterator<Item = &P> {
-        self.nodes[..self.world.seats() as usize].iter().filter_map(|node| node.process.as_ref())
+        self.nodes[..self.state.world.seats() as usize]
+            .iter()
+            .filter_map(|node| node.process.as_ref())
     }
 
     /// The status of a seat.
@@ -498,15 +443,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// The world of this run.
     #[must_use]
     pub const fn world(&self) -> &World {
-        &self.world
+        &self.state.world
     }
 
     fn reset_seats(&mut self) {
-        let seats = self.world.seats();
+        let seats = self.state.world.seats();
         self.nodes.truncate(seats as usize);
         for seat in (0..seats).map(Seat) {
-            let identity = self.world.identity(seat);
-            let clock = Clock::off_by(self.world.clock(seat, &self.keys));
+            let identity = self.state.world.identity(seat);
+            let clock = self.state.clock(seat);
             match self.nodes.get_mut(seat.index()) {
                 Some(node) => node.reset(identity, clock),
                 None => self.nodes.push(Node::new(identity, clock)),
@@ -515,32 +460,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.seat_clients();
     }
 
-    /// At one instant, faults come first, then processes, then clients. Only faults that hit
-    /// processes at the start come after the processes: before, there would be none to hit.
     fn plan_beginning(&mut self) {
-        for (number, fault) in (0..).zip(&self.world.faults) {
-            if !strikes_at_once(fault) {
-                self.queue.push_first(fault.at, Event::FaultBegins { fault: number });
-            }
-            if let Some(until) = fault.until {
-                self.queue.push_first(until, Event::FaultEnds { fault: number });
-            }
-        }
-        for seat in (0..self.world.seats()).map(Seat) {
-            if starts_at_once(&self.world, seat) {
-                self.queue.push_first(Time::ZERO, Event::Start { seat });
-            }
-        }
-        for (number, fault) in (0..).zip(&self.world.faults) {
-            if strikes_at_once(fault) {
-                self.queue.push_first(fault.at, Event::FaultBegins { fault: number });
-            }
-        }
-        for (number, trap) in (0..).zip(&self.world.traps) {
-            if trap.targets_current_role() {
-                self.queue.push_first(trap.from, Event::TrapSet { trap: number });
-            }
-        }
+        self.state.plan_beginning(&mut |at, planned| {
+            let event = match planned {
+                Planned::FaultBegins(fault) => Event::FaultBegins { fault },
+                Planned::FaultEnds(fault) => Event::FaultEnds { fault },
+                Planned::Start(seat) => Event::Start { seat },
+                Planned::TrapSet(trap) => Event::TrapSet { trap },
+            };
+            self.queue.push_first(at, event);
+        });
         self.plan_clients();
     }
 
@@ -557,14 +486,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     #[inline(always)]
     pub fn next_event(&mut self) -> bool {
-        if self.violation.is_some() {
+        if self.state.violation.is_some() {
             return false;
         }
-        let Some((time, arrival, event)) = self.queue.pop_until(self.world.end) else {
+        let Some((time, arrival, event)) = self.queue.pop_until(self.state.world.end) else {
             return false;
         };
-        if time != self.now {
-            (self.now, self.at_this_instant) = (time, 0);
+        if time != self.state.now {
+            (self.state.now, self.state.at_this_instant) = (time, 0);
         }
         // Most events are messages, so they are matched first.
         if let Event::Message { from, to, hash, message } = event {
@@ -582,7 +511,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
         if let Some(trace) = &mut self.trace {
-            trace.event_over(self.counters.events, self.now, self.fingerprint.value());
+            trace.event_over(
+                self.state.counters.events,
+                self.state.now,
+                self.state.fingerprint.value(),
+            );
         }
         true
     }
@@ -622,8 +555,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             Event::Timer { seat, slot } => {
                 self.absorb(Code::Timer, seat.0, u64::from(slot));
-                count(&mut self.counters.timers);
-                let due = (self.now, arrival);
+                count(&mut self.state.counters.timers);
+                let due = (self.state.now, arrival);
                 self.input(seat, || Input::Timer { slot, due });
             }
             Event::Durable { seat, incarnation, upto } => {
@@ -648,7 +581,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             Event::ClientTimer { client } => {
                 self.absorb(Code::ClientTimer, client.0, 0);
-                self.client_timer(client, (self.now, arrival));
+                self.client_timer(client, (self.state.now, arrival));
             }
             Event::Arrival { client } => {
                 self.absorb(Code::Arrival, client.0, 0);
@@ -685,13 +618,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Counts an event; says whether the run is still within its limits.
     #[inline(always)]
     fn count_event(&mut self) -> bool {
-        count(&mut self.counters.events);
+        count(&mut self.state.counters.events);
         // Wraps only if the limit is `u32::MAX`: otherwise the run ends at the first event beyond
         // it.
-        self.at_this_instant = self.at_this_instant.wrapping_add(1);
-        let limits = &self.world.limits;
-        let within = self.at_this_instant <= limits.events_at_one_instant
-            && self.counters.events <= limits.events;
+        self.state.at_this_instant = self.state.at_this_instant.wrapping_add(1);
+        let limits = &self.state.world.limits;
+        let within = self.state.at_this_instant <= limits.events_at_one_instant
+            && self.state.counters.events <= limits.events;
         if !within {
             self.exceed_limits();
         }
@@ -700,7 +633,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[cold]
     fn exceed_limits(&mut self) {
-        let message = runaway(self.world.limits, self.at_this_instant);
+        let message = self.state.runaway();
         self.violate(builtin::NO_RUNAWAY, None, message);
     }
 
@@ -709,20 +642,20 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn absorb(&mut self, what: Code, who: u32, content: u64) {
         // An odd factor spreads `who` over all bits, so that it cannot cancel a small `content`.
         let place = ((what as u64) << 32 | u64::from(who)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-        self.fingerprint.absorb_both(self.now.as_nanos(), place ^ content);
+        self.state.fingerprint.absorb_both(self.state.now.as_nanos(), place ^ content);
     }
 
     #[cold]
     fn violate(&mut self, property: &'static str, seat: Option<Seat>, message: String) {
-        if self.violation.is_some() {
+        if self.state.violation.is_some() {
             return;
         }
-        let event = self.counters.events;
-        let violation = Violation { property, time: self.now, event, seat, message };
+        let event = self.state.counters.events;
+        let violation = Violation { property, time: self.state.now, event, seat, message };
         if let Some(trace) = &mut self.trace {
-            trace.happened(self.now, &Happening::Violated { violation: &violation });
+            trace.happened(self.state.now, &Happening::Violated { violation: &violation });
         }
-        self.violation = Some(violation);
+        self.state.violation = Some(violation);
     }
 
     /// Reports to the trace, if there is one.
@@ -744,36 +677,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         C: 'a,
     {
         if let Some(trace) = &mut self.trace {
-            trace.happened(self.now, &what());
+            trace.happened(self.state.now, &what());
         }
     }
-}
-
-/// Whether a fault hits processes when the run starts.
-fn strikes_at_once(fault: &Fault) -> bool {
-    let strikes_process = matches!(
-        fault.kind,
-        FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }
-    );
-    strikes_process && fault.at == Time::ZERO
-}
-
-/// Whether a seat starts with the run. A twin that a fault creates starts when the fault begins.
-fn starts_at_once(world: &World, seat: Seat) -> bool {
-    let node = world.identity(seat);
-    let own = Seat(node.0);
-    let creates = |fault: &Fault| seat != own && fault.kind.doubles().contains(&own);
-    !world.late.contains(&node) && !world.faults.iter().any(creates)
-}
-
-/// The message for a run that is beyond a limit.
-fn runaway(limits: Limits, at_this_instant: u32) -> String {
-    let (many, when, key) = if at_this_instant > limits.events_at_one_instant {
-        (limits.events_at_one_instant.into(), "at one instant", "events_at_one_instant")
-    } else {
-        (limits.events, "in one run", "events")
-    };
-    format!("more than {many} events {when}; if that is right, raise limits.{key}")
 }
 
 /// Counts one more. An overflow check would take most of the instructions here, and a run of 2⁶⁴

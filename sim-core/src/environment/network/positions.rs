@@ -46,14 +46,6 @@ impl Positions {
         Self { slots: [free; 1 << SLOTS_LOG2], at: Time::MAX, others: BTreeMap::new() }
     }
 
-    /// Forgets everything.
-    pub(crate) fn clear(&mut self) {
-        for slot in &mut self.slots {
-            slot.at = Time::MAX;
-        }
-        self.at = Time::MAX;
-    }
-
     /// The position of the next message from a sender to a receiver, from one.
     pub(crate) fn next(&mut self, now: Time, from: Port, to: Port) -> u32 {
         position(self.next_place(now, from, to))

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::deadlines::Overdue;
-use super::{Event, Simulation};
+use super::{Event, RunState, Simulation};
 use crate::check::builtin;
 use crate::contract::client::{Answer, Client, ClientAct, ClientContext, ClientSetup, Scripted};
 use crate::contract::decide::{Parcel, Sent, ask};
@@ -13,10 +13,11 @@ use crate::environment::world::{Endpoint, Pace};
 use crate::observe::history::Outcome;
 use crate::observe::trace::Happening;
 use crate::run::timers::{Deadline, Expiry, Surfaced};
+use crate::values::chance::Delay;
 use crate::values::fate::Fate;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
-use crate::values::rng::Key;
+use crate::values::rng::{Draw, Key};
 use crate::values::time::{Duration, Time};
 
 /// Added to the positions of a client's messages, so that their draws differ from those of the seat
@@ -109,11 +110,11 @@ impl<P: Protocol, C: Client<P>> ClientSeat<P, C> {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn seat_clients(&mut self) {
         self.clients.clear();
-        for client in 0..self.world.clients.count {
+        for client in 0..self.state.world.clients.count {
             self.seat_client(ClientId(client), Place::Own);
         }
         let beside: NodeSet = self.script.iter().map(|line| line.through).collect();
-        for (client, node) in (self.world.clients.count..).zip(beside.iter()) {
+        for (client, node) in (self.state.world.clients.count..).zip(beside.iter()) {
             self.seat_client(ClientId(client), Place::Beside(Seat(node.0)));
         }
     }
@@ -121,21 +122,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn seat_client(&mut self, me: ClientId, place: Place) {
         let setup = ClientSetup {
             me,
-            nodes: self.world.nodes,
+            nodes: self.state.world.nodes,
             beside: match place {
                 Place::Beside(seat) => Some(NodeId(seat.0)),
                 Place::Own | Place::With(_) => None,
             },
-            timeout: self.world.clients.timeout,
-            retry: self.world.clients.retry,
+            timeout: self.state.world.clients.timeout,
+            retry: self.state.world.clients.retry,
         };
-        let key = key(self.keys.clients, me);
+        let key = key(self.state.keys.clients, me);
         self.clients.push(ClientSeat::new(setup, place, key));
     }
 
     pub(super) fn plan_clients(&mut self) {
-        for client in (0..self.world.clients.count).map(ClientId) {
-            self.plan_arrival(client, self.world.clients.from);
+        for client in (0..self.state.world.clients.count).map(ClientId) {
+            self.plan_arrival(client, self.state.world.clients.from);
         }
         for (number, line) in (0..).zip(&self.script) {
             self.queue.push_rare(line.at, Event::Scripted { line: number });
@@ -148,17 +149,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         let seat = &self.clients[client.index()];
-        let mut draw = seat.key.about(u64::from(seat.tasks)).about(1).draw();
-        let drawn = match self.world.clients.pace {
-            Pace::Open { every } => {
-                crate::values::chance::Delay::exponential(every).draw(&mut draw)
-            }
-            Pace::Closed { think } => think.draw(&mut draw),
-        };
-        let gap = ask(self.decider.as_ref(), drawn, |decider, drawn| decider.gap(client, drawn));
-        let at = after.saturating_add(gap);
-        if at < self.world.clients.until {
-            self.queue.push(at, Event::Arrival { client });
+        let key = seat.key.about(u64::from(seat.tasks)).about(1);
+        if let Some(at) = self.state.next_arrival(client, key, after) {
+            self.queue.push_rare(at, Event::Arrival { client });
         }
     }
 
@@ -169,16 +162,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         seat.tasks += 1;
         let id = RequestId { client, number: seat.tasks };
         let drawn = seat.key.about(u64::from(seat.tasks)).about(2);
-        let key = ask(self.decider.as_ref(), drawn, |decider, drawn| decider.stream(client, drawn));
-        let task = workload(id, &mut key.draw());
-        let at = (!self.begins_when_free).then_some(self.now);
+        let task = workload(id, &mut self.state.client_draws(client, drawn));
+        let at = (!self.state.begins_when_free).then_some(self.state.now);
         let mut taker = client;
-        if let Pace::Open { .. } = self.world.clients.pace {
-            self.plan_arrival(client, self.now);
+        if let Pace::Open { .. } = self.state.world.clients.pace {
+            self.plan_arrival(client, self.state.now);
             taker = self.free_client(client);
         }
         if self.clients[taker.index()].busy.is_some() {
-            self.reach(builtin::CLIENT_BUSY);
+            self.state.reach(builtin::CLIENT_BUSY);
         }
         self.clients[taker.index()].queue.push_back(Arrived { task, line: None, at });
         self.next_task(taker);
@@ -189,7 +181,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// every latency (Schroeder, Wierman and Harchol-Balter 2006).
     fn free_client(&mut self, client: ClientId) -> ClientId {
         let seat = &mut self.clients[client.index()];
-        if seat.busy.is_none() || !C::OVERLAPS || self.begins_when_free {
+        if seat.busy.is_none() || !C::OVERLAPS || self.state.begins_when_free {
             return client;
         }
         if let Some(further) = seat.further.pop() {
@@ -213,19 +205,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn next_task(&mut self, client: ClientId) {
-        while self.violation.is_none() && self.clients[client.index()].busy.is_none() {
+        while self.state.violation.is_none() && self.clients[client.index()].busy.is_none() {
             let next = self.clients[client.index()].queue.pop_front();
             let Some(Arrived { task, line, at }) = next else { return };
             let expects = line.is_some_and(|line| self.script[line as usize].expect.is_some());
             let seat = &mut self.clients[client.index()];
             seat.busy = Some(line);
-            seat.arrived = at.unwrap_or(self.now);
+            seat.arrived = at.unwrap_or(self.state.now);
             seat.counts = !expects;
             seat.operations += 1;
             let drawn = seat.key.about(seat.operations).about(3);
-            let key =
-                ask(self.decider.as_ref(), drawn, |decider, drawn| decider.stream(client, drawn));
-            seat.cx.draw = key.draw();
+            seat.cx.draw = self.state.client_draws(client, drawn);
             self.drive(client, |machine, cx| machine.next(cx, task));
         }
     }
@@ -254,7 +244,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ) {
         let link = Link { from: self.port_beside(from), to: Port(to.0) };
         let ends = (Endpoint::Client(from), Endpoint::Seat(to));
-        match self.passage(link) {
+        match self.state.passage(link) {
             Passage::Open => self.request_reaches(from, to, id, hash, request),
             Passage::Cut => self.cut_in_flight(ends),
             Passage::Held => {
@@ -274,7 +264,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let client = id.client;
         let link = Link { from: Port(from.0), to: self.port_beside(client) };
         let ends = (Endpoint::Seat(from), Endpoint::Client(client));
-        match self.passage(link) {
+        match self.state.passage(link) {
             Passage::Open => {
                 let from = self.nodes[from.index()].identity;
                 self.emit(|| Happening::Answered { client, from, id, answer: &answer });
@@ -294,20 +284,20 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         what: u64,
     ) {
         let hash = content(&answer);
-        self.fingerprint.absorb_both(hash, what ^ content(&id));
+        self.state.fingerprint.absorb_both(hash, what ^ content(&id));
         let link = Link { from: Port(from.0), to: self.port_beside(id.client) };
-        let position = self.positions.next(self.now, link.from, link.to);
+        let position = self.state.positions.next(self.state.now, link.from, link.to);
         let (from_end, to_end) = (Endpoint::Seat(from), Endpoint::Client(id.client));
         let sent = Sent { from: from_end, to: to_end, what: Parcel::Reply };
-        let size = self.network.weigh(&answer);
-        let fate = self.fate(link, position, size, &sent);
+        let size = self.state.network.weigh(&answer);
+        let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Answer { from, id, hash, answer: answer.clone() });
     }
 
     /// Calls a client's handler, and carries out its actions.
     fn drive(&mut self, client: ClientId, call: impl FnOnce(&mut C, &mut ClientContext<P, C>)) {
         let seat = &mut self.clients[client.index()];
-        seat.cx.now = self.now;
+        seat.cx.now = self.state.now;
         if self.trace.is_some() {
             seat.cx.lines = Some(Vec::new());
         }
@@ -331,13 +321,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn act(&mut self, client: ClientId, act: ClientAct<P, C>) {
         match act {
             ClientAct::Invoke { id, asked } => {
-                self.fingerprint.absorb(content(&asked));
+                self.state.fingerprint.absorb(content(&asked));
                 self.emit(|| Happening::Invoked { id, asked: &asked });
                 let arrived = self.clients[client.index()].arrived;
-                if arrived < self.now {
-                    self.late.push((self.history.operations().len(), arrived));
+                if arrived < self.state.now {
+                    self.state.late.push((self.history.operations().len(), arrived));
                 }
-                self.history.invoke(id, asked, self.now);
+                self.history.invoke(id, asked, self.state.now);
             }
             ClientAct::Complete { outcome } => self.complete(client, outcome),
             ClientAct::Send { to, id, request } => self.send_request(client, to, id, &request),
@@ -347,7 +337,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn set_client_timer(&mut self, client: ClientId, after: Duration) {
-        let deadline = (self.now.saturating_add(after), self.queue.arrive());
+        let deadline = (self.state.now.saturating_add(after), self.queue.arrive());
         if self.clients[client.index()].expiry.set(deadline) {
             self.queue.push_as(deadline.0, deadline.1, Event::ClientTimer { client });
         }
@@ -358,8 +348,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let hash = content(request);
         // Twins share an identity: a request to one reaches both.
         self.send_request_to_seat(from, Seat(to.0), id, hash, request);
-        for twin in (self.world.nodes..).map(Seat).take(self.world.twins.len()) {
-            if self.world.identity(twin) == to {
+        for twin in (self.state.world.nodes..).map(Seat).take(self.state.world.twins.len()) {
+            if self.state.world.identity(twin) == to {
                 self.send_request_to_seat(from, twin, id, hash, request);
             }
         }
@@ -373,13 +363,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         request: &P::Request,
     ) {
-        let sender = self.network.port(Endpoint::Client(from));
-        let position = CLIENT_POSITION + self.positions.next(self.now, sender, Port(to.0));
+        let sender = self.state.network.port(Endpoint::Client(from));
+        let position =
+            CLIENT_POSITION + self.state.positions.next(self.state.now, sender, Port(to.0));
         let link = Link { from: self.port_beside(from), to: Port(to.0) };
         let (from_end, to_end) = (Endpoint::Client(from), Endpoint::Seat(to));
         let sent = Sent { from: from_end, to: to_end, what: Parcel::Request };
-        let size = self.network.weigh(request);
-        let fate = self.fate(link, position, size, &sent);
+        let size = self.state.network.weigh(request);
+        let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Request {
             from,
             to,
@@ -392,13 +383,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn complete(&mut self, client: ClientId, outcome: Outcome<C::Told>) {
         let answered = matches!(outcome, Outcome::Ok(_));
         let arrived = self.clients[client.index()].arrived;
-        let overdue = self.deadlines.judge_answer(self.now, arrived, answered);
-        let operation = self.history.complete(client, outcome, self.now);
+        let overdue = self.state.deadlines.judge_answer(self.state.now, arrived, answered);
+        let operation = self.history.complete(client, outcome, self.state.now);
         let id = operation.id;
-        self.fingerprint.absorb(content(&operation.outcome));
+        self.state.fingerprint.absorb(content(&operation.outcome));
         if let Some(trace) = &mut self.trace {
             let (asked, outcome) = (&operation.asked, &operation.outcome);
-            trace.happened(self.now, &Happening::Completed { id, asked, outcome });
+            trace.happened(self.state.now, &Happening::Completed { id, asked, outcome });
         }
         let line = self.clients[client.index()].busy.take().flatten();
         let expected = line.and_then(|line| self.script[line as usize].expect.as_ref());
@@ -411,7 +402,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             (None, Some(Overdue { how, only_at_the_end })) => {
                 let message = format!("{id} {asked:?} {how}: outcome {told}");
                 if only_at_the_end {
-                    self.deadlines.given_up.get_or_insert(message);
+                    self.state.deadlines.given_up.get_or_insert(message);
                     None
                 } else {
                     Some((builtin::REPLY, message))
@@ -425,8 +416,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Place::With(first) = self.clients[client.index()].place {
             self.clients[first.index()].further.push(client);
         }
-        if line.is_none() && matches!(self.world.clients.pace, Pace::Closed { .. }) {
-            self.plan_arrival(client, self.now);
+        if line.is_none() && matches!(self.state.world.clients.pace, Pace::Closed { .. }) {
+            self.plan_arrival(client, self.state.now);
         }
     }
 
@@ -442,7 +433,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         unfinished.append(&mut queued);
         for (number, line) in (0..).zip(&self.script) {
-            unfinished.extend((line.at > self.world.end).then_some(number));
+            unfinished.extend((line.at > self.state.world.end).then_some(number));
         }
         for line in unfinished {
             let Scripted { task, expect: Some(expected), .. } = &self.script[line as usize] else {
@@ -459,12 +450,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn port_beside(&self, client: ClientId) -> Port {
         match self.clients[client.index()].place {
             Place::Beside(seat) => Port(seat.0),
-            Place::Own => self.network.port(Endpoint::Client(client)),
-            Place::With(first) => self.network.port(Endpoint::Client(first)),
+            Place::Own => self.state.network.port(Endpoint::Client(client)),
+            Place::With(first) => self.state.network.port(Endpoint::Client(first)),
         }
     }
+}
 
+impl RunState {
     /// Messages between a client and the node beside it do not cross the network.
+    #[inline]
     fn passage(&self, link: Link) -> Passage {
         if link.from == link.to { Passage::Open } else { self.network.passage(link) }
     }
@@ -481,6 +475,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             fate => fate,
         };
         ask(self.decider.as_ref(), drawn, |decider, drawn| decider.fate(sent, drawn))
+    }
+
+    /// Draws when a client gets its next task, unless that would be after the clients have stopped.
+    fn next_arrival(&self, client: ClientId, key: Key, after: Time) -> Option<Time> {
+        let drawn = match self.world.clients.pace {
+            Pace::Open { every } => Delay::exponential(every).draw(&mut key.draw()),
+            Pace::Closed { think } => think.draw(&mut key.draw()),
+        };
+        let gap = ask(self.decider.as_ref(), drawn, |decider, drawn| decider.gap(client, drawn));
+        let at = after.saturating_add(gap);
+        (at < self.world.clients.until).then_some(at)
+    }
+
+    /// The random numbers for a task or an operation of a client.
+    fn client_draws(&self, client: ClientId, key: Key) -> Draw {
+        ask(self.decider.as_ref(), key, |decider, key| decider.stream(client, key)).draw()
     }
 }
 

@@ -23,7 +23,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// If the world has no such seat.
     pub fn corrupt(&mut self, seat: Seat, adversary: Box<dyn Adversary<P>>) {
         self.add_adversary(seat, None, adversary, 0);
-        self.mark_byzantine(self.world.identity(seat));
+        self.mark_byzantine(self.state.world.identity(seat));
     }
 
     fn add_adversary(
@@ -36,7 +36,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let choices = Stream::new(self.adversary_key(seat).about(about));
         let corruption = Corruption { fault, about, adversary, choices };
         self.nodes[seat.index()].adversaries.push(corruption);
-        self.intercepted = true;
+        self.state.intercepted = true;
     }
 
     /// Marks a node as Byzantine: invariants and goals ignore it from now on.
@@ -48,7 +48,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
         if !known {
-            self.properties.corrupted(self.now, node);
+            self.properties.corrupted(self.state.now, node);
         }
     }
 
@@ -56,16 +56,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if self.nodes[seat.index()].status == Status::Left {
             return;
         }
-        self.counters.fault(Family::Corrupt);
-        let node = self.world.identity(seat);
+        self.state.counters.fault(Family::Corrupt);
+        let node = self.state.world.identity(seat);
         self.mark_byzantine(node);
         match lie.how {
             How::Late(late) => {
-                let (from, to) = links(&self.world, node, lie);
-                self.network.delay(fault as usize, &from, &to, late);
+                let (from, to) = links(&self.state.world, node, lie);
+                self.state.network.delay(fault as usize, &from, &to, late);
             }
             How::Twins => {
-                if let Some(twin) = twin(&self.world, node) {
+                if let Some(twin) = twin(&self.state.world, node) {
                     self.start(twin);
                 }
             }
@@ -80,7 +80,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 let forge = self.forgery(lie.how);
                 // Keyed by the kind of corruption and its time, not by its number in the schedule:
                 // removing another fault changes nothing.
-                let about = Key::new(lie.how.word()).about(self.now.as_nanos()).word();
+                let about = Key::new(lie.how.word()).about(self.state.now.as_nanos()).word();
                 self.add_adversary(
                     seat,
                     Some(fault),
@@ -93,10 +93,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     pub(super) fn end_corruption(&mut self, fault: u32, seat: Seat, lie: &Lie) {
         match lie.how {
-            How::Late(_) => self.network.end(fault as usize),
+            How::Late(_) => self.state.network.end(fault as usize),
             How::Twins => {
-                let node = self.world.identity(seat);
-                if let Some(twin) = twin(&self.world, node) {
+                let node = self.state.world.identity(seat);
+                if let Some(twin) = twin(&self.state.world, node) {
                     self.crash(twin);
                 }
             }
@@ -124,7 +124,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Shows an input to the adversaries of a seat, before its process gets it.
     pub(super) fn overhear(&mut self, seat: Seat, input: &Input<P>) {
         if let Input::Message { from, message } = input {
-            let from = self.world.identity(*from);
+            let from = self.state.world.identity(*from);
             for corruption in &mut self.nodes[seat.index()].adversaries {
                 corruption.adversary.hears(from, message);
             }
@@ -147,7 +147,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let lied = cx.effects();
             // Messages need not be comparable, but all can be printed.
             if format!("{honest:?}") != format!("{lied:?}") {
-                trace.happened(self.now, &Happening::Lied { seat, honest: &honest, lied });
+                trace.happened(self.state.now, &Happening::Lied { seat, honest: &honest, lied });
             }
         }
     }

@@ -58,13 +58,12 @@ enum Window {
 }
 
 impl Deadlines {
-    /// Starts another run, without goals.
-    pub(super) fn restart(&mut self, world: &World, reply_within: Option<Duration>) {
-        (self.last_fault, self.end) = (world.calm_from(), world.end);
-        self.goals.clear();
-        self.open_goals();
-        self.reply_within = reply_within;
-        (self.answered, self.given_up) = (false, None);
+    /// The deadlines of a run that has no goals yet.
+    pub(super) fn new(world: &World, reply_within: Option<Duration>) -> Self {
+        let (last_fault, end) = (world.calm_from(), world.end);
+        let mut deadlines = Self { reply_within, last_fault, end, ..Self::default() };
+        deadlines.open_goals();
+        deadlines
     }
 
     /// Adds the deadline of the next goal.

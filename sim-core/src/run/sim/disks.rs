@@ -32,14 +32,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let upto = node.disk.written();
         if !latency.is_zero() {
             let event = Event::Durable { seat, incarnation: node.incarnation, upto };
-            self.queue.push(self.now.saturating_add(latency), event);
+            self.queue.push(self.state.now.saturating_add(latency), event);
             return Barrier::Waits;
         }
         if node.disk.sync_fails(upto) {
             return Barrier::Failed;
         }
         node.disk.settle(upto);
-        if self.traps.is_some() {
+        if self.state.traps.is_some() {
             self.notice_persisted(seat);
         }
         Barrier::Over
@@ -50,21 +50,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &self.nodes[seat.index()];
         let (incarnation, upto) = (node.incarnation, node.disk.written());
         let event = Event::Synced { seat, incarnation, upto, tag };
-        self.queue.push(self.now.saturating_add(latency), event);
+        self.queue.push_rare(self.state.now.saturating_add(latency), event);
     }
 
     fn fsync_latency(&mut self, seat: Seat) -> Duration {
-        self.counters.syncs += 1;
+        self.state.counters.syncs += 1;
         let node = &mut self.nodes[seat.index()];
         node.syncs += 1;
-        let drawn = match node.disk.fsync(self.world.disk.fsync) {
+        let drawn = match node.disk.fsync(self.state.world.disk.fsync) {
             Delay::Fixed(length) => length,
             delay => {
-                let about = self.keys.disks.about(u64::from(seat.0));
+                let about = self.state.keys.disks.about(u64::from(seat.0));
                 delay.draw(&mut about.about(u64::from(node.incarnation)).about(node.syncs).draw())
             }
         };
-        ask(self.decider.as_ref(), drawn, |decider, drawn| decider.fsync(seat, drawn))
+        ask(self.state.decider.as_ref(), drawn, |decider, drawn| decider.fsync(seat, drawn))
     }
 
     /// A flush is over: applies the effects after it.
@@ -81,7 +81,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Some(step) = &mut node.suspended {
             step.durable = true;
         }
-        if self.traps.is_some() {
+        if self.state.traps.is_some() {
             self.notice_persisted(seat);
         }
         let node = &self.nodes[seat.index()];
@@ -112,14 +112,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[cold]
     fn forget_unsynced(&mut self, seat: Seat, upto: u64) -> bool {
         let node = &mut self.nodes[seat.index()];
-        let about = self.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
+        let about =
+            self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
         // Below the key for the remains of a crash, which draws from that key directly.
         let mut draw = about.about(0).about(upto).draw();
         let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
         let mut losses = Vec::new();
         let covers = node.disk.fail(
             upto,
-            |lost| ask(self.decider.as_ref(), lost.left(&self.world.disk, &mut draw), say),
+            |lost| {
+                ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), say)
+            },
             self.trace.is_some().then_some(&mut losses),
         );
         self.emit_losses(seat, &losses);
@@ -134,7 +137,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// A process whose flush fails must crash (rule 3).
     pub(super) fn flush_failed(&mut self, seat: Seat) {
-        self.counters.fault(Family::Crash);
+        self.state.counters.fault(Family::Crash);
         self.nodes[seat.index()].down_by.hold(Holder::Disk);
         self.crash(seat);
     }

@@ -1,6 +1,6 @@
 //! Faults: the beginning and the end of each kind.
 
-use super::Simulation;
+use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
@@ -18,14 +18,13 @@ const MID_STEP: u64 = u64::MAX;
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn begin_fault(&mut self, number: u32) {
-        let fault = self.world.fault(number);
+        let fault = self.state.world.fault(number);
         self.emit(|| Happening::FaultBegins { fault: &fault });
-        let id = number as usize;
         match &fault.kind {
-            FaultKind::Partition { groups } => self.network.partition(id, groups),
-            FaultKind::Cut { from, to } => self.network.cut(id, from, to),
-            FaultKind::Clog { from, to } => self.network.clog(id, from, to),
-            FaultKind::Link { from, to, link } => self.network.change(id, from, to, *link),
+            FaultKind::Partition { .. }
+            | FaultKind::Cut { .. }
+            | FaultKind::Clog { .. }
+            | FaultKind::Link { .. } => self.state.begin_network_fault(number, &fault.kind),
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
                     self.begin_crash(number, seat, *mid_step);
@@ -33,16 +32,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 return;
             }
             FaultKind::Restart { seats } | FaultKind::Start { seats } => {
-                return self.each(&fault, seats, |sim, seat| sim.restart_seat(seat));
+                return self.each(&fault, seats, &|sim, seat| sim.restart_seat(seat));
             }
             FaultKind::Upgrade { seat, to } => {
                 return self.begin_upgrade(number, *seat, *to, fault.until.is_none());
             }
             FaultKind::Pause { seats } => {
-                return self.each(&fault, seats, |sim, seat| sim.pause(number, seat));
+                return self.each(&fault, seats, &|sim, seat| sim.pause(number, seat));
             }
-            FaultKind::Resume { seats } => return self.each(&fault, seats, Self::resume),
-            FaultKind::Leave { seats } => return self.each(&fault, seats, Self::leave),
+            FaultKind::Resume { seats } => return self.each(&fault, seats, &Self::resume),
+            FaultKind::Leave { seats } => return self.each(&fault, seats, &Self::leave),
             FaultKind::Jump { seats, by_nanos } => {
                 for seat in seats {
                     self.nodes[seat.index()].clock.jump(*by_nanos);
@@ -52,13 +51,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 let until = fault.until.unwrap_or(Time::MAX);
                 for seat in seats {
                     let node = &mut self.nodes[seat.index()];
-                    let (after, by) = node.clock.stop(self.now, until);
+                    let (after, by) = node.clock.stop(self.state.now, until);
                     node.timers.postpone(after, by);
                 }
             }
             FaultKind::Buggify { site } => self.context().arm(site),
             FaultKind::Disk { seats, ails } => {
-                return self.each(&fault, seats, |sim, seat| {
+                return self.each(&fault, seats, &|sim, seat| {
                     sim.nodes[seat.index()].disk.add_fault(number, *ails)
                 });
             }
@@ -69,23 +68,23 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 return;
             }
             FaultKind::Heal => {
-                self.network.heal();
+                self.state.network.heal();
                 self.release_held();
             }
         }
-        self.counters.fault(fault.kind.family());
+        self.state.counters.fault(fault.kind.family());
     }
 
     #[inline(never)]
     pub(super) fn end_fault(&mut self, number: u32) {
-        let fault = self.world.fault(number);
+        let fault = self.state.world.fault(number);
         self.emit(|| Happening::FaultEnds { fault: &fault });
         match &fault.kind {
             FaultKind::Partition { .. }
             | FaultKind::Cut { .. }
             | FaultKind::Clog { .. }
             | FaultKind::Link { .. } => {
-                self.network.end(number as usize);
+                self.state.network.end(number as usize);
                 self.release_held();
             }
             FaultKind::Crash { seats, mid_step } => {
@@ -135,10 +134,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Applies a fault to each seat, and counts those that it changed.
-    fn each(&mut self, fault: &Fault, seats: &[Seat], act: impl Fn(&mut Self, Seat) -> bool) {
+    fn each(&mut self, fault: &Fault, seats: &[Seat], act: &dyn Fn(&mut Self, Seat) -> bool) {
         for &seat in seats {
             if act(self, seat) {
-                self.counters.fault(fault.kind.family());
+                self.state.counters.fault(fault.kind.family());
             }
         }
     }
@@ -152,11 +151,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !node.status.is_alive() || (mid_step && node.has_pending_crash()) {
             return;
         }
-        self.counters.fault(Family::Crash);
+        self.state.counters.fault(Family::Crash);
         if mid_step {
             // Keyed by time and seat, not by its number in the schedule: removing another fault
             // changes nothing.
-            let about = self.keys.nemesis.about(MID_STEP).about(self.now.as_nanos());
+            let about = self.state.keys.nemesis.about(MID_STEP).about(self.state.now.as_nanos());
             self.nodes[seat.index()].pending_crash = Some(about.about(u64::from(seat.0)).draw());
         } else {
             self.crash(seat);
@@ -170,7 +169,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         self.cluster.upgrade(node.identity, self.upgrades[to as usize].clone());
-        self.counters.fault(Family::Upgrade);
+        self.state.counters.fault(Family::Upgrade);
         if node.status == Status::Absent {
             return;
         }
@@ -227,11 +226,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn release_held(&mut self) {
         let held = std::mem::take(&mut self.held);
         for (link, event) in held {
-            if self.network.passage(link) == Passage::Held {
+            if self.state.network.passage(link) == Passage::Held {
                 self.held.push((link, event));
             } else {
-                self.queue.push(self.now, event);
+                self.queue.push_rare(self.state.now, event);
             }
+        }
+    }
+}
+
+impl RunState {
+    /// Begins a fault that affects only the network.
+    fn begin_network_fault(&mut self, number: u32, kind: &FaultKind) {
+        let id = number as usize;
+        match kind {
+            FaultKind::Partition { groups } => self.network.partition(id, groups),
+            FaultKind::Cut { from, to } => self.network.cut(id, from, to),
+            FaultKind::Clog { from, to } => self.network.clog(id, from, to),
+            FaultKind::Link { from, to, link } => self.network.change(id, from, to, *link),
+            _ => unreachable!("not a network fault"),
         }
     }
 }

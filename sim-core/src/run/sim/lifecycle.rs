@@ -29,7 +29,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !node.wiped_by.is_empty() {
             node.disk.wipe();
         }
-        self.running = Some(seat);
+        self.state.running = Some(seat);
         let mut process = P::new(node.identity, &self.cluster);
         if node.incarnation > 0 {
             process.restore(node.disk.read());
@@ -46,12 +46,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         node.status = Status::Down;
         let cut = node.suspended.take();
-        let about = self.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
+        let about =
+            self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
         let mut draw = about.about(0).draw();
         let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
         let mut losses = Vec::new();
         node.disk.crash(
-            |lost| ask(self.decider.as_ref(), lost.left(&self.world.disk, &mut draw), say),
+            |lost| {
+                ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), say)
+            },
             self.trace.is_some().then_some(&mut losses),
         );
         node.process = None;
@@ -61,14 +64,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let parts = cut.as_ref().map(|step| (step.applied, step.effects.len()));
         self.emit(|| Happening::Crashed { seat, cut: parts });
         self.emit_losses(seat, &losses);
-        self.running = None;
+        self.state.running = None;
         if let Some(step) = cut {
-            self.counters.cut_steps += u64::from(!step.halted());
+            self.state.counters.cut_steps += u64::from(!step.halted());
             self.judge(seat, &step.effects[..step.applied], false);
             self.recycle(step.effects);
         }
         let identity = self.nodes[seat.index()].identity;
-        self.properties.crashed(self.now, identity);
+        self.properties.crashed(self.state.now, identity);
         if let Some(crash) = unplanned {
             self.begin_unplanned_crash(seat, crash);
         }

@@ -20,17 +20,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let hash = content(message);
         let kind = P::kind(message).0;
         match to {
-            Destination::One(node) if self.world.twins.is_empty() => {
+            Destination::One(node) if self.state.world.twins.is_empty() => {
                 self.check_receiver(*node);
-                self.fingerprint.absorb_both(hash, SEND ^ u64::from(node.0));
+                self.state.fingerprint.absorb_both(hash, SEND ^ u64::from(node.0));
                 self.send_to_seat(from, Seat(node.0), hash, message);
-                self.counters.kind(kind, 1);
+                self.state.counters.kind(kind, 1);
             }
             _ => {
-                let before = self.counters.sent;
-                self.fingerprint.absorb_both(hash, SEND ^ to.word());
+                let before = self.state.counters.sent;
+                self.state.fingerprint.absorb_both(hash, SEND ^ to.word());
                 self.send_to_several(from, to, hash, message);
-                self.counters.kind(kind, self.counters.sent - before);
+                self.state.counters.kind(kind, self.state.counters.sent - before);
             }
         }
     }
@@ -44,7 +44,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 nodes.iter().for_each(|node| self.send_to(from, node, hash, message));
             }
             Destination::Others => {
-                let others = (0..self.world.nodes).map(NodeId).filter(|&node| node != me);
+                let others = (0..self.state.world.nodes).map(NodeId).filter(|&node| node != me);
                 others.for_each(|node| self.send_to(from, node, hash, message));
             }
         }
@@ -52,7 +52,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[inline]
     fn check_receiver(&self, node: NodeId) {
-        assert!(node.0 < self.world.nodes, "a message to {node}, which does not exist");
+        assert!(node.0 < self.state.world.nodes, "a message to {node}, which does not exist");
     }
 
     /// Sends to every seat with this identity: twins share it.
@@ -60,8 +60,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn send_to(&mut self, from: Seat, node: NodeId, hash: u64, message: &P::Message) {
         self.check_receiver(node);
         self.send_to_seat(from, Seat(node.0), hash, message);
-        for twin in (self.world.nodes..).map(Seat).take(self.world.twins.len()) {
-            if self.world.identity(twin) == node {
+        for twin in (self.state.world.nodes..).map(Seat).take(self.state.world.twins.len()) {
+            if self.state.world.identity(twin) == node {
                 self.send_to_seat(from, twin, hash, message);
             }
         }
@@ -69,15 +69,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[inline(always)]
     fn send_to_seat(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message) {
-        count(&mut self.counters.sent);
-        let place = self.positions.next_place(self.now, Port(from.0), Port(to.0));
-        if self.decider.is_none()
+        count(&mut self.state.counters.sent);
+        let place = self.state.positions.next_place(self.state.now, Port(from.0), Port(to.0));
+        if self.state.decider.is_none()
             && self.trace.is_none()
-            && let Some(after) = self.network.calm_delay(place, self.now)
+            && let Some(after) = self.state.network.calm_delay(place, self.state.now)
         {
             let message = message.clone();
             let event = Event::Message { from, to, hash, message };
-            return self.queue.push(self.now.saturating_add(after), event);
+            return self.queue.push(self.state.now.saturating_add(after), event);
         }
         self.send_on(from, to, hash, message, position(place));
     }
@@ -85,16 +85,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     fn send_on(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message, position: u32) {
         let link = Link { from: Port(from.0), to: Port(to.0) };
-        let size = self.network.weigh(message);
-        let mut drawn = self.network.fate(link, self.now, position, size);
-        if self.traps.is_some() {
+        let size = self.state.network.weigh(message);
+        let mut drawn = self.state.network.fate(link, self.state.now, position, size);
+        if self.state.traps.is_some() {
             drawn = self.notice_message(from, to, P::kind(message), drawn);
         }
-        let fate = ask(self.decider.as_ref(), drawn, |decider, drawn| {
+        let fate = ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
             let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
             decider.fate(&Sent { from, to, what: Parcel::Message(P::kind(message)) }, drawn)
         });
-        let may_be_put_off = self.scheduler.is_some() || self.network.processes();
+        let may_be_put_off = self.scheduler.is_some() || self.state.network.processes();
         self.travel(Endpoint::Seat(to), fate, || {
             let message = message.clone();
             if may_be_put_off {
@@ -109,13 +109,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn travel(&mut self, to: Endpoint, fate: Fate, event: impl Fn() -> Event<P>) {
         self.emit(|| Happening::Fate { to, fate });
         match fate {
-            Fate::Cut => self.counters.cut += 1,
-            Fate::Lost => self.counters.lost += 1,
+            Fate::Cut => self.state.counters.cut += 1,
+            Fate::Lost => self.state.counters.lost += 1,
             Fate::Arrives { after, copy } => {
-                self.queue.push(self.now.saturating_add(after), event());
+                self.queue.push(self.state.now.saturating_add(after), event());
                 if let Some(after) = copy {
-                    self.counters.duplicated += 1;
-                    self.queue.push_rare(self.now.saturating_add(after), event());
+                    self.state.counters.duplicated += 1;
+                    self.queue.push_rare(self.state.now.saturating_add(after), event());
                 }
             }
         }
@@ -137,10 +137,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn deliver(&mut self, from: Seat, to: Seat, hash: u64, message: P::Message) {
         let link = Link { from: Port(from.0), to: Port(to.0) };
         let ends = (Endpoint::Seat(from), Endpoint::Seat(to));
-        match self.network.passage(link) {
+        match self.state.network.passage(link) {
             Passage::Open => {
                 if self.input(to, || Input::Message { from, message }) {
-                    count(&mut self.counters.delivered);
+                    count(&mut self.state.counters.delivered);
                 } else {
                     self.receiver_down(ends);
                 }
@@ -151,17 +151,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     pub(super) fn receiver_down(&mut self, (from, to): (Endpoint, Endpoint)) {
-        self.counters.to_the_down += 1;
+        self.state.counters.to_the_down += 1;
         self.emit(|| Happening::Undelivered { to, from, why: Undelivered::Down });
     }
 
     pub(super) fn cut_in_flight(&mut self, (from, to): (Endpoint, Endpoint)) {
-        self.counters.cut += 1;
+        self.state.counters.cut += 1;
         self.emit(|| Happening::Undelivered { to, from, why: Undelivered::Cut });
     }
 
     pub(super) fn hold(&mut self, link: Link, (from, to): (Endpoint, Endpoint), event: Event<P>) {
-        self.counters.held += 1;
+        self.state.counters.held += 1;
         self.emit(|| Happening::Undelivered { to, from, why: Undelivered::Held });
         self.held.push((link, event));
     }

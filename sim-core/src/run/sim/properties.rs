@@ -19,10 +19,10 @@ pub(super) struct Properties<P: Protocol> {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Updates whether steps are observed at all.
     pub(super) fn update_observed(&mut self) {
-        self.observed = !self.properties.invariants.is_empty()
+        self.state.observed = !self.properties.invariants.is_empty()
             || !self.properties.goals.is_empty()
             || self.trace.is_some()
-            || self.traps.is_some();
+            || self.state.traps.is_some();
     }
 
     /// Shows a step to the properties. A step that a crash cut short has no state (rule 13).
@@ -32,26 +32,26 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.is_byzantine {
             // Properties are guarantees to correct nodes only.
             if let (Some(trace), Some(state)) = (&mut self.trace, state) {
-                trace.happened(self.now, &Happening::Stepped { seat, state });
+                trace.happened(self.state.now, &Happening::Stepped { seat, state });
             }
             return;
         }
         let step = Step {
-            time: self.now,
+            time: self.state.now,
             seat,
             node: node.identity,
             incarnation: node.incarnation,
             state,
             effects,
         };
-        let core = &self.world.core;
+        let core = &self.state.world.core;
         if core.is_empty() || core.contains(&step.node) {
             for (_, _, goal) in &mut self.properties.goals {
                 goal.observe(&step);
             }
         }
         if let (Some(trace), Some(state)) = (&mut self.trace, step.state) {
-            trace.happened(self.now, &Happening::Stepped { seat, state });
+            trace.happened(self.state.now, &Happening::Stepped { seat, state });
         }
         for (name, invariant) in &mut self.properties.invariants {
             if let Err(message) = invariant.observe(&step) {
@@ -60,14 +60,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 break;
             }
         }
-        if self.traps.is_some() && complete {
+        if self.state.traps.is_some() && complete {
             self.notice_role(seat);
         }
     }
 
     #[inline]
     pub(super) fn check_goals(&mut self) {
-        if self.now > self.deadlines.idle_until {
+        if self.state.now > self.state.deadlines.idle_until {
             self.check_open_goals();
         }
     }
@@ -75,36 +75,36 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Opens the goals again whose last window begins, if a fault stays until the end.
     #[cold]
     fn look_again(&mut self) {
-        let now = self.now;
+        let now = self.state.now;
         let is_hurt = |node: &Node<P>| {
             matches!(node.status, Status::Down | Status::Paused | Status::Left)
                 || node.is_byzantine
                 || node.disk.has_fault()
                 || node.clock.is_stopped(now)
         };
-        if self.network.is_disturbed() || self.nodes.iter().any(is_hurt) {
-            self.deadlines.open_again(self.now);
+        if self.state.network.is_disturbed() || self.nodes.iter().any(is_hurt) {
+            self.state.deadlines.open_again(self.state.now);
         } else {
-            self.deadlines.look_again = Time::MAX;
+            self.state.deadlines.look_again = Time::MAX;
         }
     }
 
     fn check_open_goals(&mut self) {
-        if self.now >= self.deadlines.look_again {
+        if self.state.now >= self.state.deadlines.look_again {
             self.look_again();
         }
         let mut late = None;
-        for (index, watched) in self.deadlines.goals.iter_mut().enumerate() {
-            let in_time = |since| since <= watched.deadline.min(self.now);
+        for (index, watched) in self.state.deadlines.goals.iter_mut().enumerate() {
+            let in_time = |since| since <= watched.deadline.min(self.state.now);
             if !watched.reached && self.properties.goals[index].2.met_since().is_some_and(in_time) {
                 watched.reached = true;
-                self.deadlines.open -= usize::from(!watched.must_last);
+                self.state.deadlines.open -= usize::from(!watched.must_last);
             }
-            if watched.is_open() && watched.deadline < self.now {
+            if watched.is_open() && watched.deadline < self.state.now {
                 late.get_or_insert(index);
             }
         }
-        self.deadlines.update_idle();
+        self.state.deadlines.update_idle();
         if let Some(index) = late {
             self.miss_goal(index);
         }
@@ -113,21 +113,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[cold]
     fn miss_goal(&mut self, index: usize) {
         let (_, _, goal) = &self.properties.goals[index];
-        let (name, message) = self.deadlines.missed(index, &goal.waiting_for());
+        let (name, message) = self.state.deadlines.missed(index, &goal.waiting_for());
         self.violate(name, None, message);
     }
 
     /// Judges the properties that need the whole run.
     #[inline(never)]
     pub(super) fn finish(&mut self) {
-        if self.violation.is_some() {
+        if self.state.violation.is_some() {
             return;
         }
-        self.now = self.world.end;
+        self.state.now = self.state.world.end;
         self.check_goals();
-        for (index, watched) in self.deadlines.goals.iter().enumerate() {
+        for (index, watched) in self.state.deadlines.goals.iter().enumerate() {
             let (_, _, goal) = &self.properties.goals[index];
-            let is_missed = watched.deadline <= self.world.end
+            let is_missed = watched.deadline <= self.state.world.end
                 && if watched.must_last {
                     goal.met_since().is_none_or(|since| since > watched.deadline)
                 } else {
@@ -170,26 +170,26 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// assert_eq!((run.violation(), run.judged_goals().count()), (None, 0));
     /// ```
     pub fn judged_goals(&self) -> impl Iterator<Item = &'static str> + '_ {
-        self.deadlines.judged(self.world.end).into_iter()
+        self.state.deadlines.judged(self.state.world.end).into_iter()
     }
 
     /// The first violation of the reply deadline that shows when the run ends.
     fn overdue_at_end(&mut self) -> Option<String> {
-        self.deadlines.reply_within?;
-        if let Some(message) = self.deadlines.given_up.take() {
+        self.state.deadlines.reply_within?;
+        if let Some(message) = self.state.deadlines.given_up.take() {
             return Some(message);
         }
-        let end = self.world.end;
+        let end = self.state.world.end;
         for client in &self.clients {
             if client.counts()
                 && let Some(open) = self.history.open(client.me())
                 && let Some(message) =
-                    self.deadlines.judge_open(Some(open.id), client.arrived(), end)
+                    self.state.deadlines.judge_open(Some(open.id), client.arrived(), end)
             {
                 return Some(message);
             }
         }
-        self.waiting().find_map(|arrived| self.deadlines.judge_open(None, arrived, end))
+        self.waiting().find_map(|arrived| self.state.deadlines.judge_open(None, arrived, end))
     }
 }
 

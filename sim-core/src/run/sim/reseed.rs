@@ -55,11 +55,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[cold]
     pub(super) fn reseed(&mut self, seed: u64) {
-        self.keys = Keys::new(seed);
-        let Keys { network, ties, clients, .. } = self.keys;
-        self.network.draw_from(network);
+        self.state.keys = Keys::new(seed);
+        let Keys { network, ties, clients, .. } = self.state.keys;
+        self.state.network.draw_from(network);
         self.queue.draw_ties_from(ties);
-        for seat in (0..self.world.seats()).map(Seat) {
+        for seat in (0..self.state.world.seats()).map(Seat) {
             self.reseed_seat(seat);
         }
         for client in &mut self.clients {
@@ -82,11 +82,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// The key of the draws of the process in a seat.
     pub(super) fn process_key(&self, seat: Seat) -> Key {
         let incarnation = self.nodes[seat.index()].incarnation;
-        self.keys.nodes.about(u64::from(seat.0)).about(u64::from(incarnation))
+        self.state.keys.nodes.about(u64::from(seat.0)).about(u64::from(incarnation))
     }
 
     /// The key of the draws of the adversaries in a seat.
     pub(super) fn adversary_key(&self, seat: Seat) -> Key {
-        self.keys.adversary.about(u64::from(seat.0))
+        self.state.keys.adversary.about(u64::from(seat.0))
     }
 }

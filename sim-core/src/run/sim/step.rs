@@ -39,7 +39,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Handles the inputs that were queued while the process was busy or paused.
     pub(super) fn catch_up(&mut self, seat: Seat) {
-        while self.violation.is_none() && self.nodes[seat.index()].is_ready() {
+        while self.state.violation.is_none() && self.nodes[seat.index()].is_ready() {
             let Some(input) = self.nodes[seat.index()].waiting.pop_front() else { return };
             self.step(seat, input);
         }
@@ -58,10 +58,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             _ => None,
         };
-        count(&mut self.counters.steps);
-        self.running = Some(seat);
+        count(&mut self.state.counters.steps);
+        self.state.running = Some(seat);
         let mut cx = self.take_context();
-        if self.intercepted | self.trace.is_some() {
+        if self.state.intercepted | self.trace.is_some() {
             self.call_observed(&mut cx, seat, input, timer);
         } else {
             self.call(&mut cx, seat, input, timer);
@@ -92,9 +92,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         timer: Option<P::Timer>,
     ) {
         self.overhear(seat, &input);
-        let matters = self.decider.is_some() || self.traps.is_some();
+        let matters = self.state.decider.is_some() || self.state.traps.is_some();
         self.cause = matters.then(|| InputKind::of(&input, timer));
-        cx.choices_mut().decided_by(self.decider.as_ref(), seat);
+        cx.choices_mut().decided_by(self.state.decider.as_ref(), seat);
         if self.trace.is_some() {
             self.emit_input(seat, &input, timer);
             cx.note_lines();
@@ -121,14 +121,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             Input::Disk { done } => Cause::Disk { done: *done },
         };
         let state = node.process.as_ref().expect("a process that is up");
-        trace.happened(self.now, &Happening::Input { seat, cause, state });
+        trace.happened(self.state.now, &Happening::Input { seat, cause, state });
     }
 
     #[inline(always)]
     fn call(&mut self, cx: &mut Context<P>, seat: Seat, input: Input<P>, timer: Option<P::Timer>) {
-        let identity = |from: Seat| self.world.identity(from);
+        let identity = |from: Seat| self.state.world.identity(from);
         let node = &mut self.nodes[seat.index()];
-        cx.load(node.identity, node.clock.read(self.now));
+        cx.load(node.identity, node.clock.read(self.state.now));
         cx.choices_mut().draw_from(node.choices);
         let process = node.process.as_mut().expect("a process that is up");
         match input {
@@ -147,9 +147,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn end_step(&mut self, cx: &mut Context<P>, seat: Seat) {
         let node = &mut self.nodes[seat.index()];
         node.choices = cx.choices_mut().stream();
-        let is_special = node.pending_crash.is_some() | self.intercepted | cx.halts();
+        let is_special = node.pending_crash.is_some() | self.state.intercepted | cx.halts();
         if !cx.choices().is_empty() {
-            cx.choices().iter().for_each(|choice| self.fingerprint.absorb(choice.picked));
+            cx.choices().iter().for_each(|choice| self.state.fingerprint.absorb(choice.picked));
             cx.choices_mut().forget();
         }
         if is_special {
@@ -166,8 +166,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !self.nodes[seat.index()].adversaries.is_empty() {
             self.rewrite(cx, seat);
         }
-        if let Some(swap) = self.swap.as_mut().filter(|_| !self.nodes[seat.index()].is_byzantine) {
-            swap.rewrite(self.now, cx.effects_mut());
+        if let Some(swap) =
+            self.state.swap.as_mut().filter(|_| !self.nodes[seat.index()].is_byzantine)
+        {
+            swap.rewrite(self.state.now, cx.effects_mut());
         }
         let halts = cx.truncate_at_halt();
         let node = &self.nodes[seat.index()];
@@ -186,7 +188,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn crash_point(&mut self, seat: Seat, effects: usize) -> Option<usize> {
         let mut draw = self.nodes[seat.index()].pending_crash.take()?;
         let drawn = draw.index(effects + 1);
-        Some(ask(self.decider.as_ref(), drawn, |decider, drawn| {
+        Some(ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
             decider.crash_point(seat, effects, drawn).min(effects)
         }))
     }
@@ -219,8 +221,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.suspend(cx, seat, end, crash_after);
             return self.crash(seat);
         }
-        self.running = None;
-        if self.observed {
+        self.state.running = None;
+        if self.state.observed {
             self.judge(seat, cx.effects(), true);
         }
         cx.effects_mut().clear();
@@ -250,7 +252,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let effects = std::mem::replace(cx.effects_mut(), spare);
         self.nodes[seat.index()].suspended =
             Some(Suspended { effects, applied, crash_after, durable: false });
-        self.running = None;
+        self.state.running = None;
     }
 
     /// Applies the effects after a barrier that is over.
@@ -261,7 +263,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         if let Some(step) = node.suspended.take() {
             self.emit(|| Happening::Durable { seat });
-            self.running = Some(seat);
+            self.state.running = Some(seat);
             let mut cx = self.take_context();
             self.spare.push(std::mem::replace(cx.effects_mut(), step.effects));
             // The barrier takes effect only now: an earlier crash would have cut it off (rule 13).
@@ -283,7 +285,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             Effect::Send { to, message } => self.send(seat, to, message),
             Effect::SetTimer { timer, delay } => self.set_timer(seat, *timer, *delay),
             Effect::Flush => {
-                self.fingerprint.absorb(FLUSH);
+                self.state.fingerprint.absorb(FLUSH);
                 return self.begin_flush(seat);
             }
             _ => self.perform_other(seat, effect),
@@ -296,11 +298,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         let (slot, named) = node.timers.slot(timer, node.key);
         let drawn = delay.draw(&mut named.next_key().draw());
-        let shown =
-            ask(self.decider.as_ref(), drawn, |decider, drawn| decider.timer(seat, &timer, drawn));
-        let deadline = node.clock.after(self.now, shown);
+        let shown = ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
+            decider.timer(seat, &timer, drawn)
+        });
+        let deadline = node.clock.after(self.state.now, shown);
         let place = self.queue.arrive();
-        self.fingerprint.absorb_both(deadline.as_nanos(), SET_TIMER ^ named.name);
+        self.state.fingerprint.absorb_both(deadline.as_nanos(), SET_TIMER ^ named.name);
         if named.expiry.set((deadline, place)) {
             self.queue.push_as(deadline, place, Event::Timer { seat, slot });
         }
@@ -311,19 +314,19 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let what = effect.discriminant() << 56;
         match effect {
             Effect::CancelTimer { timer } => {
-                self.fingerprint.absorb_both(content(timer), what);
+                self.state.fingerprint.absorb_both(content(timer), what);
                 self.nodes[seat.index()].timers.cancel(*timer);
             }
             Effect::Write { record } => {
-                self.fingerprint.absorb_both(content(record), what);
+                self.state.fingerprint.absorb_both(content(record), what);
                 self.nodes[seat.index()].disk.write(record.clone());
             }
             Effect::Checkpoint { records } => {
-                self.fingerprint.absorb_both(content(records), what);
+                self.state.fingerprint.absorb_both(content(records), what);
                 self.nodes[seat.index()].disk.checkpoint(records.clone());
             }
             Effect::Sync { tag } => {
-                self.fingerprint.absorb_both(tag.0, what);
+                self.state.fingerprint.absorb_both(tag.0, what);
                 self.begin_sync(seat, *tag);
             }
             Effect::Send { .. } | Effect::SetTimer { .. } | Effect::Flush => {
@@ -333,35 +336,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.answer(seat, *request, Answer::Reply(reply.clone()), what);
             }
             Effect::Redirect { request, to } => {
-                let known = to.is_none_or(|node| node.0 < self.world.nodes);
+                let known = to.is_none_or(|node| node.0 < self.state.world.nodes);
                 assert!(known, "{request} is redirected to {to:?}, which is not a node");
                 self.answer(seat, *request, Answer::Redirect(*to), what);
             }
-            Effect::Halt => self.fingerprint.absorb(what),
+            Effect::Halt => self.state.fingerprint.absorb(what),
             Effect::Reached { point } => {
-                self.fingerprint.absorb_both(content(*point), what);
-                self.reach(point);
-                if self.traps.is_some() {
+                self.state.fingerprint.absorb_both(content(*point), what);
+                self.state.reach(point);
+                if self.state.traps.is_some() {
                     self.notice_point(seat, point);
                 }
             }
-        }
-    }
-
-    /// Counts a coverage point. Few effects are one: inlined, it costs the others registers.
-    #[inline(never)]
-    pub(super) fn reach(&mut self, point: &'static str) {
-        self.counters.reached(point);
-        if self.firsts.len() < self.counters.reached.len() {
-            self.reached_first(point);
-        }
-    }
-
-    /// Notes when a new coverage point was reached. The run ends if it was waiting for this point.
-    fn reached_first(&mut self, point: &'static str) {
-        self.firsts.push(self.now);
-        if self.world.until.contains(&point) {
-            self.world.end = self.now;
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Traps in a run: what triggers them, and the faults that they cause.
 
-use super::{Event, Simulation};
+use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::decide::{MidStepCrash, StepCause, ask};
@@ -10,6 +10,7 @@ use crate::environment::schedule::StepName;
 use crate::environment::trap::{Blow, StandIns, Tampering, Trap, Trigger};
 use crate::environment::world::World;
 use crate::observe::trace::Happening;
+use crate::run::node::Node;
 use crate::values::fate::Fate;
 use crate::values::id::Seat;
 use crate::values::rng::Draw;
@@ -34,6 +35,33 @@ struct State {
     ready: Time,
 }
 
+/// Something that has just occurred, and that traps may be waiting for.
+#[derive(Clone, Copy)]
+enum Occurrence<'a> {
+    Role(&'static str),
+    Reached(&'static str),
+    Persisted,
+    Message(Kind),
+    Step(&'a StepCause<'a>),
+}
+
+impl Occurrence<'_> {
+    fn matches(self, trigger: &Trigger) -> bool {
+        match (self, trigger) {
+            (Self::Role(one), Trigger::Role(other))
+            | (Self::Reached(one), Trigger::Reached(other)) => one == *other,
+            (Self::Persisted, Trigger::Persisted) => true,
+            (Self::Message(one), Trigger::Message(other)) => one == *other,
+            (Self::Step(cause), Trigger::Step(step)) => names(step, cause),
+            _ => false,
+        }
+    }
+}
+
+/// Finds a trigger in a step. The result is `None` if the trigger does not occur, `Some(None)` if
+/// it applies to the step as a whole, and otherwise the number of effects up to and including it.
+type FindTrigger<'a> = dyn Fn(&Traps, &Trigger) -> Option<Option<usize>> + 'a;
+
 impl Traps {
     /// The traps of a world, if it has any.
     pub(super) fn of(world: &World) -> Option<Box<Self>> {
@@ -43,6 +71,12 @@ impl Traps {
         let states = vec![State::default(); world.traps.len()];
         let roles = vec![(u32::MAX, ""); world.seats() as usize];
         Some(Box::new(Self { states, roles }))
+    }
+
+    /// The role of the process in a seat, if it has changed since it was last seen.
+    fn new_role<P: Protocol>(&self, seat: Seat, node: &Node<P>) -> Option<&'static str> {
+        let role = node.process.as_ref()?.role();
+        (self.roles[seat.index()] != (node.incarnation, role)).then_some(role)
     }
 
     /// Counts an occurrence of a trap's trigger; returns its ordinal if the trap may spring.
@@ -62,64 +96,45 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[cold]
     pub(super) fn notice_role(&mut self, seat: Seat) {
         let Some(role) = self.new_role(seat) else { return };
-        if let Some(traps) = &mut self.traps {
+        if let Some(traps) = &mut self.state.traps {
             traps.roles[seat.index()] = (self.nodes[seat.index()].incarnation, role);
         }
-        self.notice(seat, None, |when| *when == Trigger::Role(role));
+        self.notice(seat, None, Occurrence::Role(role));
     }
 
     /// Arms a trap for the node that has a role. If several nodes have it, one is drawn. If none
     /// has it, the next node that takes the role springs the trap.
     #[cold]
     pub(super) fn spring_for_current_role(&mut self, number: usize) {
-        let Trigger::Role(role) = self.world.traps[number].when else { return };
-        let has_it = |seat: &Seat| {
-            self.nodes[seat.index()].process.as_ref().is_some_and(|process| process.role() == role)
-        };
-        let holders = seats_that(&self.world, &has_it);
-        if holders.is_empty() {
-            return;
+        let role_of = |seat: Seat| self.nodes[seat.index()].process.as_ref().map(P::role);
+        let first = self.state.world.faults.len();
+        if let Some(seat) = self.state.spring_for_current_role(number, &role_of) {
+            self.plan_sprung(seat, first);
         }
-        let Some(mut draw) = self.springs(number) else { return };
-        let it = holders[draw.index(holders.len())];
-        self.spring(number, StandIns { it, receiver: None, seats: self.world.seats() }, draw);
     }
 
     /// The role of a process, if it is new.
     fn new_role(&self, seat: Seat) -> Option<&'static str> {
-        let node = &self.nodes[seat.index()];
-        let role = node.process.as_ref()?.role();
-        let known = self.traps.as_ref()?.roles[seat.index()];
-        (known != (node.incarnation, role)).then_some(role)
+        self.state.traps.as_ref()?.new_role(seat, &self.nodes[seat.index()])
     }
 
     #[cold]
     pub(super) fn notice_point(&mut self, seat: Seat, point: &'static str) {
-        self.notice(seat, None, |when| *when == Trigger::Reached(point));
+        self.notice(seat, None, Occurrence::Reached(point));
     }
 
     #[cold]
     pub(super) fn notice_persisted(&mut self, seat: Seat) {
-        self.notice(seat, None, |when| *when == Trigger::Persisted);
+        self.notice(seat, None, Occurrence::Persisted);
     }
 
     /// Springs traps on a message that is sent; returns the fate of the message.
     #[cold]
     pub(super) fn notice_message(&mut self, from: Seat, to: Seat, kind: Kind, drawn: Fate) -> Fate {
-        let when = Trigger::Message(kind);
-        self.notice(from, Some(to), |waits| *waits == when);
-        let mut fate = drawn;
-        for number in 0..self.world.traps.len() {
-            let trap = &self.world.traps[number];
-            let Blow::Tamper(tampering) = trap.blow else { continue };
-            if trap.when != when || drawn == Fate::Cut {
-                continue;
-            }
-            if let Some(mut draw) = self.springs(number) {
-                self.has_sprung(number);
-                self.emit(|| Happening::Tampered);
-                fate = tampered(tampering, fate, &mut draw);
-            }
+        self.notice(from, Some(to), Occurrence::Message(kind));
+        let (fate, times) = self.state.tamper(kind, drawn);
+        for _ in 0..times {
+            self.emit(|| Happening::Tampered);
         }
         fate
     }
@@ -133,60 +148,113 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         cause: &StepCause<'_>,
         effects: &[Effect<P>],
     ) -> Option<(MidStepCrash, Time)> {
-        let is_named = |when: &Trigger| matches!(when, Trigger::Step(step) if names(step, cause));
-        self.notice(seat, None, is_named);
-        let mut cut: Option<(MidStepCrash, Time)> = None;
-        for number in 0..self.world.traps.len() {
-            let trap = &self.world.traps[number];
-            if !matches!(trap.blow, Blow::CutStep) {
-                continue;
+        self.notice(seat, None, Occurrence::Step(cause));
+        let node = &self.nodes[seat.index()];
+        self.state.cut_step(effects.len(), &|traps, when| match when {
+            Trigger::Role(role) => (traps.new_role(seat, node) == Some(role)).then_some(None),
+            Trigger::Step(step) => names(step, cause).then_some(None),
+            when => place(when, effects, node.disk.is_clean()).map(Some),
+        })
+    }
+
+    /// Springs the traps for something that has just occurred, if they cause faults.
+    #[inline(never)]
+    fn notice(&mut self, seat: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
+        let first = self.state.world.faults.len();
+        self.state.spring_all(seat, receiver, what);
+        if self.state.world.faults.len() > first {
+            self.plan_sprung(seat, first);
+        }
+    }
+
+    /// Reports and queues the faults that traps have added to the schedule, from index `first` on.
+    #[cold]
+    fn plan_sprung(&mut self, seat: Seat, first: usize) {
+        for index in first..self.state.world.faults.len() {
+            let fault = &self.state.world.faults[index];
+            if let Some(trace) = &mut self.trace {
+                trace.happened(self.state.now, &Happening::Sprung { seat, fault });
             }
-            let place = match &trap.when {
-                Trigger::Role(role) => (self.new_role(seat) == Some(role)).then_some(None),
-                Trigger::Step(_) => is_named(&trap.when).then_some(None),
-                when => self.place(seat, when, effects).map(Some),
-            };
-            let Some(place) = place.filter(|_| !effects.is_empty()) else { continue };
-            let Some(mut draw) = self.springs(number) else { continue };
-            self.has_sprung(number);
-            let trap = &self.world.traps[number];
-            let after = place.unwrap_or_else(|| draw.index(effects.len() + 1));
-            let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
-            if cut.is_none_or(|(cut, _)| after < cut.after) {
-                cut = Some((MidStepCrash { after, lasting }, last_moment(trap)));
+            let number = u32::try_from(index).expect("fewer than 2³² faults");
+            self.queue.push_first(fault.at, Event::FaultBegins { fault: number });
+            if let Some(until) = fault.until {
+                self.queue.push_first(until, Event::FaultEnds { fault: number });
             }
         }
-        cut
+    }
+}
+
+impl RunState {
+    /// Springs a trap for one of the nodes that have its role, and returns that node's seat.
+    fn spring_for_current_role(
+        &mut self,
+        number: usize,
+        role_of: &dyn Fn(Seat) -> Option<&'static str>,
+    ) -> Option<Seat> {
+        let Trigger::Role(role) = self.world.traps[number].when else { return None };
+        let seats = self.world.seats();
+        let holders: Vec<Seat> =
+            (0..seats).map(Seat).filter(|&seat| role_of(seat) == Some(role)).collect();
+        if holders.is_empty() {
+            return None;
+        }
+        let mut draw = self.springs(number)?;
+        let it = holders[draw.index(holders.len())];
+        self.spring(number, StandIns { it, receiver: None, seats }, draw);
+        Some(it)
     }
 
-    /// The number of effects up to and including the one that triggers a trap.
-    fn place(&self, seat: Seat, when: &Trigger, effects: &[Effect<P>]) -> Option<usize> {
-        let mut is_clean = self.nodes[seat.index()].disk.is_clean();
-        let found = effects.iter().position(|effect| match (when, effect) {
-            (Trigger::Reached(point), Effect::Reached { point: reached }) => point == reached,
-            (Trigger::Message(kind), Effect::Send { message, .. }) => P::kind(message) == *kind,
-            (Trigger::Persisted, Effect::Write { .. } | Effect::Checkpoint { .. }) => {
-                is_clean = false;
-                false
-            }
-            // A flush with no writes before it does not wait.
-            (Trigger::Persisted, Effect::Flush) => !is_clean,
-            _ => false,
-        });
-        found.map(|place| place + 1)
-    }
-
-    /// Springs the traps for a trigger that has just occurred, if they cause faults.
-    fn notice(&mut self, it: Seat, receiver: Option<Seat>, is: impl Fn(&Trigger) -> bool) {
+    /// Springs the traps that respond to this occurrence with a fault.
+    fn spring_all(&mut self, it: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            if !matches!(trap.blow, Blow::Fault(_)) || !is(&trap.when) {
+            if !matches!(trap.blow, Blow::Fault(_)) || !what.matches(&trap.when) {
                 continue;
             }
             if let Some(draw) = self.springs(number) {
                 self.spring(number, StandIns { it, receiver, seats: self.world.seats() }, draw);
             }
         }
+    }
+
+    /// Springs the traps that tamper with a message. Returns its fate, and how many traps sprang.
+    fn tamper(&mut self, kind: Kind, drawn: Fate) -> (Fate, usize) {
+        let (mut fate, mut times) = (drawn, 0);
+        for number in 0..self.world.traps.len() {
+            let trap = &self.world.traps[number];
+            let Blow::Tamper(tampering) = trap.blow else { continue };
+            if !Occurrence::Message(kind).matches(&trap.when) || drawn == Fate::Cut {
+                continue;
+            }
+            if let Some(mut draw) = self.springs(number) {
+                self.has_sprung(number);
+                times += 1;
+                fate = tampered(tampering, fate, &mut draw);
+            }
+        }
+        (fate, times)
+    }
+
+    /// Springs the traps that crash a process in the middle of a step with this many effects.
+    /// Returns the earliest crash, and the latest time at which the process must restart.
+    fn cut_step(&mut self, effects: usize, find: &FindTrigger<'_>) -> Option<(MidStepCrash, Time)> {
+        let mut cut: Option<(MidStepCrash, Time)> = None;
+        for number in 0..self.world.traps.len() {
+            let trap = &self.world.traps[number];
+            if !matches!(trap.blow, Blow::CutStep) || effects == 0 {
+                continue;
+            }
+            let Some(place) = find(self.traps.as_ref()?, &trap.when) else { continue };
+            let Some(mut draw) = self.springs(number) else { continue };
+            self.has_sprung(number);
+            let trap = &self.world.traps[number];
+            let after = place.unwrap_or_else(|| draw.index(effects + 1));
+            let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
+            if cut.is_none_or(|(cut, _)| after < cut.after) {
+                cut = Some((MidStepCrash { after, lasting }, last_moment(trap)));
+            }
+        }
+        cut
     }
 
     /// Counts an occurrence of a trap's trigger; returns its draws if the trap springs.
@@ -212,26 +280,32 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Adds the fault of a trap to the fault schedule.
+    /// Adds the fault of a trap to the fault schedule. The caller queues its beginning and end.
     fn spring(&mut self, number: usize, targets: StandIns, mut draw: Draw) {
         let trap = &self.world.traps[number];
         let Blow::Fault(kind) = &trap.blow else { return };
         let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.has_sprung(number);
-        let fault = Fault { at, until, kind };
-        self.emit(|| Happening::Sprung { seat: targets.it, fault: &fault });
-        let planned = u32::try_from(self.world.faults.len()).expect("fewer than 2³² faults");
-        self.world.faults.push(fault);
-        self.queue.push_first(at, Event::FaultBegins { fault: planned });
-        if let Some(until) = until {
-            self.queue.push_first(until, Event::FaultEnds { fault: planned });
-        }
+        self.world.faults.push(Fault { at, until, kind });
     }
 }
 
-fn seats_that(world: &World, qualify: &dyn Fn(&Seat) -> bool) -> Vec<Seat> {
-    (0..world.seats()).map(Seat).filter(qualify).collect()
+/// The number of effects up to and including the one that triggers a trap. `is_clean` says
+/// whether all earlier writes were durable when the step began.
+fn place<P: Protocol>(when: &Trigger, effects: &[Effect<P>], mut is_clean: bool) -> Option<usize> {
+    let found = effects.iter().position(|effect| match (when, effect) {
+        (Trigger::Reached(point), Effect::Reached { point: reached }) => point == reached,
+        (Trigger::Message(kind), Effect::Send { message, .. }) => P::kind(message) == *kind,
+        (Trigger::Persisted, Effect::Write { .. } | Effect::Checkpoint { .. }) => {
+            is_clean = false;
+            false
+        }
+        // A flush with no writes before it does not wait.
+        (Trigger::Persisted, Effect::Flush) => !is_clean,
+        _ => false,
+    });
+    found.map(|place| place + 1)
 }
 
 /// The beginning and the end of the fault of a trap that springs now, unless it would begin too late.

@@ -5,24 +5,25 @@ use super::{Code, Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::network::Port;
+use crate::environment::world::World;
 use crate::observe::trace::{Happening, Undelivered};
 use crate::run::node::Input;
 use crate::run::scheduler::{Due, PutsOff};
 use crate::values::id::{ClientId, Endpoint, RequestId, Seat};
 use crate::values::time::{Duration, Time};
 
-impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// The scheduler that the world names, and its delay.
-    pub(super) fn scheduler_of(
-        &self,
-        known: &[(&'static str, PutsOff<P>)],
-    ) -> Option<(PutsOff<P>, Duration)> {
-        let (wanted, late) = self.world.network.scheduler?;
-        let found = known.iter().find(|(name, _)| *name == wanted);
-        let (_, puts_off) = found.unwrap_or_else(|| panic!("there is no scheduler `{wanted}`"));
-        Some((*puts_off, late))
-    }
+/// The scheduler that the world names, and its delay.
+pub(super) fn scheduler_of<P: Protocol>(
+    world: &World,
+    known: &[(&'static str, PutsOff<P>)],
+) -> Option<(PutsOff<P>, Duration)> {
+    let (wanted, late) = world.network.scheduler?;
+    let found = known.iter().find(|(name, _)| *name == wanted);
+    let (_, puts_off) = found.unwrap_or_else(|| panic!("there is no scheduler `{wanted}`"));
+    Some((*puts_off, late))
+}
 
+impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// A message is due for the first time.
     #[inline(never)]
     pub(super) fn put_off_or_deliver(
@@ -33,21 +34,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         message: P::Message,
     ) {
         let put_off = self.put_off_until(from, to, &message);
-        self.counters.held += u64::from(put_off.is_some());
-        let turn = put_off.or_else(|| self.network.handled(Port(to.0), hash, self.now));
+        self.state.counters.held += u64::from(put_off.is_some());
+        let turn = put_off.or_else(|| self.state.network.handled(Port(to.0), hash, self.state.now));
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
         self.absorb(Code::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
         self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
         // An ordinary message from now on: it waits only once.
-        self.queue.push(until, Event::Message { from, to, hash, message });
+        self.queue.push_rare(until, Event::Message { from, to, hash, message });
     }
 
     /// Asks the scheduler about a message.
     fn put_off_until(&self, from: Seat, to: Seat, message: &P::Message) -> Option<Time> {
         let (puts_off, late) = self.scheduler?;
-        let (sender, receiver) = (self.world.identity(from), self.world.identity(to));
+        let (sender, receiver) = (self.state.world.identity(from), self.state.world.identity(to));
         let due = Due { from: sender, to: receiver, message, nodes: &self.nodes };
-        puts_off(&due).then(|| self.now.saturating_add(late))
+        puts_off(&due).then(|| self.state.now.saturating_add(late))
     }
 
     /// A request reaches a node.
@@ -59,11 +60,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         request: P::Request,
     ) {
-        match self.network.handled(Port(to.0), hash ^ u64::from(id.number), self.now) {
+        match self.state.network.handled(Port(to.0), hash ^ u64::from(id.number), self.state.now) {
             None => self.take_request(from, to, id, request),
             Some(until) => {
                 self.emit_turn((Endpoint::Client(from), Endpoint::Seat(to)), until);
-                self.queue.push(until, Event::Turn { from, to, id, request });
+                self.queue.push_rare(until, Event::Turn { from, to, id, request });
             }
         }
     }
@@ -76,8 +77,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         id: RequestId,
         request: P::Request,
     ) {
-        self.properties.requested(self.now, &self.nodes[to.index()], id, &request);
-        if let Some(swap) = &mut self.swap {
+        self.properties.requested(self.state.now, &self.nodes[to.index()], id, &request);
+        if let Some(swap) = &mut self.state.swap {
             swap.requested(id, &request);
         }
         if !self.input(to, || Input::Request { id, request }) {

@@ -51,7 +51,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             InputKind::Request => StepCause::Request,
             InputKind::Disk => StepCause::Disk,
         };
-        let trapped = match self.traps {
+        let trapped = match self.state.traps {
             Some(_) => self.notice_step(seat, &cause, effects),
             None => None,
         };
@@ -61,31 +61,32 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let over = over.unwrap_or(Time::MAX);
         let effects = effects.len();
         let step = StepBegun { seat, cause, effects };
-        let wanted =
-            ask(self.decider.as_ref(), trapped, |decider, trapped| decider.crash(&step, trapped));
+        let wanted = ask(self.state.decider.as_ref(), trapped, |decider, trapped| {
+            decider.crash(&step, trapped)
+        });
         let Some(crash) = wanted.filter(|crash| crash.after <= effects) else { return planned };
-        let number = self.unplanned_crashes;
-        self.unplanned_crashes += 1;
+        let number = self.state.unplanned_crashes;
+        self.state.unplanned_crashes += 1;
         let node = &mut self.nodes[seat.index()];
         node.down_by.hold(Holder::Unplanned(number));
         node.unplanned = Some(Unplanned { number, lasting: crash.lasting, over });
-        self.counters.fault(Family::Crash);
+        self.state.counters.fault(Family::Crash);
         Some(planned.map_or(crash.after, |planned| planned.min(crash.after)))
     }
 
     /// The crash took place: from now on it counts as a fault, and its duration runs.
     pub(super) fn begin_unplanned_crash(&mut self, seat: Seat, crash: Unplanned) {
-        self.deadlines.fault_changed(self.now);
+        self.state.deadlines.fault_changed(self.state.now);
         let Unplanned { number: crash, lasting, over } = crash;
         if let Some(lasting) = lasting {
-            let end = self.now.saturating_add(lasting).min(over.max(self.now));
+            let end = self.state.now.saturating_add(lasting).min(over.max(self.state.now));
             self.queue.push_rare(end, Event::CrashOver { seat, crash });
         }
     }
 
     #[inline(never)]
     pub(super) fn end_unplanned_crash(&mut self, seat: Seat, crash: u32) {
-        self.deadlines.fault_changed(self.now);
+        self.state.deadlines.fault_changed(self.state.now);
         self.release(seat, Holder::Unplanned(crash));
     }
 }

@@ -1,0 +1,224 @@
+//! The part of a simulation that does not depend on the types of the protocol.
+//!
+//! The methods of [`Simulation`](super::Simulation) are generic, so they are compiled again for
+//! every protocol. Those of [`RunState`] are compiled once. Code that is off the hot path and needs
+//! no protocol type belongs in `impl RunState`, here or in the module for its topic.
+
+use std::any::Any;
+use std::mem::swap;
+
+use super::deadlines::Deadlines;
+use super::swap::Swap;
+use super::traps::Traps;
+use crate::contract::decide::SharedDecider;
+use crate::environment::clock::Clock;
+use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::network::{Network, Positions};
+use crate::environment::world::World;
+use crate::observe::violation::Violation;
+use crate::run::counters::Counters;
+use crate::run::panics::panic_message;
+use crate::values::hash::Fingerprint;
+use crate::values::id::Seat;
+use crate::values::rng::Keys;
+use crate::values::time::{Duration, Time};
+
+/// The time, the environment and the results of a run.
+pub(super) struct RunState {
+    pub(super) keys: Keys,
+    pub(super) world: World,
+    pub(super) now: Time,
+    /// The number of events at this instant.
+    pub(super) at_this_instant: u32,
+    pub(super) network: Network,
+    pub(super) positions: Positions,
+    /// The operations, by their place in the history, that had arrived before they were invoked.
+    pub(super) late: Vec<(usize, Time)>,
+    pub(super) begins_when_free: bool,
+    pub(super) deadlines: Deadlines,
+    pub(super) counters: Counters,
+    /// When each coverage point was first reached.
+    pub(super) firsts: Vec<Time>,
+    pub(super) fingerprint: Fingerprint,
+    pub(super) violation: Option<Violation>,
+    pub(super) decider: Option<SharedDecider>,
+    /// Whether a decider, a trap or a Byzantine node can change steps.
+    pub(super) intercepted: bool,
+    /// Whether an invariant, a goal, a trace or a trap observes steps.
+    pub(super) observed: bool,
+    /// The traps of the world, if it has any.
+    pub(super) traps: Option<Box<Traps>>,
+    /// The reply to swap, if one is to be.
+    pub(super) swap: Option<Box<Swap>>,
+    /// The number of crashes outside the fault schedule.
+    pub(super) unplanned_crashes: u32,
+    /// The seat whose handler runs: a panic is attributed to it.
+    pub(super) running: Option<Seat>,
+    /// A handler panicked, so the state of this simulation is unreliable (rule 12).
+    pub(super) poisoned: bool,
+}
+
+/// An event that is scheduled before the run begins. Faults and traps are identified by index.
+pub(super) enum Planned {
+    FaultBegins(u32),
+    FaultEnds(u32),
+    Start(Seat),
+    TrapSet(u32),
+}
+
+impl RunState {
+    /// The state before the first event of a run whose cluster has `configs` configs.
+    pub(super) fn new(
+        seed: u64,
+        mut world: World,
+        configs: u32,
+        reply_within: Option<Duration>,
+        decider: Option<SharedDecider>,
+    ) -> Self {
+        assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
+        world.seat_twins();
+        let keys = Keys::new(seed);
+        let traps = Traps::of(&world);
+        let mut network = Network::new(keys.network, world.seats(), &world.network);
+        if traps.is_some() || world.network.scheduler.is_some() {
+            network.inspect_all();
+        }
+        Self {
+            keys,
+            now: Time::ZERO,
+            at_this_instant: 0,
+            network,
+            positions: Positions::new(),
+            late: Vec::new(),
+            begins_when_free: false,
+            deadlines: Deadlines::new(&world, reply_within),
+            counters: Counters::default(),
+            firsts: Vec::new(),
+            fingerprint: Fingerprint::default(),
+            violation: None,
+            intercepted: traps.is_some() || decider.is_some(),
+            observed: false,
+            swap: None,
+            unplanned_crashes: 0,
+            running: None,
+            poisoned: false,
+            world,
+            traps,
+            decider,
+        }
+    }
+
+    /// Takes over the buffers of an earlier run, and empties them.
+    pub(super) fn reuse_buffers(&mut self, last: &mut Self) {
+        last.late.clear();
+        swap(&mut self.late, &mut last.late);
+        last.deadlines.goals.clear();
+        swap(&mut self.deadlines.goals, &mut last.deadlines.goals);
+        last.counters.clear();
+        swap(&mut self.counters, &mut last.counters);
+        last.firsts.clear();
+        swap(&mut self.firsts, &mut last.firsts);
+    }
+
+    /// Lists the events that the world schedules, in the order in which they must be queued.
+    ///
+    /// At one instant, faults come first, then processes, then clients. Only faults that hit
+    /// processes at the start come after the processes: before, there would be none to hit.
+    pub(super) fn plan_beginning(&self, plan: &mut dyn FnMut(Time, Planned)) {
+        for (number, fault) in (0..).zip(&self.world.faults) {
+            if !strikes_at_once(fault) {
+                plan(fault.at, Planned::FaultBegins(number));
+            }
+            if let Some(until) = fault.until {
+                plan(until, Planned::FaultEnds(number));
+            }
+        }
+        for seat in (0..self.world.seats()).map(Seat) {
+            if starts_at_once(&self.world, seat) {
+                plan(Time::ZERO, Planned::Start(seat));
+            }
+        }
+        for (number, fault) in (0..).zip(&self.world.faults) {
+            if strikes_at_once(fault) {
+                plan(fault.at, Planned::FaultBegins(number));
+            }
+        }
+        for (number, trap) in (0..).zip(&self.world.traps) {
+            if trap.targets_current_role() {
+                plan(trap.from, Planned::TrapSet(number));
+            }
+        }
+    }
+
+    /// The clock of a seat at the beginning of the run.
+    pub(super) fn clock(&self, seat: Seat) -> Clock {
+        Clock::off_by(self.world.clock(seat, &self.keys))
+    }
+
+    pub(super) fn swap_a_reply(&mut self) {
+        self.swap = Some(Box::new(Swap::new(&self.keys, &self.world)));
+        self.intercepted = true;
+    }
+
+    /// When the request of an operation arrived, if that was before the operation was invoked.
+    pub(super) fn arrived_early(&self, operation: usize) -> Option<Time> {
+        let index = self.late.binary_search_by_key(&operation, |late| late.0).ok()?;
+        Some(self.late[index].1)
+    }
+
+    /// Counts a coverage point. Few effects are one: inlined, it costs the others registers.
+    #[inline(never)]
+    pub(super) fn reach(&mut self, point: &'static str) {
+        self.counters.reached(point);
+        if self.firsts.len() < self.counters.reached.len() {
+            self.reached_first(point);
+        }
+    }
+
+    /// Notes when a new coverage point was reached. The run ends if it was waiting for this point.
+    fn reached_first(&mut self, point: &'static str) {
+        self.firsts.push(self.now);
+        if self.world.until.contains(&point) {
+            self.world.end = self.now;
+        }
+    }
+
+    /// Records that the run panicked, and returns the message for the violation.
+    pub(super) fn panicked(&mut self, panic: &(dyn Any + Send)) -> String {
+        self.poisoned = true;
+        // Invariants, workloads and the engine itself can panic too.
+        let place = match self.running {
+            Some(_) => "a handler panicked",
+            None => "the run panicked outside a handler",
+        };
+        format!("{place}: {}", panic_message(panic))
+    }
+
+    /// The message for a run that has exceeded an event limit.
+    pub(super) fn runaway(&self) -> String {
+        let limits = self.world.limits;
+        let (many, when, key) = if self.at_this_instant > limits.events_at_one_instant {
+            (limits.events_at_one_instant.into(), "at one instant", "events_at_one_instant")
+        } else {
+            (limits.events, "in one run", "events")
+        };
+        format!("more than {many} events {when}; if that is right, raise limits.{key}")
+    }
+}
+
+/// Whether a fault hits processes when the run starts.
+fn strikes_at_once(fault: &Fault) -> bool {
+    let strikes_process = matches!(
+        fault.kind,
+        FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }
+    );
+    strikes_process && fault.at == Time::ZERO
+}
+
+/// Whether a seat starts with the run. A twin that a fault creates starts when the fault begins.
+fn starts_at_once(world: &World, seat: Seat) -> bool {
+    let node = world.identity(seat);
+    let own = Seat(node.0);
+    let creates = |fault: &Fault| seat != own && fault.kind.doubles().contains(&own);
+    !world.late.contains(&node) && !world.faults.iter().any(creates)
+}
