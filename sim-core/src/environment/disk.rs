@@ -35,7 +35,7 @@ impl<P: Protocol> Hash for Disk<P> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         match P::DISK.files {
             None => self.log.hash(hasher),
-            Some(_) => self.volume.hash(hasher),
+            Some(_) => self.volume.hash_into(hasher),
         }
         (&self.buffered, self.settled, &self.faults).hash(hasher);
     }

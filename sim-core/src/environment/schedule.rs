@@ -12,6 +12,7 @@ use crate::contract::decide::{Decider, Left, MidStepCrash, Sent, StepBegun, Step
 use crate::contract::protocol::Kind;
 use crate::values::fate::Fate;
 use crate::values::id::{ClientId, Seat};
+use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
 /// One fixed decision. Occurrences are counted in the run, from one.
@@ -193,12 +194,12 @@ pub enum StepName {
 #[derive(Clone, Debug, Default)]
 pub struct Schedule {
     messages: BTreeMap<Sent, Lane<ChosenFate>>,
-    timers: BTreeMap<Seat, BTreeMap<String, Lane<Duration>>>,
-    choices: BTreeMap<Seat, Lane<u64>>,
-    syncs: BTreeMap<Seat, Lane<Duration>>,
-    lefts: BTreeMap<Seat, Lane<Left>>,
-    crashes: BTreeMap<Seat, BTreeMap<StepName, Lane<MidStepCrash>>>,
-    gaps: BTreeMap<ClientId, Lane<Duration>>,
+    timers: SmallMap<Seat, SmallMap<String, Lane<Duration>>>,
+    choices: SmallMap<Seat, Lane<u64>>,
+    syncs: SmallMap<Seat, Lane<Duration>>,
+    lefts: SmallMap<Seat, Lane<Left>>,
+    crashes: SmallMap<Seat, SmallMap<StepName, Lane<MidStepCrash>>>,
+    gaps: SmallMap<ClientId, Lane<Duration>>,
     /// For each decision, whether it was applied.
     taken: Vec<bool>,
     /// Buffer for printing the names of timers.
@@ -210,12 +211,12 @@ pub struct Schedule {
 struct Lane<T> {
     seen: u64,
     /// For each occurrence, the number of the decision and its value.
-    chosen: BTreeMap<u64, (usize, T)>,
+    chosen: SmallMap<u64, (usize, T)>,
 }
 
 impl<T> Default for Lane<T> {
     fn default() -> Self {
-        Self { seen: 0, chosen: BTreeMap::new() }
+        Self { seen: 0, chosen: SmallMap::default() }
     }
 }
 
@@ -228,8 +229,8 @@ impl<T: Copy> Lane<T> {
 }
 
 /// Adds a decision, with its number, for the nth occurrence in a lane.
-fn choose<K: Ord, T>(lanes: &mut BTreeMap<K, Lane<T>>, lane: K, nth: u64, chosen: (usize, T)) {
-    lanes.entry(lane).or_default().chosen.insert(nth, chosen);
+fn choose<K: Ord, T>(lanes: &mut SmallMap<K, Lane<T>>, lane: K, nth: u64, chosen: (usize, T)) {
+    lanes.get_or_default(lane).chosen.insert(nth, chosen);
 }
 
 impl Schedule {
@@ -240,10 +241,11 @@ impl Schedule {
         for (number, chosen) in decisions.iter().enumerate() {
             match chosen {
                 Chosen::Message { sent, nth, fate } => {
-                    choose(&mut schedule.messages, *sent, *nth, (number, *fate))
+                    let lane = schedule.messages.entry(*sent).or_default();
+                    lane.chosen.insert(*nth, (number, *fate));
                 }
                 Chosen::Timer { seat, timer, nth, is } => {
-                    let timers = schedule.timers.entry(*seat).or_default();
+                    let timers = schedule.timers.get_or_default(*seat);
                     choose(timers, timer.clone(), *nth, (number, *is));
                 }
                 Chosen::Choice { seat, nth, is } => {
@@ -256,7 +258,7 @@ impl Schedule {
                     choose(&mut schedule.lefts, *seat, *nth, (number, *is))
                 }
                 Chosen::Crash { seat, step, nth, crash } => {
-                    let crashes = schedule.crashes.entry(*seat).or_default();
+                    let crashes = schedule.crashes.get_or_default(*seat);
                     choose(crashes, step.clone(), *nth, (number, *crash));
                 }
                 Chosen::Gap { client, nth, is } => {

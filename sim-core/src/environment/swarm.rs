@@ -274,7 +274,8 @@ impl Swarm {
                 &mut keys.nemesis.about(Feature::Remains as u64).draw(),
             );
         }
-        world.faults.sort_by_key(|fault| fault.at);
+        // A stable sort, like `sort_by_key`, that instantiates far less code for a large type.
+        world.faults.sort_by_cached_key(|fault| fault.at);
         world
     }
 

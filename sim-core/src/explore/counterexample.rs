@@ -1,7 +1,6 @@
 //! Converts a path of the search into the inputs of a simulation: the times of requests, crashes,
 //! and all decisions that differ from the default.
 
-use std::collections::BTreeMap;
 use std::hash::Hash;
 
 use super::Explorable;
@@ -14,6 +13,7 @@ use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::schedule::{Chosen, ChosenFate, StepName};
 use crate::values::hash::content;
 use crate::values::id::{NodeId, Seat};
+use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
 /// The shortest path to a violation, as inputs of a simulation.
@@ -78,12 +78,12 @@ pub(super) struct CounterexampleBuilder {
     parcels: Vec<Parcel>,
     timers: Vec<Timer>,
     syncs: Vec<Sync>,
-    sent: BTreeMap<Sent, u64>,
-    steps: BTreeMap<(NodeId, StepName), u64>,
-    set: BTreeMap<(NodeId, String), u64>,
-    choices: BTreeMap<NodeId, u64>,
-    fsyncs: BTreeMap<NodeId, u64>,
-    lefts: BTreeMap<NodeId, u64>,
+    sent: SmallMap<Sent, u64>,
+    steps: SmallMap<(NodeId, StepName), u64>,
+    set: SmallMap<(NodeId, String), u64>,
+    choices: SmallMap<NodeId, u64>,
+    fsyncs: SmallMap<NodeId, u64>,
+    lefts: SmallMap<NodeId, u64>,
     told: Vec<Chosen>,
     crashes: Vec<Fault>,
     asked: Vec<(usize, Time)>,
@@ -120,8 +120,8 @@ struct Sync {
     over: Option<Time>,
 }
 
-fn next<K: Ord>(counts: &mut BTreeMap<K, u64>, key: K) -> u64 {
-    let count = counts.entry(key).or_default();
+fn next<K: Ord>(counts: &mut SmallMap<K, u64>, key: K) -> u64 {
+    let count = counts.get_or_default(key);
     *count += 1;
     *count
 }

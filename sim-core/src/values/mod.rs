@@ -9,6 +9,7 @@ pub mod units;
 
 pub(crate) mod fate;
 pub(crate) mod outcome;
+pub(crate) mod small_map;
 
 #[cfg(feature = "serde")]
 mod serde_impls;

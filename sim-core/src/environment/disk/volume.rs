@@ -2,6 +2,7 @@
 //! crash.
 
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 
 use super::{Losses, Unsynced};
 use crate::contract::decide::Left;
@@ -67,6 +68,11 @@ enum Share {
 }
 
 impl Volume {
+    /// Hashes the volume. Unlike [`Hash::hash`], this is not generic, so it is compiled only once.
+    pub(super) fn hash_into(&self, mut hasher: &mut dyn Hasher) {
+        self.hash(&mut hasher);
+    }
+
     /// Executes a call. At a sync, `leave` decides which of the covered changes become durable.
     pub(super) fn call(&mut self, call: &Call, leave: Leave<'_>, losses: Losses<'_>) {
         match call {

@@ -57,7 +57,7 @@ impl Swarm {
                 (at, from, is_link.then_some(to))
             })
             .collect();
-        changes.sort_by_key(|(at, ..)| *at);
+        changes.sort_by_cached_key(|(at, ..)| *at);
         falls.append(&mut changes);
         let lowest = falls.len() - 1;
         for (place, (at, from, to)) in falls.into_iter().enumerate() {

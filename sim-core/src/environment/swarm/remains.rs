@@ -4,16 +4,16 @@ use super::disks::is_damaged;
 use super::{AtMost, Swarm, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::{Endpoint, World};
-use crate::values::id::{ClientId, NodeId, Seat};
+use crate::values::id::{ClientId, NodeId, NodeSet, Seat};
 use crate::values::rng::Draw;
 
 impl Swarm {
     /// Gives all nodes but a smallest possible majority a permanent fault. Nodes that already have
     /// one are not in that majority.
     pub(super) fn draw_permanent_failures(&self, world: &mut World, draw: &mut Draw) {
-        let gone = |seat: &Seat| is_damaged(world, *seat);
-        let mut order = shuffled(world.nodes, draw);
-        order.sort_by_key(gone);
+        let (damaged, mut order): (Vec<Seat>, Vec<Seat>) =
+            shuffled(world.nodes, draw).into_iter().partition(|&seat| is_damaged(world, seat));
+        order.extend(damaged);
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let clients: Vec<Endpoint> = clients.collect();
         let broken = order.split_off(order.len() - AtMost::Minority.of(world.nodes));
@@ -33,7 +33,7 @@ impl Swarm {
             };
             world.faults.push(Fault { at: self.chaos, until: None, kind });
         }
-        order.sort();
-        world.core = order.into_iter().map(|Seat(node)| NodeId(node)).collect();
+        let core: NodeSet = order.into_iter().map(|Seat(node)| NodeId(node)).collect();
+        world.core = core.iter().collect();
     }
 }

@@ -1,7 +1,6 @@
 //! A reply swapped for another one: a test of the properties, which have to notice it.
 
 use std::any::Any;
-use std::collections::BTreeMap;
 use std::fmt::Debug;
 
 use crate::contract::context::Effect;
@@ -10,6 +9,7 @@ use crate::environment::world::World;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, RequestId};
 use crate::values::rng::{Draw, Keys};
+use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
 /// Swaps one reply of a correct node for another one that the same kind of request got earlier in the run.
@@ -18,7 +18,7 @@ pub(super) struct Swap {
     /// The swap follows this instant.
     after: Time,
     /// The latest request of each client, by its number and kind.
-    asked: BTreeMap<ClientId, (u32, usize)>,
+    asked: SmallMap<ClientId, (u32, usize)>,
     kinds: Vec<Kind>,
     /// The kind whose reply is swapped.
     chosen: Option<usize>,
@@ -40,7 +40,7 @@ impl Swap {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
         let served = world.clients.until.min(world.end).since(Time::ZERO);
         let after = Time::ZERO + draw.between(Duration::ZERO, served);
-        let (asked, kinds) = (BTreeMap::new(), Vec::new());
+        let (asked, kinds) = (SmallMap::default(), Vec::new());
         Self { draw, after, asked, kinds, chosen: None, is_done: false }
     }
 
