@@ -306,13 +306,13 @@ impl fmt::Display for Unexplorable {
         match self {
             Self::GoesByTime { node } => write!(
                 f,
-                "what {node} does depends on its clock, which an exhaustive search does not model"
+                "the behaviour of {node} depends on its clock, which an exhaustive search does not model"
             ),
             Self::Chooses { node, of: u64::MAX } => {
-                write!(f, "{node} draws raw randomness, which cannot be enumerated")
+                write!(f, "{node} uses raw random numbers, which cannot be enumerated")
             }
             Self::Chooses { node, of } => {
-                write!(f, "{node} chooses among {of} values, too many to enumerate")
+                write!(f, "{node} chooses among {of} values, which is too many to enumerate")
             }
         }
     }

@@ -11,7 +11,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let paragraph = first_paragraph(attrs).unwrap_or_default();
     let parts = paragraph.strip_prefix('`').and_then(|rest| rest.split_once("`: "));
     let Some((name, about)) = parts else {
-        let what = "begin its comment with the property: /// `NAME`: what it promises.";
+        let what = "the doc comment must begin with the name of the property: /// `NAME`: what it guarantees.";
         return Err(Error::new_spanned(ident, what));
     };
     let (of, arguments, bounds) = generics.split_for_impl();

@@ -11,13 +11,13 @@ use crate::attributes::{first_paragraph, of_name};
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { vis, ident, data, .. } = input;
     let Data::Enum(data) = data else {
-        return Err(Error::new_spanned(ident, "flaws are the variants of an enum"));
+        return Err(Error::new_spanned(ident, "flaws must be declared as the variants of an enum"));
     };
     let mut swarm: Option<String> = None;
     for attribute in of_name(&input.attrs, "flaw") {
         attribute.parse_nested_meta(|key| {
             if !key.path.is_ident("swarm") {
-                return Err(key.error("write `swarm = \"…\"`"));
+                return Err(key.error("expected `swarm = \"…\"`"));
             }
             swarm = Some(text(&key)?);
             Ok(())
@@ -69,7 +69,7 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
                 "no_swarm" => swarm = None,
                 _ => {
                     let keys = "`trigger`, `scenario`, `swarm`, `no_swarm`, `name` or `about`";
-                    return Err(key.error(format!("write {keys}")));
+                    return Err(key.error(format!("expected {keys}")));
                 }
             }
             Ok(())
@@ -81,9 +81,10 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
         broken.extend(names.iter().map(ToString::to_string));
     }
     let [breaks, or_breaks @ ..] = &broken[..] else {
-        return Err(missing("name the properties that it breaks: `#[breaks(…)]`"));
+        return Err(missing("list the properties that this flaw violates in `#[breaks(…)]`"));
     };
-    let about = about.ok_or_else(|| missing("say in a comment, `/// …`, what the flaw does"))?;
+    let about =
+        about.ok_or_else(|| missing("add a doc comment (`/// …`) that describes the flaw"))?;
     let trigger = trigger.ok_or_else(|| missing("`#[flaw(trigger = \"…\")]` is missing"))?;
     let scenario = scenario.ok_or_else(|| missing("`#[flaw(scenario = \"…\")]` is missing"))?;
     let swarm = match swarm {

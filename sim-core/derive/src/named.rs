@@ -15,7 +15,9 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
             (names, kind)
         }
         Data::Struct(_) => (vec![ident], quote!(0)),
-        Data::Union(_) => return Err(Error::new_spanned(ident, "a union has no variants to name")),
+        Data::Union(_) => {
+            return Err(Error::new_spanned(ident, "`Named` cannot be derived for a union"));
+        }
     };
     let names = names.into_iter().map(ToString::to_string);
     let (of, arguments, bounds) = generics.split_for_impl();

@@ -134,7 +134,10 @@ impl Choices {
             Source::Scripted { picks, next } => {
                 let picked = picks.get(*next).copied().unwrap_or(0);
                 *next += 1;
-                assert!(picked < of, "the script picks {picked} of {of}");
+                assert!(
+                    picked < of,
+                    "the script picks alternative {picked}, but there are only {of}"
+                );
                 picked
             }
         }

@@ -245,7 +245,7 @@ impl<A: Program> Process<A> {
     fn step(&mut self, cx: &mut Context<Self>, input: impl FnOnce(&Shared<A>)) {
         assert!(
             !self.tasks.have_strayed(),
-            "a task of {} was woken while the node did not run: it shares a channel, a lock or a thread with others",
+            "a task of {} was woken while that node was not running: nodes must not share channels, locks or threads",
             self.shared.me
         );
         let _in_step = self.tasks.begin_step();

@@ -383,7 +383,7 @@ impl<C> Cluster<C> {
     /// If there are none.
     #[must_use]
     pub fn new(configs: Vec<C>) -> Self {
-        assert!(!configs.is_empty(), "a cluster has at least one node");
+        assert!(!configs.is_empty(), "a cluster must have at least one node");
         Self { configs, mutants: Vec::new(), regions: Vec::new() }
     }
 

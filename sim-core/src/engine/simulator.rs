@@ -161,7 +161,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
     }
 
     fn simulation(&self) -> &Simulation<S::Protocol, S::Client> {
-        self.simulation.as_ref().expect("a run was begun")
+        self.simulation.as_ref().expect("`begin` must be called first")
     }
 
     fn setup(&self, plan: Plan) -> Setup<S::Protocol, S::Client> {
@@ -258,16 +258,16 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
     }
 
     fn follow(&mut self, follower: Box<dyn Follower>) {
-        let simulation = self.simulation.as_mut().expect("a run was begun");
+        let simulation = self.simulation.as_mut().expect("`begin` must be called first");
         simulation.follow(Box::new(Untyped(follower)));
     }
 
     fn run(&mut self) {
-        self.simulation.as_mut().expect("a run was begun").run();
+        self.simulation.as_mut().expect("`begin` must be called first").run();
     }
 
     fn run_some(&mut self, events: u64) -> bool {
-        self.simulation.as_mut().expect("a run was begun").run_some(events)
+        self.simulation.as_mut().expect("`begin` must be called first").run_some(events)
     }
 
     fn world(&self) -> &World {

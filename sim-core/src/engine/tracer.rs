@@ -151,7 +151,7 @@ pub fn tracer<S: Runnable, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
         let property = S::PROPERTIES.iter().find(|property| property.name == *name);
         match property.map(|property| &property.check) {
             Some(Check::Invariant(make)) => invariants.push((*name, make(&cluster))),
-            _ => panic!("{} has no invariant {name}", S::NAME),
+            _ => panic!("{} has no invariant named `{name}`", S::NAME),
         }
     }
     Box::new(TracerOf::<S, T> { nodes: T::default(), invariants })

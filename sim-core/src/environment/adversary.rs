@@ -110,7 +110,7 @@ pub enum How {
     /// It sends conflicting messages to different nodes: a [`Forge`] of the protocol if there is
     /// one, otherwise an old message of its own.
     Equivocate,
-    /// It sends messages of other nodes as its own.
+    /// It sends other nodes' messages as its own.
     Parrot,
     /// A second process runs under its identity, and both behave correctly (Bano et al. 2021).
     Twins,
@@ -146,13 +146,13 @@ impl How {
     pub const fn about(self) -> &'static str {
         match self {
             Self::Mute => "sends nothing",
-            Self::Late(_) => "delays all its messages: late: 500ms",
+            Self::Late(_) => "delays all its messages (for example, late: 500ms)",
             Self::Replay => "also resends old messages",
             Self::Equivocate => "sends conflicting messages to different nodes",
-            Self::Parrot => "sends messages of other nodes as its own",
+            Self::Parrot => "sends other nodes' messages as its own",
             Self::Twins => "runs as two processes with one identity",
             Self::Amnesia => "crashes, and restarts with an empty disk",
-            Self::Forge(_) => "sends forged messages of the protocol",
+            Self::Forge(_) => "sends forged protocol messages",
         }
     }
 

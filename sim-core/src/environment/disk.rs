@@ -188,7 +188,10 @@ impl<P: Protocol> Disk<P> {
     }
 
     pub(crate) fn checkpoint(&mut self, records: Vec<P::Record>) {
-        assert!(P::DISK.files.is_none(), "files have no checkpoint: rename one over the old one");
+        assert!(
+            P::DISK.files.is_none(),
+            "a disk of files does not support checkpoints: write a new file and rename it over the old one"
+        );
         self.buffered.push(Written::Checkpoint(records));
     }
 

@@ -42,7 +42,7 @@ impl Budget {
         let parts = things.enumerate().map(|(thing, times)| {
             assert!(
                 thing < 8 && times <= Self::MOST,
-                "a budget has at most 8 items of at most 127"
+                "a budget can have at most 8 limits, and each must be at most 127"
             );
             u64::from(times) * one(thing)
         });

@@ -360,7 +360,10 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
     fn send(&mut self, to: &Destination, message: &P::Message) {
         let me = self.result.local.me;
         let mut send = |to: NodeId| {
-            assert!(to.index() < self.cluster.len(), "a message to {to}, which does not exist");
+            assert!(
+                to.index() < self.cluster.len(),
+                "a message was sent to {to}, which does not exist"
+            );
             let (from, payload) = (Endpoint::Seat(Seat(me.0)), Payload::Message(message.clone()));
             self.result.sent.push(Envelope { from, to, payload });
         };

@@ -109,7 +109,10 @@ impl<O, R> History<O, R> {
         if self.open.len() <= client {
             self.open.resize(client + 1, None);
         }
-        assert!(self.open[client].is_none(), "{id} was invoked while its client waits");
+        assert!(
+            self.open[client].is_none(),
+            "{id} was invoked while its client still had a pending operation"
+        );
         self.open[client] = Some(self.operations.len());
         let invoked = self.moment(time);
         let outcome = Outcome::Unknown;
@@ -127,7 +130,7 @@ impl<O, R> History<O, R> {
         time: Time,
     ) -> &Operation<O, R> {
         let open = self.open.get_mut(client.index()).and_then(Option::take);
-        let position = open.expect("a client completes an operation that it invoked");
+        let position = open.expect("a client can only complete an operation that it has invoked");
         let ended = self.moment(time);
         let operation = &mut self.operations[position];
         operation.ended = Some(ended);

@@ -61,7 +61,7 @@ impl<E> Queue<E> {
     pub(crate) fn arrive_first(&mut self) -> Arrival {
         // The assertion keeps it far below an overflow.
         self.arrivals = self.arrivals.wrapping_add(1);
-        assert!(self.arrivals < FIRST_ARRIVALS, "a run of more than 2³⁹ arrivals");
+        assert!(self.arrivals < FIRST_ARRIVALS, "the run has queued more than 2³⁹ events");
         Arrival(self.arrivals)
     }
 

@@ -48,9 +48,11 @@ impl<Task, Asked, Told> Operations<Task, Asked, Told> {
     pub const NONE: Self = Self {
         names: &[],
         orders: 0,
-        draw: |_, _, _, _| unreachable!("a subject without operations draws none"),
+        draw: |_, _, _, _| {
+            unreachable!("cannot generate an operation: the protocol has no client operations")
+        },
         parse: |_, _| Err("this protocol has no client operations".into()),
-        parse_told: |_| Err("this protocol has no notation for results".into()),
+        parse_told: |_| Err("this protocol cannot parse expected results".into()),
         reading: |_, _, _| None,
     };
 

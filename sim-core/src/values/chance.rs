@@ -42,7 +42,7 @@ impl Chance {
     /// Above 100.
     #[must_use]
     pub const fn from_percent(percent: u32) -> Self {
-        assert!(percent <= 100, "a chance above 100%");
+        assert!(percent <= 100, "a probability cannot exceed 100%");
         Self(percent * 10_000)
     }
 

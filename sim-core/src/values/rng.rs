@@ -94,7 +94,7 @@ impl Draw {
     /// If `bound` is zero.
     #[inline]
     pub fn below(&mut self, bound: u64) -> u64 {
-        assert!(bound > 0, "a choice among zero alternatives");
+        assert!(bound > 0, "cannot choose among zero alternatives");
         let product = u128::from(self.word()) * u128::from(bound);
         if low(product) < bound { self.fairly(product, bound) } else { high(product) }
     }

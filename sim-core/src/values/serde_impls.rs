@@ -23,16 +23,16 @@ macro_rules! written {
 }
 
 written! {
-    Duration: "a duration with its unit, such as `50ms`",
-    Chance: "a chance with its unit, such as `2%` or `20ppm`",
+    Duration: "a duration with a unit, such as `50ms`",
+    Chance: "a probability with a unit, such as `2%` or `20ppm`",
     Rate: "a rate, such as `50/s`",
     Bandwidth: "a bandwidth, such as `10Mbit/s`",
-    Ppm: "a drift, such as `200ppm`",
-    Shift: "a jump, such as `+2s` or `-500ms`",
-    Drift: "a drift, such as `+50ppm` or `-50ppm`",
+    Ppm: "a clock drift, such as `200ppm`",
+    Shift: "a clock jump, such as `+2s` or `-500ms`",
+    Drift: "a clock drift, such as `+50ppm` or `-50ppm`",
     Between<Duration>: "a range of durations, such as `1ms..10ms`",
-    Between<Chance>: "a range of chances, such as `0%..20%`",
-    Between<Ppm>: "a range of drifts, such as `0ppm..200ppm`",
+    Between<Chance>: "a range of probabilities, such as `0%..20%`",
+    Between<Ppm>: "a range of clock drifts, such as `0ppm..200ppm`",
 }
 
 impl<'de> Deserialize<'de> for Delay {

@@ -21,7 +21,7 @@ use crate::values::time::Duration;
 /// use sim_core::Duration;
 ///
 /// let error = "5m".parse::<Duration>().expect_err("ambiguous");
-/// assert_eq!(error.wrong, "`m` is minutes to some and milliseconds to others");
+/// assert_eq!(error.wrong, "`m` could mean minutes or milliseconds");
 /// assert_eq!(error.right, "write `5min` or `5ms`");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -89,7 +89,7 @@ impl Rate {
 /// let (from, to) = (Duration::from_millis(1), Duration::from_millis(10));
 /// assert_eq!("1ms..10ms".parse(), Ok(Between { from, to }));
 /// assert_eq!("10ms".parse(), Ok(Between { from: to, to }));
-/// assert!("20%..5%".parse::<Between<Chance>>().is_err(), "it is turned round");
+/// assert!("20%..5%".parse::<Between<Chance>>().is_err(), "it is reversed");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Between<T> {
@@ -105,7 +105,7 @@ pub struct Between<T> {
 /// use sim_core::units::Ppm;
 ///
 /// assert_eq!("200ppm".parse(), Ok(Ppm(200)));
-/// assert!("200".parse::<Ppm>().is_err(), "a drift carries its unit");
+/// assert!("200".parse::<Ppm>().is_err(), "a drift needs a unit");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash)]
 pub struct Ppm(pub u32);
@@ -122,7 +122,7 @@ impl fmt::Display for Ppm {
 /// use sim_core::units::Shift;
 ///
 /// assert_eq!("-500ms".parse(), Ok(Shift(-500_000_000)));
-/// assert!("500ms".parse::<Shift>().is_err(), "it does not say which way");
+/// assert!("500ms".parse::<Shift>().is_err(), "it has no sign");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Shift(pub i64);
@@ -133,7 +133,7 @@ pub struct Shift(pub i64);
 /// use sim_core::units::Drift;
 ///
 /// assert_eq!("-50ppm".parse(), Ok(Drift(-50)));
-/// assert!("50ppm".parse::<Drift>().is_err(), "it does not say which way");
+/// assert!("50ppm".parse::<Drift>().is_err(), "it has no sign");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Drift(pub i32);
@@ -142,12 +142,12 @@ impl FromStr for Rate {
     type Err = UnitError;
 
     fn from_str(text: &str) -> Result<Self, UnitError> {
-        let right = "a rate says how many in which time: `50/s`, `30/min`, `1/2s`";
+        let right = "a rate is a count per unit of time, such as `50/s`, `30/min` or `1/2s`";
         let Some((times, per)) = text.split_once('/') else {
             return Err(match split(text) {
                 (number, "") if !number.is_empty() => UnitError::new(
                     format!("`{text}` has no unit"),
-                    format!("a rate says how many in which time: `{number}/s`"),
+                    format!("add a unit of time, as in `{number}/s`"),
                 ),
                 _ => UnitError::new(format!("`{text}` is not a rate"), right),
             });
@@ -185,14 +185,14 @@ where
         let plain = to.trim_start_matches(['.', '=', ' ']);
         if from.is_empty() || to.is_empty() {
             return Err(UnitError::new(
-                format!("the range `{text}` lacks an end"),
-                "a range has two ends, both included: `1ms..10ms`, `0%..20%`",
+                format!("the range `{text}` is missing a bound"),
+                "a range needs two inclusive bounds, as in `1ms..10ms` or `0%..20%`",
             ));
         }
         if plain != to {
             return Err(UnitError::new(
                 format!("`{text}` is not a range"),
-                format!("a range is two values with two dots, both included: `{from}..{plain}`"),
+                format!("separate the two inclusive bounds with two dots: `{from}..{plain}`"),
             ));
         }
         let upper = to.parse::<T>()?;
@@ -201,7 +201,7 @@ where
             match with_unit.parse::<T>() {
                 Ok(_) if split(from).1.is_empty() => UnitError::new(
                     format!("`{from}` has no unit"),
-                    format!("both ends carry their unit: `{with_unit}..{to}`"),
+                    format!("both bounds need a unit: `{with_unit}..{to}`"),
                 ),
                 _ => error,
             }
@@ -209,7 +209,7 @@ where
         if lower > upper {
             return Err(UnitError::new(
                 format!("the range `{text}` is reversed"),
-                format!("the lower end comes first: `{upper}..{lower}`"),
+                format!("put the lower bound first: `{upper}..{lower}`"),
             ));
         }
         Ok(Self { from: lower, to: upper })
@@ -276,13 +276,10 @@ mod tests {
         assert_eq!(nanos("2min"), Ok(120_000_000_000));
         assert_eq!(nanos("0.000000001s"), Ok(1));
         assert_eq!(nanos("18446744073709551615ns"), Ok(u64::MAX));
-        assert_eq!(
-            wrong::<Duration>("50"),
-            "`50` has no unit; a duration carries its unit: `50ms` or `50s`"
-        );
+        assert_eq!(wrong::<Duration>("50"), "`50` has no unit; add a unit, as in `50ms` or `50s`");
         assert_eq!(
             wrong::<Duration>("5m"),
-            "`m` is minutes to some and milliseconds to others; write `5min` or `5ms`"
+            "`m` could mean minutes or milliseconds; write `5min` or `5ms`"
         );
         let mistaken = ["", "ms", "-5ms", "5 ms", "1.2.3s", "_5s", "5_s", ".5s", "5.s", "1s500ms"];
         for text in mistaken.into_iter().chain(["0.5ns", "18446744073709551616ns", "9999999999h"]) {
@@ -297,12 +294,9 @@ mod tests {
         assert_eq!(ppm("0.0001%"), Ok(1));
         assert_eq!(ppm("20ppm"), Ok(20));
         assert_eq!(ppm("100%"), Ok(1_000_000));
-        assert_eq!(wrong::<Chance>("0.02"), "`0.02` has no unit; a chance carries its unit: `2%`");
-        assert_eq!(wrong::<Chance>("3"), "`3` has no unit; a chance carries its unit: `3%`");
-        assert_eq!(
-            wrong::<Chance>("101%"),
-            "`101%` is not a probability; a chance is at most `100%`"
-        );
+        assert_eq!(wrong::<Chance>("0.02"), "`0.02` has no unit; add a unit, as in `2%`");
+        assert_eq!(wrong::<Chance>("3"), "`3` has no unit; add a unit, as in `3%`");
+        assert_eq!(wrong::<Chance>("101%"), "`101%` is not a probability; the maximum is `100%`");
         for text in ["", "%", "-1%", "2 %", "0.5ppm", "99999999999999999999%", "2ms"] {
             assert_ne!(wrong::<Chance>(text), "accepted", "{text}");
         }
@@ -316,11 +310,11 @@ mod tests {
         assert_eq!(range("5ms"), Ok(Between { from: ms(5), to: ms(5) }));
         assert_eq!(
             wrong::<Between<Duration>>("1..10ms"),
-            "`1` has no unit; both ends carry their unit: `1ms..10ms`"
+            "`1` has no unit; both bounds need a unit: `1ms..10ms`"
         );
         assert_eq!(
             wrong::<Between<Chance>>("20%..5%"),
-            "the range `20%..5%` is reversed; the lower end comes first: `5%..20%`"
+            "the range `20%..5%` is reversed; put the lower bound first: `5%..20%`"
         );
         for text in ["..", "1ms..", "..1ms", "1ms...2ms", "1ms..=2ms", "1ms-2ms", "1ms..2"] {
             assert_ne!(wrong::<Between<Duration>>(text), "accepted", "{text}");
@@ -351,15 +345,12 @@ mod tests {
         let rate: Rate = "50/s".parse().expect("a rate");
         assert_eq!(rate.gap(3), Some(Duration::from_millis(60)));
         assert_eq!("1/2s".parse(), Ok(Rate { times: 1, per: Duration::from_secs(2) }));
-        assert_eq!(
-            wrong::<Rate>("50"),
-            "`50` has no unit; a rate says how many in which time: `50/s`"
-        );
+        assert_eq!(wrong::<Rate>("50"), "`50` has no unit; add a unit of time, as in `50/s`");
         assert_eq!("-500ms".parse(), Ok(Shift(-500_000_000)));
         assert_eq!("+2s".parse(), Ok(Shift(2_000_000_000)));
         assert_eq!(
             wrong::<Shift>("2s"),
-            "`2s` does not say which way; say forwards or backwards: `+2s` or `-2s`"
+            "`2s` has no sign; write `+2s` to jump forwards or `-2s` to jump backwards"
         );
         assert_eq!("200ppm".parse(), Ok(Ppm(200)));
         for text in ["0/s", "50/m", "/s", "50/", "1.5/s", "50/0s", "50Hz"] {

@@ -312,7 +312,7 @@ fn requests_must_be_answered_in_time_after_the_last_fault() {
     let violation = broken.violation().unwrap();
     assert_eq!(violation.property, builtin::REPLY);
     assert!(violation.time > at(1_100) && violation.time < at(2_200), "{violation:?}");
-    assert!(violation.message.ends_with("was not answered: outcome unknown"), "{violation:?}");
+    assert!(violation.message.ends_with("was not answered (outcome: unknown)"), "{violation:?}");
 }
 
 #[test]
@@ -324,7 +324,7 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
     setup.reply_within = Some(ms(1_000));
     let violation = simulate(setup).0.violation().cloned().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::REPLY, at(1_900)), "{violation:?}");
-    assert!(violation.message.ends_with("was not answered: outcome unknown"), "{violation:?}");
+    assert!(violation.message.ends_with("was not answered (outcome: unknown)"), "{violation:?}");
 }
 
 #[test]
@@ -346,7 +346,10 @@ fn a_request_still_open_at_the_end_is_a_violation() {
     let (run, _) = simulate(setup);
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::REPLY, at(4_000)));
-    assert_eq!(violation.message, "c1#1 was not answered: it has waited 3990ms at the end");
+    assert_eq!(
+        violation.message,
+        "c1#1 was not answered: it had been waiting for 3990ms when the run ended"
+    );
 }
 
 #[test]
@@ -405,7 +408,10 @@ fn a_goal_must_be_reached_in_time_after_the_last_fault() {
     let (missed, judged) = goal(350, false, 2_000);
     let missed = missed.unwrap();
     assert_eq!((missed.property, missed.time, judged), ("remembered", at(600), 1), "due at 550 ms");
-    assert_eq!(missed.message, "not within 350ms of the last fault: no node has stored 1");
+    assert_eq!(
+        missed.message,
+        "not satisfied within 350ms of the last fault: no node has stored 1"
+    );
     assert_eq!(goal(500, false, 550), (None, 0), "not judged, because the run ended before");
     assert_eq!(goal(500, false, 650), (None, 1), "reached before it was due");
 }
@@ -421,14 +427,17 @@ fn under_a_fault_that_stays_a_goal_must_hold_at_the_end_too() {
         setup.goals.push(("remembered", ms(within), Box::new(goal)));
         simulate(setup).0.violation().map(|violation| violation.message.clone())
     };
-    let lost = |length| Some(format!("not in the last {length} of the run: no node has stored 1"));
+    let lost = |length| {
+        Some(format!("not satisfied in the last {length} of the run: no node has stored 1"))
+    };
     assert_eq!(judged(&cut, None, 500, 2_000), lost("500ms"), "it was lost at 900 ms");
     assert_eq!(judged(&cut, None, 500, 1_300), None, "it held 400 ms before the end");
     assert_eq!(judged(&cut, Some(300), 500, 2_000), None, "the cut ended");
     // The run ends before a second window of this length would.
     assert_eq!(judged(&cut, None, 1_000, 2_000), lost("900ms"));
     assert_eq!(judged(&cut, None, 1_300, 1_700), lost("750ms"));
-    let never = Some("not within 300ms of the last fault: no node has stored 1".to_owned());
+    let never =
+        Some("not satisfied within 300ms of the last fault: no node has stored 1".to_owned());
     assert_eq!(judged(&cut, None, 300, 500), never, "both windows end with the run");
     let (seats, ails) = (vec![sim_core::Seat(1)], Ailment::Slow { fsync: ms(10).into() });
     for kind in [FaultKind::Leave { seats: seats.clone() }, FaultKind::Disk { seats, ails }] {

@@ -297,7 +297,7 @@ fn more_events_at_one_instant_than_allowed_are_a_runaway() {
     let (run, _) = simulate(test_setup(1, &world, forever));
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::NO_RUNAWAY, at(5)));
-    let remedy = "if that is right, raise limits.events_at_one_instant";
+    let remedy = "if this is expected, raise limits.events_at_one_instant";
     assert_eq!(violation.message, format!("more than 1000 events at one instant; {remedy}"));
     assert_eq!(run.counters().events, 2 + 1_001);
 }
@@ -309,7 +309,7 @@ fn more_events_than_a_run_may_have_are_a_runaway() {
     let (run, _) = simulate(test_setup(1, &world, beats));
     let violation = run.violation().unwrap();
     assert_eq!(violation.property, builtin::NO_RUNAWAY);
-    let remedy = "if that is right, raise limits.events";
+    let remedy = "if this is expected, raise limits.events";
     assert_eq!(violation.message, format!("more than 500 events in one run; {remedy}"));
     world.limits.events = 5_000;
     assert_eq!(simulate(test_setup(1, &world, beats)).0.violation(), None, "within the limit");

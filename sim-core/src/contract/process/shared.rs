@@ -92,7 +92,7 @@ impl<A: Program> Shared<A> {
     pub(super) fn cx(&self) -> RefMut<'_, Context<Process<A>>> {
         assert!(
             self.phase.get() != Phase::BetweenSteps,
-            "the handle of {} was used while another node ran: a program keeps its handle to itself",
+            "the handle of {} was used while another node was running: nodes must not share their handles",
             self.me
         );
         self.cx.borrow_mut()

@@ -29,7 +29,7 @@ pub struct DiskFailed;
 
 impl std::fmt::Display for DiskFailed {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("the disk refused a sync")
+        f.write_str("the disk failed to sync")
     }
 }
 

@@ -122,8 +122,8 @@ impl Tasks {
             polls += 1;
             assert!(
                 polls < POLLS_IN_ONE_STEP,
-                "tasks were polled {POLLS_IN_ONE_STEP} times in one step: a loop in them never waits for time, a \
-                 message or the disk"
+                "tasks were polled {POLLS_IN_ONE_STEP} times in one step: a task is looping without \
+                 waiting for a timer, a message or the disk"
             );
         }
     }

@@ -400,7 +400,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 Some((builtin::SCRIPT, message))
             }
             (None, Some(Overdue { how, only_at_the_end })) => {
-                let message = format!("{id} {asked:?} {how}: outcome {told}");
+                let message = format!("{id} {asked:?} {how} (outcome: {told})");
                 if only_at_the_end {
                     self.state.deadlines.given_up.get_or_insert(message);
                     None

@@ -130,10 +130,10 @@ impl Deadlines {
     pub(super) fn missed(&self, goal: usize, waiting_for: &str) -> (&'static str, String) {
         let GoalDeadline { name, deadline, window, .. } = self.goals[goal];
         if let Window::Last(length) = window {
-            return (name, format!("not in the last {length} of the run: {waiting_for}"));
+            return (name, format!("not satisfied in the last {length} of the run: {waiting_for}"));
         }
         let within = deadline.since(self.last_fault);
-        (name, format!("not within {within} of the last fault: {waiting_for}"))
+        (name, format!("not satisfied within {within} of the last fault: {waiting_for}"))
     }
 
     /// The properties that were judged in a run with this end.
@@ -165,8 +165,12 @@ impl Deadlines {
     ) -> Option<String> {
         let waited = rounded(end.since(arrived));
         (self.due(arrived)? < end).then(|| match id {
-            Some(id) => format!("{id} was not answered: it has waited {waited} at the end"),
-            None => format!("a request has waited {waited} for its client at the end"),
+            Some(id) => format!(
+                "{id} was not answered: it had been waiting for {waited} when the run ended"
+            ),
+            None => format!(
+                "a request had been queued at its busy client for {waited} when the run ended"
+            ),
         })
     }
 

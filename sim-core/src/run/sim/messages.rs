@@ -52,7 +52,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[inline]
     fn check_receiver(&self, node: NodeId) {
-        assert!(node.0 < self.state.world.nodes, "a message to {node}, which does not exist");
+        assert!(
+            node.0 < self.state.world.nodes,
+            "a message was sent to {node}, which does not exist"
+        );
     }
 
     /// Sends to every seat with this identity: twins share it.

@@ -202,7 +202,7 @@ impl RunState {
         } else {
             (limits.events, "in one run", "events")
         };
-        format!("more than {many} events {when}; if that is right, raise limits.{key}")
+        format!("more than {many} events {when}; if this is expected, raise limits.{key}")
     }
 }
 

@@ -337,7 +337,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             Effect::Redirect { request, to } => {
                 let known = to.is_none_or(|node| node.0 < self.state.world.nodes);
-                assert!(known, "{request} is redirected to {to:?}, which is not a node");
+                assert!(known, "{request} was redirected to {to:?}, which is not a node");
                 self.answer(seat, *request, Answer::Redirect(*to), what);
             }
             Effect::Halt => self.state.fingerprint.absorb(what),

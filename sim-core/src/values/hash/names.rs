@@ -61,7 +61,7 @@ impl Names {
     pub fn new(names: Vec<NodeId>) -> Self {
         let given: NodeSet = names.iter().copied().collect();
         let is_each = given.len() == names.len() && names.iter().all(|it| it.index() < names.len());
-        assert!(is_each, "each name once: {names:?}");
+        assert!(is_each, "each node must appear exactly once: {names:?}");
         Self(names)
     }
 

@@ -27,7 +27,7 @@ impl Bandwidth {
     /// If it is zero.
     #[must_use]
     pub const fn bytes_per_second(bytes: u64) -> Self {
-        assert!(bytes > 0, "a link that carries nothing is cut");
+        assert!(bytes > 0, "a bandwidth cannot be zero: cut the link instead");
         Self(bytes)
     }
 
@@ -55,8 +55,7 @@ impl FromStr for Bandwidth {
     type Err = UnitError;
 
     fn from_str(text: &str) -> Result<Self, UnitError> {
-        let right =
-            "a bandwidth is a number with kB/s, MB/s, GB/s, kbit/s, Mbit/s or Gbit/s: `10Mbit/s`";
+        let right = "write a number followed by kB/s, MB/s, GB/s, kbit/s, Mbit/s or Gbit/s, such as `10Mbit/s`";
         let (number, unit) = split(text);
         let Some((_, bits)) = UNITS.iter().find(|(known, _)| *known == unit) else {
             return Err(match meant(unit) {
@@ -73,10 +72,13 @@ impl FromStr for Bandwidth {
         };
         match scaled(number, *bits) {
             Ok(bits) if bits >= 8 => Ok(Self(bits / 8)),
-            Ok(_) => Err(UnitError::new(format!("`{text}` is less than a byte a second"), right)),
-            Err(NumberError::TooLarge) => {
-                Err(UnitError::new(format!("`{text}` is too large"), "leave it out for no limit"))
+            Ok(_) => {
+                Err(UnitError::new(format!("`{text}` is less than one byte per second"), right))
             }
+            Err(NumberError::TooLarge) => Err(UnitError::new(
+                format!("`{text}` is too large"),
+                "omit the setting for unlimited bandwidth",
+            )),
             Err(_) => Err(UnitError::new(format!("`{text}` is not a bandwidth"), right)),
         }
     }
@@ -126,7 +128,7 @@ mod tests {
         assert_eq!(wrong("10mb/s"), "`mb/s` is not a unit; write `10Mbit/s`");
         assert_eq!(wrong("5MB"), "`MB` is not a unit; write `5MB/s`");
         assert!(wrong("100").starts_with("`100` has no unit; "));
-        assert!(wrong("7bit/s").starts_with("`7bit/s` is less than a byte a second; "));
+        assert!(wrong("7bit/s").starts_with("`7bit/s` is less than one byte per second; "));
         for text in ["", "fast", "1ms", "-1MB/s", "99999999999999GB/s", "0MB/s"] {
             assert_ne!(wrong(text), "", "{text}");
         }

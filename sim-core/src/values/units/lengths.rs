@@ -14,13 +14,16 @@ impl FromStr for Duration {
         if let Some(positive) = text.strip_prefix('-') {
             return Err(UnitError::new(
                 "a duration cannot be negative",
-                format!("a duration is a number and its unit: `{}`", or_example(positive, "50ms")),
+                format!(
+                    "write a number followed by a unit, such as `{}`",
+                    or_example(positive, "50ms")
+                ),
             ));
         }
         if number.is_empty() {
             return Err(UnitError::new(
                 format!("`{text}` is not a duration"),
-                format!("a duration is a number and its unit ({UNIT_NAMES}): `50ms`"),
+                format!("write a number followed by a unit ({UNIT_NAMES}), such as `50ms`"),
             ));
         }
         let Some((_, nanos)) = UNITS.into_iter().find(|(name, _)| *name == unit) else {
@@ -30,15 +33,15 @@ impl FromStr for Duration {
             Ok(nanos) => Ok(Self::from_nanos(nanos)),
             Err(NumberError::NotANumber) => Err(UnitError::new(
                 format!("`{number}` is not a number"),
-                "a duration is a number and its unit: `50ms`, `1.5s`",
+                "write a number followed by a unit, such as `50ms` or `1.5s`",
             )),
             Err(NumberError::TooFine) => Err(UnitError::new(
-                format!("`{text}` is finer than a nanosecond"),
-                "time is counted in whole nanoseconds: `1ns`",
+                format!("`{text}` is not a whole number of nanoseconds"),
+                "the resolution of simulated time is `1ns`",
             )),
             Err(NumberError::TooLarge) => Err(UnitError::new(
                 format!("`{text}` is too long"),
-                "a duration is at most 584 years, and a run 100: `876_000h`",
+                "durations are limited to 584 years, and runs to 100 years (`876_000h`)",
             )),
         }
     }
@@ -49,12 +52,12 @@ fn unknown_unit(text: &str, number: &str, unit: &str) -> UnitError {
         "" if unit.is_empty() => {
             return UnitError::new(
                 format!("`{text}` has no unit"),
-                format!("a duration carries its unit: `{number}ms` or `{number}s`"),
+                format!("add a unit, as in `{number}ms` or `{number}s`"),
             );
         }
         "m" => {
             return UnitError::new(
-                "`m` is minutes to some and milliseconds to others",
+                "`m` could mean minutes or milliseconds",
                 format!("write `{number}min` or `{number}ms`"),
             );
         }
@@ -66,14 +69,14 @@ fn unknown_unit(text: &str, number: &str, unit: &str) -> UnitError {
         "h" | "hr" | "hour" | "hours" => "h",
         "%" | "ppm" => {
             return UnitError::new(
-                format!("`{text}` is a share, and a duration belongs here"),
-                format!("a duration is a number and its unit ({UNIT_NAMES}): `50ms`"),
+                format!("`{text}` is a proportion, but a duration is expected here"),
+                format!("write a number followed by a unit ({UNIT_NAMES}), such as `50ms`"),
             );
         }
         _ => {
             return UnitError::new(
                 format!("`{unit}` is not a unit of time"),
-                format!("a duration is one number and one unit ({UNIT_NAMES}): `50ms`"),
+                format!("write a single number followed by a unit ({UNIT_NAMES}), such as `50ms`"),
             );
         }
     };
@@ -93,8 +96,8 @@ impl FromStr for Shift {
             _ => {
                 let length = or_example(text, "2s");
                 return Err(UnitError::new(
-                    format!("`{text}` does not say which way"),
-                    format!("say forwards or backwards: `+{length}` or `-{length}`"),
+                    format!("`{text}` has no sign"),
+                    format!("write `+{length}` to jump forwards or `-{length}` to jump backwards"),
                 ));
             }
         };
@@ -102,8 +105,8 @@ impl FromStr for Shift {
         match i64::try_from(nanos) {
             Ok(nanos) => Ok(Self(sign * nanos)),
             Err(_) => Err(UnitError::new(
-                format!("`{text}` is further than a clock can jump"),
-                "a jump is at most 292 years",
+                format!("`{text}` is too large for a clock jump"),
+                "a clock can jump by at most 292 years",
             )),
         }
     }
@@ -163,31 +166,31 @@ impl DelayShape {
             (None, Some(median), Some(p99)) => {
                 if median.is_zero() || p99 < median {
                     return Err(UnitError::new(
-                        format!("median {median} with p99 {p99} is no distribution"),
-                        "the median is longer than nothing, and the p99 at least as long: \
+                        format!("no distribution has a median of {median} and a p99 of {p99}"),
+                        "the median must be above zero and no greater than the p99, as in \
                          `{ median: 5ms, p99: 40ms }`",
                     ));
                 }
                 Delay::LogNormal { median, p99, max }
             }
             (None, Some(_), None) => {
-                return Err(UnitError::new("a median alone says nothing of the tail", DELAY_FORMS));
+                return Err(UnitError::new("a delay with a median also needs a p99", DELAY_FORMS));
             }
-            _ => return Err(UnitError::new("this is not a delay", DELAY_FORMS)),
+            _ => return Err(UnitError::new("this is not a valid delay", DELAY_FORMS)),
         };
-        let (middle, right) = match (self.mean, self.median, self.p99) {
+        let (name, middle, right) = match (self.mean, self.median, self.p99) {
             (None, Some(median), Some(p99)) => {
-                (median, format!("{{ median: {median}, p99: {p99}, max: {p99} }}"))
+                ("median", median, format!("{{ median: {median}, p99: {p99}, max: {p99} }}"))
             }
             (mean, ..) => {
                 let mean = mean.unwrap_or_default();
-                (mean, format!("{{ mean: {mean}, max: {mean} }}"))
+                ("mean", mean, format!("{{ mean: {mean}, max: {mean} }}"))
             }
         };
         if max < middle {
             return Err(UnitError::new(
-                format!("the longest, {max}, is below the middle, {middle}"),
-                format!("longer draws are cut down to the longest, as in `{right}`"),
+                format!("the maximum ({max}) is less than the {name} ({middle})"),
+                format!("the maximum caps the delay, so raise it, as in `{right}`"),
             ));
         }
         Ok(delay)
@@ -207,6 +210,6 @@ const UNITS: [(&str, u64); 6] = [
     ("min", 60_000_000_000),
     ("h", 3_600_000_000_000),
 ];
-const UNIT_NAMES: &str = "ns us ms s min h";
-const DELAY_FORMS: &str = "a delay is `5ms`, `1ms..10ms`, `{ mean: 5ms, max: 100ms }` \
+const UNIT_NAMES: &str = "ns, us, ms, s, min, h";
+const DELAY_FORMS: &str = "write a delay as `5ms`, `1ms..10ms`, `{ mean: 5ms, max: 100ms }` \
                            or `{ median: 5ms, p99: 40ms, max: 1s }`";

@@ -10,8 +10,8 @@ impl FromStr for Chance {
 
     fn from_str(text: &str) -> Result<Self, UnitError> {
         let not_a_chance = || {
-            let right = "a chance is a number with % or ppm: `2%`, `0.5%`, `20ppm`";
-            UnitError::new(format!("`{text}` is not a chance"), right)
+            let right = "write a number followed by % or ppm, such as `2%`, `0.5%` or `20ppm`";
+            UnitError::new(format!("`{text}` is not a probability"), right)
         };
         let (number, unit) = split(text);
         let scale = match unit {
@@ -24,8 +24,8 @@ impl FromStr for Chance {
             Ok(ppm) => u32::try_from(ppm).ok().and_then(Self::from_ppm).ok_or_else(|| above(text)),
             Err(NumberError::TooLarge) => Err(above(text)),
             Err(NumberError::TooFine) => Err(UnitError::new(
-                format!("`{text}` is finer than one in a million"),
-                "chances are counted in whole parts per million: `1ppm`",
+                format!("`{text}` is not a whole number of parts per million"),
+                "the resolution of probabilities is `1ppm`",
             )),
             Err(NumberError::NotANumber) => Err(not_a_chance()),
         }
@@ -38,10 +38,7 @@ fn bare_chance(number: &str) -> UnitError {
         Ok(ppm) if number.contains('.') && ppm <= Chance::CERTAIN_PPM => percentage(ppm),
         _ => format!("{number}%"),
     };
-    UnitError::new(
-        format!("`{number}` has no unit"),
-        format!("a chance carries its unit: `{percent}`"),
-    )
+    UnitError::new(format!("`{number}` has no unit"), format!("add a unit, as in `{percent}`"))
 }
 
 fn percentage(ppm: u64) -> String {
@@ -50,7 +47,7 @@ fn percentage(ppm: u64) -> String {
 }
 
 fn above(text: &str) -> UnitError {
-    UnitError::new(format!("`{text}` is not a probability"), "a chance is at most `100%`")
+    UnitError::new(format!("`{text}` is not a probability"), "the maximum is `100%`")
 }
 
 impl FromStr for Ppm {
@@ -58,22 +55,23 @@ impl FromStr for Ppm {
 
     fn from_str(text: &str) -> Result<Self, UnitError> {
         const LIMIT: u64 = 1_000_000;
-        let right = "a drift is a number of parts per million, below 1_000_000: `200ppm`";
+        let right = "write the drift in parts per million (less than 1_000_000), such as `200ppm`";
         match split(text) {
             (number, "ppm") => match scaled(number, 1) {
-                Ok(ppm) if ppm < LIMIT => {
-                    Ok(Self(u32::try_from(ppm).map_err(|_| UnitError::new("too large", right))?))
-                }
+                Ok(ppm) if ppm < LIMIT => Ok(Self(
+                    u32::try_from(ppm)
+                        .map_err(|_| UnitError::new("the drift is too large", right))?,
+                )),
                 Ok(_) | Err(NumberError::TooLarge) => {
                     Err(UnitError::new(format!("`{text}` would stop a clock"), right))
                 }
-                Err(_) => Err(UnitError::new(format!("`{text}` is not a drift"), right)),
+                Err(_) => Err(UnitError::new(format!("`{text}` is not a clock drift"), right)),
             },
             (number, "") if !number.is_empty() => Err(UnitError::new(
                 format!("`{text}` has no unit"),
-                format!("a drift carries its unit: `{number}ppm`"),
+                format!("add a unit, as in `{number}ppm`"),
             )),
-            _ => Err(UnitError::new(format!("`{text}` is not a drift"), right)),
+            _ => Err(UnitError::new(format!("`{text}` is not a clock drift"), right)),
         }
     }
 }
@@ -88,8 +86,8 @@ impl FromStr for Drift {
             _ => {
                 let size = if text.parse::<Ppm>().is_ok() { text } else { "50ppm" };
                 return Err(UnitError::new(
-                    format!("`{text}` does not say which way"),
-                    format!("say faster or slower: `+{size}` or `-{size}`"),
+                    format!("`{text}` has no sign"),
+                    format!("write `+{size}` for a fast clock or `-{size}` for a slow one"),
                 ));
             }
         };

@@ -45,7 +45,10 @@ fn a_message_to_a_node_that_does_not_exist_is_a_violation_of_its_sender() {
     let (run, _) = simulate(test_setup(1, &world, misses));
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(Seat(2))));
-    assert_eq!(violation.message, "a handler panicked: a message to n3, which does not exist");
+    assert_eq!(
+        violation.message,
+        "a handler panicked: a message was sent to n3, which does not exist"
+    );
 }
 
 #[test]
