@@ -45,8 +45,8 @@ impl Opening<'_> {
     pub fn about(&self) -> String {
         let property = self.property;
         match self.flaw {
-            Some(Flaw { about, .. }) => format!("Breaks {property}: {about}."),
-            None => format!("Breaks {property}: {}", self.said().0),
+            Some(Flaw { about, .. }) => format!("Violates {property}: {about}."),
+            None => format!("Violates {property}: {}", self.said().0),
         }
     }
 
