@@ -21,7 +21,7 @@ mod traps;
 mod turn;
 mod unplanned;
 
-use std::mem::{replace, swap, take};
+use std::mem::{swap, take};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use crate::check::{Violation, builtin};
@@ -170,24 +170,24 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// unknown scheduler.
     pub fn restart(&mut self, mut setup: Setup<P, C>) {
         let reseeds = take(&mut setup.reseeds);
-        let last = replace(self, Self::without_buffers(setup));
-        self.reuse_buffers(last);
+        let mut next = Self::without_buffers(setup);
+        next.reuse_buffers(self);
+        *self = next;
         self.prepare(&reseeds);
     }
 
     /// A run that has no nodes, clients or events yet.
     #[inline(never)]
     fn without_buffers(setup: Setup<P, C>) -> Self {
-        let state = RunState::new(
-            setup.seed,
-            setup.world,
-            setup.cluster.size(),
-            setup.reply_within,
-            setup.decider,
-        );
-        let scheduler = turn::scheduler_of(&state.world, &setup.schedulers);
+        let scheduler = turn::scheduler_of(&setup.world, &setup.schedulers);
         Self {
-            state,
+            state: RunState::new(
+                setup.seed,
+                setup.world,
+                setup.cluster.size(),
+                setup.reply_within,
+                setup.decider,
+            ),
             cluster: setup.cluster,
             upgrades: setup.upgrades,
             queue: Queue::new(),
@@ -209,7 +209,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Takes over the buffers of an earlier run, unless it panicked (rule 12).
     /// [`prepare`](Self::prepare) empties them.
-    fn reuse_buffers(&mut self, mut last: Self) {
+    fn reuse_buffers(&mut self, last: &mut Self) {
         if last.state.poisoned {
             return;
         }
