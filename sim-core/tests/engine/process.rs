@@ -364,7 +364,11 @@ fn a_task_that_never_waits_for_the_world_is_reported() {
     }));
     let violation = run.violation().expect("it never ends");
     assert_eq!(violation.seat, Some(Seat(0)));
-    assert!(violation.message.contains("a loop in them never waits"), "{}", violation.message);
+    assert!(
+        violation.message.contains("a task is looping without waiting"),
+        "{}",
+        violation.message
+    );
 }
 
 thread_local! {
@@ -453,5 +457,5 @@ fn tasks_that_share_a_channel_across_nodes_are_reported() {
         })
     }));
     let violation = run.violation().expect("the nodes talk past the network");
-    assert!(violation.message.contains("it shares a channel"), "{}", violation.message);
+    assert!(violation.message.contains("must not share channels"), "{}", violation.message);
 }
