@@ -296,7 +296,7 @@ impl<M: Model> Judge<M::Operation, M::Result> for Checker<M> {
             Verdict::Linearizable => Judgement::Holds,
             Verdict::Violated(counterexample) => Judgement::Violated(counterexample.to_string()),
             Verdict::Unknown { explored } => {
-                Judgement::Unknown(format!("no answer after {explored} configurations"))
+                Judgement::Unknown(format!("the search gave up after {explored} configurations"))
             }
         }
     }

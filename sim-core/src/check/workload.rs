@@ -71,7 +71,7 @@ pub struct Report {
 /// set.read(2..3, &[], false);
 /// let lost = &set.report().violations[0];
 /// let words = lost.words(&|value| value.to_string(), &|place| format!("operation {place}"));
-/// assert_eq!(words, "operation 0 added 7, and operation 1 read without it, and no later read found it");
+/// assert_eq!(words, "operation 0 added 7, but it is missing from operation 1 and from every later read");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
@@ -143,11 +143,11 @@ pub enum Anomaly {
         /// The most.
         most: i64,
     },
-    /// The balances of all accounts have another sum than before.
+    /// The balances do not add up to the expected total.
     WrongTotal {
         /// The sum.
         found: i64,
-        /// The sum of the other reads.
+        /// The total that was set, or else the sum in the first read.
         expected: i64,
     },
     /// An account is overdrawn.
@@ -157,7 +157,7 @@ pub enum Anomaly {
         /// Its balance.
         balance: i64,
     },
-    /// A read lacks an account, its balance, or has one too many.
+    /// An account has no balance, or is missing from some reads although it holds money and no transfer involves it.
     WrongAccount {
         /// Which.
         account: u32,
@@ -294,109 +294,118 @@ impl Finding {
         let (first, last) = (at(0), at(self.among.len().saturating_sub(1)));
         match self.anomaly {
             Anomaly::Lost { value: it } => format!(
-                "{first} added {}, and {last} read without it, and no later read found it",
+                "{first} added {}, but it is missing from {last} and from every later read",
                 value(it)
             ),
             Anomaly::LeftBehind { value: it } if self.among.len() == 1 => {
-                format!("{first} enqueued {}, and it was never dequeued", value(it))
+                format!("{first} enqueued {}, but it was never dequeued", value(it))
             }
             Anomaly::LeftBehind { value: it } => format!(
-                "{first} enqueued {}, and it was never dequeued, although {last} emptied the queue",
+                "{first} enqueued {}, but it was never dequeued, although {last} drained the queue",
                 value(it)
             ),
             Anomaly::MissingAtLast { value: it } => {
-                format!("{first} added {}, and {last}, a read at the end, lacks it", value(it))
+                format!("{first} added {}, but it is missing from {last}, a final read", value(it))
             }
             Anomaly::Unexpected { value: it } => {
-                format!("{last} found {}, which no operation had added", value(it))
+                format!("{last} returned {}, which no operation added", value(it))
             }
             Anomaly::Repeated { value: it } if self.among.len() == 1 => {
-                format!("{first} found {} more than once", value(it))
+                format!("{first} returned {} more than once", value(it))
             }
             Anomaly::Repeated { value: it } => {
                 format!("{first} and {last} both returned {}", value(it))
             }
             Anomaly::Stale { value: it } => {
-                format!("{first} added {}, and {last} read without it", value(it))
+                format!("{first} added {}, but it is missing from {last}, a later read", value(it))
             }
             Anomaly::NeverRead { value: it } => {
-                format!("no read began after {first} had added {}", value(it))
+                format!("no read started after {first} added {}", value(it))
             }
             Anomaly::OutOfOrder { value: it, seen } => format!(
-                "{last} found {}, and not {}, which had been acknowledged before",
+                "{last} returned {} but not {}, which had been acknowledged earlier",
                 value(seen),
                 value(it)
             ),
             Anomaly::OutOfBounds { found, least, most } if least == most => {
-                format!("{last} read {found}, when the counter could only be {least}")
+                format!("{last} read {found}, but the counter must have been {least}")
+            }
+            Anomaly::OutOfBounds { found, least, most } if (least..=most).contains(&found) => {
+                format!("{last} read {found}, which no combination of the additions can produce")
             }
             Anomaly::OutOfBounds { found, least, most } => {
                 format!(
-                    "{last} read {found}, when the counter could only be from {least} to {most}"
+                    "{last} read {found}, but the counter must have been between {least} and {most}"
                 )
             }
-            Anomaly::WrongTotal { found, expected } => {
-                format!("the balances in {last} add up to {found}, and not to {expected}")
+            Anomaly::WrongTotal { found, expected } if self.among.len() == 1 => {
+                format!("the balances in {last} add up to {found} instead of {expected}")
             }
+            Anomaly::WrongTotal { found, expected } => format!(
+                "the balances in {last} add up to {found}, but those in {first} add up to {expected}"
+            ),
             Anomaly::Negative { account, balance } => {
-                format!("{last} read {balance} in account {}", value(account))
+                format!("{last} read a balance of {balance} for account {}", value(account))
             }
             Anomaly::WrongAccount { account } => format!(
-                "{last} read account {} without a balance, or not the accounts of other reads",
+                "{last} returned account {}, which either has no balance or is missing from other reads although no \
+                 transfer involves it",
                 value(account)
             ),
             Anomaly::Fork { one, other } => format!(
-                "{first} saw the write to {}, and not that to {}; {last} saw it the other way round",
+                "{first} saw the write to {} but not the write to {}, while {last} saw the opposite",
                 value(one),
                 value(other)
             ),
             Anomaly::SameOffset { key, offset, values: [one, two] } => format!(
-                "offset {offset} of {} has {} in {first}, and {} in {last}",
+                "offset {offset} of partition {} holds {} according to {first}, but {} according to {last}",
                 value(key),
                 value(one),
                 value(two)
             ),
             Anomaly::SeveralOffsets { key, value: it, offsets: [one, two] } => format!(
-                "{} has offset {one} of {} in {first}, and {two} in {last}",
+                "message {} of partition {} is at offset {one} according to {first}, but at offset {two} according \
+                 to {last}",
                 value(it),
                 value(key)
             ),
             Anomaly::Polled { key, from, to, is_back } => {
-                let what = if is_back { "went back" } else { "skipped messages" };
+                let what = if is_back { "moved backwards" } else { "skipped messages" };
                 format!(
-                    "the consumer of {last} {what} in {}, from {} to {}",
+                    "in {last}, the consumer {what} in partition {}, going from message {} to message {}",
                     value(key),
                     value(from),
                     value(to)
                 )
             }
             Anomaly::SentBack { key, from, to } => format!(
-                "{last} sent {} to {} after {}, and it lies before that",
+                "{last} sent {} to partition {} after {}, but the later message has the lower offset",
                 value(to),
                 value(key),
                 value(from)
             ),
             Anomaly::Aborted { key, value: it } => format!(
-                "{last} polled {} from {}, and {first}, which sent it, had failed",
+                "{last} polled {} from partition {}, but {first}, which sent it, failed",
                 value(it),
                 value(key)
             ),
             Anomaly::Uncommitted { key, value: it } => {
-                format!("{first} polled {} from {}, which it sent itself", value(it), value(key))
+                format!("{first} polled its own uncommitted message {} from partition {}", value(it), value(key))
             }
             Anomaly::Skipped { key, value: it } => format!(
-                "{first} sent {} to {}, and it was never polled, although {last} polled a later message",
+                "{first} sent {} to partition {}, but it was never polled, although {last} polled a later message",
                 value(it),
                 value(key)
             ),
             Anomaly::Unseen { key, value: it } => {
-                format!("{first} sent {} to {}, and it was never polled", value(it), value(key))
+                format!("{first} sent {} to partition {}, but it was never polled", value(it), value(key))
             }
             Anomaly::WrongEcho { request, reply } => {
-                format!("{last} returned {} to {}", value(reply), value(request))
+                format!("{last} returned {} in reply to {}", value(reply), value(request))
             }
             Anomaly::Circle => {
-                "each of these polled what the one before had sent, or began after it had returned"
+                "these operations form a cycle: each one polled a message that the previous one sent, or started \
+                 after it returned"
                     .to_owned()
             }
         }

@@ -36,7 +36,7 @@ fn a_lost_update_is_an_anomaly_although_no_later_read_shows_it() {
 fn a_read_of_a_later_append_of_the_same_transaction_is_an_anomaly() {
     assert_eq!(allowed("r x [1], append x 1"), []);
     assert_eq!(allowed("r x [], append x 1, r x [1]"), LEVELS);
-    let why = "c1#1 read in x its own append, as if that had been committed before";
+    let why = "c1#1 read x and saw its own append before making it";
     assert_eq!(reasons(Level::Snapshot, "r x [1], append x 1"), [why]);
     assert_eq!(reasons(Level::Snapshot, "r x [1 2], append x 1 | append x 2"), [why]);
 }
@@ -46,7 +46,7 @@ fn an_intermediate_read_is_an_anomaly() {
     assert_eq!(allowed("append x 1, append x 2 | r x [1]"), []);
     assert_eq!(allowed("append x 1, r x [1], append x 2 | r x [1, 2]"), LEVELS);
     assert_eq!(allowed("append x 1, append x 2 | r x [1] | r x [1, 2]"), []);
-    let why = "c2#1 read in x only a part of what c1#1 appended";
+    let why = "c2#1 read x and saw only a part of what c1#1 appended";
     assert_eq!(reasons(Level::Snapshot, "append x 1, append x 2 | r x [1]"), [why]);
 }
 
@@ -54,7 +54,7 @@ fn an_intermediate_read_is_an_anomaly() {
 fn appends_of_one_transaction_in_another_order_are_an_anomaly() {
     assert_eq!(allowed("append x 1, append x 2 | r x [2, 1]"), []);
     assert_eq!(allowed("append x 1, append x 2 | append x 3 | r x [1, 3, 2]"), []);
-    let why = "c2#1 read in x what c1#1 appended, but not in one piece and in its order";
+    let why = "c2#1 read x and saw what c1#1 appended, but not in one piece and in its order";
     assert_eq!(reasons(Level::Snapshot, "append x 1, append x 2 | r x [2, 1]"), [why]);
 }
 
@@ -90,8 +90,8 @@ fn half_of_a_transaction_is_an_anomaly() {
 fn the_order_of_two_appends_is_given_with_the_read_that_shows_it() {
     let crossed = "append x 1, append y 1 | append x 2, append y 2 | r x [1 2], r y [2 1]";
     let why = [
-        "c1#1 appended to x before c2#1 did, as c3#1 read",
-        "c2#1 appended to y before c1#1 did, as c3#1 read",
+        "c1#1 appended to x before c2#1 did, as the read by c3#1 shows",
+        "c2#1 appended to y before c1#1 did, as the read by c3#1 shows",
     ];
     assert_eq!(reasons(Level::Serializable, crossed), why);
     let unread = "r x [], append x 1, append z 1 | append x 2, append y 2 | r y [2], r z []";
@@ -114,7 +114,7 @@ fn a_transaction_reads_the_same_twice_and_its_own_appends() {
     let why = "c2#1 read x twice, and it had changed";
     assert_eq!(reasons(Level::Snapshot, "append x 1 | r x [], r x [1]"), [why]);
     assert_eq!(allowed("append x 1, r x []"), []);
-    let why = "c1#1 missed in x what it appended";
+    let why = "c1#1 read x and did not see what it appended";
     assert_eq!(reasons(Level::Snapshot, "append x 1, r x []"), [why]);
 }
 
@@ -124,7 +124,7 @@ fn strong_levels_show_all_transactions_answered_before() {
     let late = "1..2 append x 1 | 3..4 r x []";
     assert_eq!(allowed(late), [Level::Snapshot, Level::Serializable]);
     let why =
-        ["c1#1 was answered before c2#1 was asked for", "c2#1 read x without what c1#1 appended"];
+        ["c1#1 was answered before c2#1 was invoked", "c2#1 read x without what c1#1 appended"];
     assert_eq!(reasons(Level::StrongSnapshot, late), why);
 }
 
@@ -133,12 +133,12 @@ fn a_read_of_an_aborted_or_unwritten_value_is_an_anomaly() {
     for end in ["refused", "declined"] {
         let undone = format!("append x 1 {end} | r x [1]");
         assert_eq!(allowed(&undone), []);
-        let why = "c2#1 read in x what c1#1 appended, and that was undone";
+        let why = "c2#1 read x and saw what c1#1 appended, and that was undone";
         assert_eq!(reasons(Level::Snapshot, &undone), [why]);
         assert_eq!(allowed(&format!("r x [], append x 1 | r x [], append x 2 {end}")), LEVELS);
     }
     assert_eq!(allowed("r x [1]"), []);
-    let why = "c1#1 read in x 1, which no transaction appended";
+    let why = "c1#1 read x and saw 1, which no transaction appended";
     assert_eq!(reasons(Level::Snapshot, "r x [1]"), [why]);
 }
 
@@ -159,7 +159,7 @@ fn all_reads_of_a_list_agree_on_its_order_and_show_each_append_once() {
     assert_eq!(reasons(Level::Snapshot, &disagree), [why]);
     let twice = format!("{appends} | r x [1, 2, 1]");
     assert_eq!(allowed(&twice), []);
-    let why = "c3#1 read in x twice what c1#1 appended once";
+    let why = "c3#1 read x and saw twice what c1#1 appended once";
     assert_eq!(reasons(Level::Snapshot, &twice), [why]);
 }
 

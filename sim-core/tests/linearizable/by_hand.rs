@@ -267,14 +267,14 @@ fn a_violation_is_explained_in_a_few_lines() {
         "c3#1 c1#2",
     );
     let expected = "\
-key 'x' is not linearizable: these 2 fit in no order (ms)
+key 'x' is not linearizable: 2 operations conflict (times in ms)
   c3#1  5.000..6.000  Get('x')     told Value(Some(2))
   c1#2  7.000..9.000  Get('x')     told Value(Some(1))
-the longest order, 3 operations:
-  c1#1  1.000..2.000  Put('x', 1)  leaves 1
-  c2#1  3.000..       Put('x', 2)  leaves 2
-  c3#1  5.000..6.000  Get('x')     leaves 2
-no order lets c1#2 be told Value(Some(1)):
+the longest valid order has 3 operations:
+  c1#1  1.000..2.000  Put('x', 1)  state 1
+  c2#1  3.000..       Put('x', 2)  state 2
+  c3#1  5.000..6.000  Get('x')     state 2
+no order lets c1#2 return Value(Some(1)):
   in state 2 it would be told Value(Some(2))
 ";
     assert_eq!(found.to_string(), expected);

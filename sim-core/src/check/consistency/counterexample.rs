@@ -36,8 +36,10 @@ impl<'a> Counterexample<'a> {
         let columns = Columns::of(rows.iter());
         let mut text = match rows.len() {
             0 => "the transactions cannot be isolated from each other\n".to_owned(),
-            1 => "this cannot be isolated (ms)\n".to_owned(),
-            n => format!("these {n} cannot be isolated from each other (ms)\n"),
+            1 => "this transaction cannot be isolated (times in ms)\n".to_owned(),
+            n => {
+                format!("these {n} transactions cannot be isolated from each other (times in ms)\n")
+            }
         };
         for row in &rows {
             columns.line(&mut text, row).expect("writing to a string cannot fail");
@@ -55,20 +57,20 @@ impl<'a> Counterexample<'a> {
 
     fn read_ahead(&self, reader: u32, list: &Value) -> String {
         let id = self.record(reader).id;
-        format!("{id} read in {list} its own append, as if that had been committed before")
+        format!("{id} read {list} and saw its own append before making it")
     }
 
     fn reasons(&self) -> Vec<String> {
         let Finding { anomaly, cycle, among, object, value } = &self.found;
         let (Some(&first), Some(&last)) = (among.first(), among.last()) else {
-            return vec!["no order lets each of them read what it read".to_owned()];
+            return vec!["no order of the transactions explains all of their reads".to_owned()];
         };
         let [writer, reader] = [first, last].map(|place| self.record(place).id);
         let list = self.lists.name(*object);
-        let read = |what: String| format!("{reader} read in {list} {what}");
+        let read = |what: String| format!("{reader} read {list} and saw {what}");
         vec![match anomaly {
             _ if !cycle.is_empty() => return cycle.iter().map(|it| self.reason(it)).collect(),
-            Anomaly::Internal => format!("{reader} missed in {list} what it appended"),
+            Anomaly::Internal => format!("{reader} read {list} and did not see what it appended"),
             Anomaly::NonRepeatableRead => format!("{reader} read {list} twice, and it had changed"),
             Anomaly::IncompatibleOrder => {
                 format!("{writer} and {reader} read {list} in different orders")
@@ -102,7 +104,7 @@ impl<'a> Counterexample<'a> {
         match (kind, witness) {
             (Kind::Overwrote, Some(&witness)) => {
                 let witness = self.record(witness).id;
-                format!("{from} appended to {list} before {to} did, as {witness} read")
+                format!("{from} appended to {list} before {to} did, as the read by {witness} shows")
             }
             // If no read shows the order of two appends, the first appender read the list without the second
             // append. Of two transactions, that says it all.
@@ -114,7 +116,7 @@ impl<'a> Counterexample<'a> {
             }
             (Kind::Read, _) => format!("{to} read what {from} appended to {list}"),
             (Kind::Session | Kind::Time, _) => {
-                format!("{from} was answered before {to} was asked for")
+                format!("{from} was answered before {to} was invoked")
             }
         }
     }

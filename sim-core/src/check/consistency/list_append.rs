@@ -88,7 +88,8 @@ impl<O: fmt::Debug, R: fmt::Debug> Judge<O, R> for ListAppend<O, R> {
                 Judgement::Violated(counterexample.text(operations))
             }
             Verdict::Exhausted => Judgement::Unknown(
-                "too many appends that no read observed: an order may or may not exist".into(),
+                "the search for a valid order gave up, because too many appends were never read"
+                    .into(),
             ),
             Verdict::Unknown(why) => Judgement::Unknown(why),
         }
@@ -164,7 +165,9 @@ impl<'a> Lists<'a> {
     fn add(&mut self, record: &'a Record, history: &mut Transactions) -> Result<(), &'static str> {
         // For each access its list, and the value that it appends or else those that it reads.
         let mut numbered: Vec<(u32, Option<u32>, Vec<u32>)> = Vec::new();
-        for access in record.accesses.as_ref().ok_or("does more than reads and appends")? {
+        for access in
+            record.accesses.as_ref().ok_or("contains operations other than reads and appends")?
+        {
             match access {
                 history::Access::Append { object, value } => {
                     let list = self.list(object);
@@ -173,13 +176,15 @@ impl<'a> Lists<'a> {
                 history::Access::Read { object, found: Some(found) }
                     if record.fate == Fate::Committed =>
                 {
-                    let values = values(found).ok_or("does not read a list")?;
+                    let values = values(found).ok_or("read a value that is not a list")?;
                     let list = self.list(object);
                     numbered.push((list.number, None, list.read(values)));
                 }
                 history::Access::Read { .. } => {}
                 history::Access::Write { .. } => {
-                    return Err("writes to a register, and no read shows the order of such writes");
+                    return Err(
+                        "writes to a register, and reads cannot reveal the order of such writes",
+                    );
                 }
             }
         }
@@ -219,7 +224,7 @@ impl<'a> List<'a> {
     fn append(&mut self, value: &'a Value) -> Result<u32, &'static str> {
         let (number, is_appended) = self.entry(value);
         if std::mem::replace(is_appended, true) {
-            return Err("appends a value that was appended before");
+            return Err("appends a value that had already been appended");
         }
         Ok(*number)
     }

@@ -411,7 +411,7 @@ fn garbage(reader: u32, object: u32, value: u32) -> Verdict {
 
 /// Why a verdict can be unknown.
 pub(super) const AMBIGUOUS: &str =
-    "a value that was read was written more than once, so it does not tell which write was read";
+    "the same value was written more than once, so it is unclear which write a read observed";
 
 /// All writes, by object and value.
 struct Written {

@@ -20,7 +20,7 @@ use crate::values::id::RequestId;
 /// let Verdict::Violated(found) = verdict else { panic!("n1 has not heard of 7") };
 /// let ids: Vec<String> = found.window.iter().map(|entry| entry.id.to_string()).collect();
 /// assert_eq!(ids, ["c1#1", "c2#1"]);
-/// assert!(found.to_string().starts_with("key () is not linearizable: these 2 fit in no order"));
+/// assert!(found.to_string().starts_with("key () is not linearizable: 2 operations conflict"));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Counterexample {
@@ -179,20 +179,22 @@ fn entry<O: fmt::Debug, R: fmt::Debug>(operation: &Operation<O, R>) -> Entry {
 
 impl fmt::Display for Counterexample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key = fit(&self.key, 24);
+        let key = fit(&self.key, 18);
         let hidden = self.window.len().saturating_sub(SHOWN);
         match self.window.len() {
-            1 => writeln!(f, "key {key} is not linearizable: this fits in no order (ms)")?,
-            n => writeln!(f, "key {key} is not linearizable: these {n} fit in no order (ms)")?,
+            1 => writeln!(f, "key {key} is not linearizable: impossible result (times in ms)")?,
+            n => {
+                writeln!(f, "key {key} is not linearizable: {n} operations conflict (times in ms)")?
+            }
         }
         if hidden > 0 {
-            writeln!(f, "  ({hidden} earlier ones are not shown)")?;
+            writeln!(f, "  ({hidden} earlier operations are not shown)")?;
         }
         let row = |entry: &Entry, end| {
             Row::new(entry.id, entry.invoked, entry.ended, entry.asked.clone(), end)
         };
         let told = |entry: &Entry| row(entry, format!("told {}", entry.told));
-        let left = |placed: &Placed| row(&placed.entry, format!("leaves {}", placed.leaves));
+        let left = |placed: &Placed| row(&placed.entry, format!("state {}", placed.leaves));
         let window: Vec<_> = self.window[hidden..].iter().map(told).collect();
         let reached: Vec<_> = self.reached.iter().map(left).collect();
         let columns = Columns::of(window.iter().chain(&reached));
@@ -201,15 +203,15 @@ impl fmt::Display for Counterexample {
         }
         match self.length {
             0 => {}
-            1 => writeln!(f, "the longest order:")?,
-            n if n == reached.len() => writeln!(f, "the longest order, {n} operations:")?,
-            n => writeln!(f, "the longest order, {n} operations, ends:")?,
+            1 => writeln!(f, "the longest valid order has 1 operation:")?,
+            n if n == reached.len() => writeln!(f, "the longest valid order has {n} operations:")?,
+            n => writeln!(f, "the longest valid order has {n} operations, and ends with:")?,
         }
         for row in &reached {
             columns.line(f, row)?;
         }
         let told = fit(&self.stuck.told, COLUMNS - 30);
-        writeln!(f, "no order lets {} be told {told}:", self.stuck.id)?;
+        writeln!(f, "no order lets {} return {told}:", self.stuck.id)?;
         for Misfit { state, expected } in &self.states {
             let (state, expected) = (fit(state, 32), fit(expected, 20));
             writeln!(f, "  in state {state} it would be told {expected}")?;

@@ -1,12 +1,13 @@
 //! Money that is moved between accounts: all reads of the balances have the same sum.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Anomaly, Finding, Report};
 
-/// Judges reads of all balances, as Jepsen's `bank`. Under snapshot isolation each read sees all of a transfer or nothing.
+/// Checks reads of all balances, like Jepsen's `bank`. Under snapshot isolation, each read sees all of a transfer or none
+/// of it.
 ///
-/// The accounts and the sum are those that most reads have.
+/// A read may omit an account, which then counts as empty.
 ///
 /// ```
 /// use sim_core::check::workload::{Anomaly, Bank};
@@ -20,51 +21,76 @@ use super::{Anomaly, Finding, Report};
 /// assert_eq!(found.anomaly, Anomaly::WrongTotal { found: 90, expected: 100 });
 /// ```
 #[derive(Debug, Default)]
-pub struct Bank(Vec<Vec<(u32, Option<i64>)>>);
+pub struct Bank {
+    reads: Vec<Vec<(u32, Option<i64>)>>,
+    /// The accounts that transfers may have filled or emptied.
+    active: BTreeSet<u32>,
+    total: Option<i64>,
+}
 
 impl Bank {
-    /// Adds a read that was answered: the accounts with their balances, where these are told.
+    /// Adds a successful read: the accounts with their balances, or `None` for a balance that is missing.
     pub fn read(&mut self, balances: &[(u32, Option<i64>)]) {
         let mut balances = balances.to_vec();
         balances.sort_unstable();
-        self.0.push(balances);
+        self.reads.push(balances);
     }
 
-    /// Whether money was neither made nor lost, and no account was overdrawn, unless that is allowed.
+    /// Records that a transfer involves this account. Any other account that holds money must appear in every read.
+    pub fn involve(&mut self, account: u32) {
+        self.active.insert(account);
+    }
+
+    /// Sets the amount of money in the bank. Without it, reads are compared with the first one, so money that was lost
+    /// before then goes unnoticed.
+    ///
+    /// ```
+    /// use sim_core::check::workload::{Anomaly, Bank};
+    ///
+    /// let mut bank = Bank::default();
+    /// bank.read(&[(0, Some(95))]);
+    /// bank.set_total(100);
+    /// let found = &bank.report(false).violations[0];
+    /// assert_eq!(found.anomaly, Anomaly::WrongTotal { found: 95, expected: 100 });
+    /// ```
+    pub const fn set_total(&mut self, total: i64) {
+        self.total = Some(total);
+    }
+
+    /// Checks that no money was created or lost and, unless overdrafts are allowed, that no balance is negative.
     #[must_use]
     pub fn report(&self, allows_overdrafts: bool) -> Report {
-        let accounts = |read: &Vec<(u32, Option<i64>)>| -> Vec<u32> {
-            read.iter().map(|(account, _)| *account).collect()
-        };
-        let total = |read: &Vec<(u32, Option<i64>)>| -> i128 {
+        let total = |read: &[(u32, Option<i64>)]| -> i128 {
             read.iter().filter_map(|(_, balance)| *balance).map(i128::from).sum()
         };
-        let usual_accounts = usual(self.0.iter().map(accounts));
-        let usual_total = usual(self.0.iter().map(total));
         let mut report = Report::default();
-        let (Some(usual_accounts), Some(expected)) = (usual_accounts, usual_total) else {
+        let Some(first) = self.reads.first() else {
             report.untested = Some("the balances were never read");
             return report;
         };
-        let witness = self.0.iter().position(|read| total(read) == expected);
-        for (place, read) in (0..).zip(&self.0) {
-            let differs = differing(&accounts(read), &usual_accounts);
-            let unknown = read.iter().find(|(_, balance)| balance.is_none());
+        let expected = self.total.map_or_else(|| total(first), i128::from);
+        let mut appearances: BTreeMap<u32, usize> = BTreeMap::new();
+        for (account, _) in self.reads.iter().flatten() {
+            *appearances.entry(*account).or_default() += 1;
+        }
+        let is_wrong = |(account, balance): &&(u32, Option<i64>)| {
+            let may_vanish = *balance == Some(0) || self.active.contains(account);
+            balance.is_none() || !may_vanish && appearances[account] < self.reads.len()
+        };
+        for (place, read) in (0..).zip(&self.reads) {
+            let is_complete = read.iter().all(|(_, balance)| balance.is_some());
             let overdrawn = read.iter().find_map(|(account, balance)| {
                 balance.filter(|balance| *balance < 0).map(|balance| (*account, balance))
             });
-            let unknown = || unknown.map(|(account, _)| *account);
-            let anomaly = match (differs.or_else(unknown), overdrawn) {
-                (Some(account), _) => Anomaly::WrongAccount { account },
-                _ if total(read) != expected => {
+            let anomaly = match (read.iter().find(is_wrong), overdrawn) {
+                _ if is_complete && total(read) != expected => {
                     let [found, expected] = [total(read), expected].map(clamped);
-                    let among = witness.and_then(|it| u32::try_from(it).ok());
-                    let mut among: Vec<u32> = among.into_iter().chain([place]).collect();
-                    among.sort_unstable();
+                    let among = self.total.is_none().then_some(0).into_iter().chain([place]);
                     let anomaly = Anomaly::WrongTotal { found, expected };
                     report.violations.push(Finding::new(anomaly, among));
                     continue;
                 }
+                (Some(&(account, _)), _) => Anomaly::WrongAccount { account },
                 (None, Some((account, balance))) if !allows_overdrafts => {
                     Anomaly::Negative { account, balance }
                 }
@@ -74,23 +100,6 @@ impl Bank {
         }
         report
     }
-}
-
-/// The value that comes most often; of several, the first.
-fn usual<T: Ord + Clone>(values: impl Iterator<Item = T>) -> Option<T> {
-    let mut counts: BTreeMap<T, (usize, std::cmp::Reverse<usize>)> = BTreeMap::new();
-    for (place, value) in values.enumerate() {
-        counts.entry(value).or_insert((0, std::cmp::Reverse(place))).0 += 1;
-    }
-    counts.into_iter().max_by_key(|(_, count)| *count).map(|(value, _)| value)
-}
-
-/// The first account that only one of two sorted lists has.
-fn differing(one: &[u32], other: &[u32]) -> Option<u32> {
-    let only = |one: &[u32], other: &[u32]| {
-        one.iter().copied().find(|account| other.binary_search(account).is_err())
-    };
-    only(one, other).or_else(|| only(other, one))
 }
 
 fn clamped(sum: i128) -> i64 {

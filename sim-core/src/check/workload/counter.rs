@@ -101,8 +101,9 @@ impl Counter {
             let others = sums.iter().map(|(from, to)| (from + amount, to + amount));
             sums = joined(sums.iter().copied().chain(others).collect());
             if sums.len() > MOST {
-                report.untested =
-                    Some("too many sums are possible, because too many additions are in doubt");
+                report.untested = Some(
+                    "so many additions have an unknown outcome that the possible sums cannot be listed",
+                );
                 return report;
             }
         }
@@ -115,7 +116,7 @@ impl Counter {
             let (least, most) = (sums[0].0, sums[sums.len() - 1].1);
             report.violations.push(out_of_bounds(read, least, most));
         }
-        report.untested = finals().next().is_none().then_some("no read at the end was answered");
+        report.untested = finals().next().is_none().then_some("no final read succeeded");
         report
     }
 }

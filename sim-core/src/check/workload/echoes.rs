@@ -32,7 +32,7 @@ impl Echoes {
     /// Whether all replies repeat their requests.
     #[must_use]
     pub fn report(&self) -> Report {
-        let untested = (self.operations == 0).then_some("no request was answered");
+        let untested = (self.operations == 0).then_some("no request succeeded");
         Report { violations: self.wrong.clone(), notes: Vec::new(), untested }
     }
 }

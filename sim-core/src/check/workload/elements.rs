@@ -99,7 +99,7 @@ impl Elements {
         if reads.is_empty() {
             report.untested = Some("the set was never read");
         } else if report.violations.is_empty() && !known.iter().any(is_stable) {
-            report.untested = Some("no element that was added was read");
+            report.untested = Some("no read returned any of the added elements");
         }
         report
     }
@@ -216,7 +216,7 @@ impl Elements {
             }
         }
         if self.reads.is_empty() {
-            report.untested = Some("nothing was read");
+            report.untested = Some("no read succeeded");
         }
         report
     }

@@ -48,7 +48,9 @@ impl Forks {
                 if both()
                     .any(|((_, one), (_, other))| one.is_some() && other.is_some() && one != other)
                 {
-                    report.untested = Some("a register was written more than once");
+                    report.untested = Some(
+                        "a register was written more than once, which this workload does not allow",
+                    );
                     return report;
                 }
                 let only_first =
@@ -62,7 +64,7 @@ impl Forks {
             }
         }
         if self.reads.is_empty() {
-            report.untested = Some("nothing was read");
+            report.untested = Some("no read succeeded");
         }
         report
     }

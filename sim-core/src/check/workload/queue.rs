@@ -96,8 +96,9 @@ impl Queue {
         if self.is_in_doubt && report.violations.iter().any(is_lost) {
             report.violations.retain(|finding| !is_lost(finding));
             if report.violations.is_empty() {
-                report.untested =
-                    Some("elements are missing that a drain without an answer may have taken");
+                report.untested = Some(
+                    "some elements are missing, but a drain with an unknown outcome may have removed them",
+                );
             }
         }
         report
