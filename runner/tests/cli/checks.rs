@@ -11,6 +11,11 @@ fn check(text: &str, arguments: &[&str]) -> Said {
     place.sim(&[&["check", "history"][..], arguments].concat())
 }
 
+/// The text on one line.
+fn unwrapped(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
 /// Process 1 reads 3 although process 0 has replaced it by 4.
 const STALE: &str = "\
 {:process 0, :type :invoke, :f :write, :value 3, :time 1}
@@ -75,22 +80,22 @@ fn a_mistake_has_its_place_and_a_reason() {
     let done = "{:process 0, :type :ok, :f :write, :value 3, :time 6}\n";
     for (text, place, reason) in [
         (String::new(), "history: ", "empty"),
-        (format!("{call}{}", &done[..30]), "history:2:1: ", "ends in the midst"),
-        (format!("[{call}{done}"), "history:3:1: ", "before the list that line 1 begins"),
-        (format!("{call}{done}{done}"), "history:3:1: ", "returns without a call"),
-        (format!("{call}{call}"), "history:2:1: ", "still waits for its operation of line 1"),
+        (format!("{call}{}", &done[..30]), "history:2:1: ", "ends in the middle"),
+        (format!("[{call}{done}"), "history:3:1: ", "starts on line 1 is never closed"),
+        (format!("{call}{done}{done}"), "history:3:1: ", "that it never invoked"),
+        (format!("{call}{call}"), "history:2:1: ", "still waiting for its operation on line 1"),
         (format!("{call}{}", done.replace('6', "4")), "history:2:1: ", "runs backwards"),
         (
             format!("{call}{}", done.replace(":write", ":read")),
             "history:2:1: ",
             "`write` was invoked",
         ),
-        (call.replace(":invoke", ":began"), "history:1:20: ", "is no type"),
-        (call.replace('5', "soon"), "history:1:56: ", "is no time"),
-        (call.replace("3,", "3]"), "history:1:48: ", "closes nothing"),
-        (call.replace(":write", ":cas"), "history: ", "line 1: `cas` with 3"),
+        (call.replace(":invoke", ":began"), "history:1:20: ", "is not a valid operation type"),
+        (call.replace('5', "soon"), "history:1:56: ", "is not a valid time"),
+        (call.replace("3,", "3]"), "history:1:48: ", "does not match"),
+        (call.replace(":write", ":cas"), "history: ", "line 1: `cas` has the invalid value 3"),
         (call.replace(":write", ":teleport"), "history: ", "no model has the function `teleport`"),
-        (call.replace(":write", ":txn"), "history:1:", "a list of accesses"),
+        (call.replace(":write", ":txn"), "history:1:", "a list of reads and writes"),
         ("a,b\n1,2\n".to_owned(), "history: ", "not recognised"),
     ] {
         let said = check(&text, &[]).ends_with(2);
@@ -115,8 +120,8 @@ fn anomalies_of_transactions_have_their_names() {
     let said = check(skew, &[]).ends_with(1);
     for part in [
         "write skew (G2-item)",
-        "line 1 read :x without 1, which line 2 wrote",
-        "It is snapshot-isolation.",
+        "line 1 read :x and did not see 1, which line 2 wrote",
+        "the weaker model snapshot-isolation.",
     ] {
         assert!(said.out.contains(part), "{}", said.out);
     }
@@ -135,7 +140,7 @@ fn anomalies_of_transactions_have_their_names() {
     let registers = skew.replace(":append", ":w").replace("[]", "nil");
     assert!(check(&registers, &[]).ends_with(1).out.contains("write skew"));
     let wrong = check(skew, &["--consistency", "linearizable"]).ends_with(2);
-    assert!(wrong.err.contains("no promise about a list-append"), "{}", wrong.err);
+    assert!(wrong.err.contains("does not apply to the model list-append"), "{}", wrong.err);
 }
 
 #[test]
@@ -168,15 +173,19 @@ fn formats_without_times_are_judged_by_sessions() {
         check(text, &["--consistency", "causal"]).ends_with(1);
         check(text, &["--consistency", "serializable"]).ends_with(0);
         let timed = check(text, &["--consistency", "strict-serializable"]).ends_with(2);
-        assert!(timed.err.contains(&format!("the format {format} has none")), "{}", timed.err);
+        let lack = format!("the {format} format does not record it");
+        assert!(unwrapped(&timed.err).contains(&lack), "{}", timed.err);
         let cut = check(&text[..text.len() - 3], &["--format", format]).ends_with(2);
-        assert!(cut.err.contains("this is no access"), "{}", cut.err);
+        assert!(cut.err.contains("this is not a read or a write"), "{}", cut.err);
     }
     let failed = plume.replace("r(1,7", "r(1,9");
     assert!(check(&failed, &[]).ends_with(1).out.contains("aborted read"));
     let twice = plume.replace("2,3)", "2,0)");
     assert!(
-        check(&twice, &[]).ends_with(2).err.contains("transaction 0 is one of another session")
+        check(&twice, &[])
+            .ends_with(2)
+            .err
+            .contains("transaction 0 already belongs to another session")
     );
 }
 
@@ -198,7 +207,7 @@ fn a_page_shows_the_operations_and_the_cycle_and_runs_no_markup() {
     assert_eq!(page.matches("class=\"bar\"").count(), 2, "{page}");
     assert!(page.contains("&lt;script&gt;") && !page.contains("<script"), "{page}");
     let two = place.sim(&["check", "skew.edn", "skew.edn", "--html", "skew.html"]).ends_with(2);
-    assert!(two.err.contains("name one file"), "{}", two.err);
+    assert!(two.err.contains("pass only one file"), "{}", two.err);
 }
 
 /// Judges a trace of Raft.
@@ -280,13 +289,13 @@ fn a_trace_of_another_implementation_is_judged_line_by_line() {
 "#;
     let said = trace(rewritten).ends_with(1).out;
     assert!(said.contains("VIOLATED: leader_append_only"), "{said}");
-    assert!(said.contains("UNKNOWN: one_vote_per_term, for want of an event `vote`"), "{said}");
+    assert!(said.contains("UNKNOWN: one_vote_per_term was not checked"), "{said}");
     for (event, reason) in [
         (r#"{"node": "a", "event": "leder", "term": 5}"#, "unknown event `leder`"),
         (r#"{"node": "a", "event": "leader"}"#, "missing field `term`"),
-        (r#"{"event": "leader", "term": 5}"#, "does not name its node"),
+        (r#"{"event": "leader", "term": 5}"#, "has no `node` field"),
         (r#"{"node": "a", "event": "append", "index": 2, "term": 1}"#, "cannot follow entry 0"),
-        ("leader a 5", "no object of JSON"),
+        ("leader a 5", "not a JSON object"),
     ] {
         let said = trace(&format!("\n{event}\n")).ends_with(2).err;
         assert!(said.contains(reason) && said.contains("history:2:"), "{event}\n{said}");
@@ -354,7 +363,7 @@ fn the_trace_of_etcd_is_read_as_it_is() {
     // The follower's log comes first, and its entries are those of the leader all the same.
     let fine = place.sim(&["check", "--trace", "raft", "2.log", "1.log"]).ends_with(0).out;
     assert!(
-        fine.contains("2.log, 1.log: 13 events of 2 nodes") && !fine.contains("UNKNOWN"),
+        fine.contains("2.log, 1.log: 13 events from 2 nodes") && !fine.contains("UNKNOWN"),
         "{fine}"
     );
     place.write("2.log", &(follower + &event(13, "BecomeLeader", 2, 2, 3, 3, "")));
@@ -378,7 +387,7 @@ fn the_folder_of_a_test_stands_for_its_history() {
     }
     place.write("store/etcd/20240302T110000/results.edn", "{:valid? true}");
     let two = place.sim(&["check", "store"]).ends_with(2).err;
-    assert!(two.contains("name one of the 2 folders"), "{two}");
+    assert!(two.contains("pass one of the 2 folders"), "{two}");
     let results = "store/etcd/20240302T110000/results.edn";
     let refused = place.sim(&["check", results, "--json"]).ends_with(2).out;
     let refused: Value = serde_json::from_str(&refused).expect("an object");
@@ -397,16 +406,17 @@ fn a_promise_about_the_end_can_be_asked_for() {
 {:process 1, :type :ok, :f :read, :value [1]}
 ";
     let usual = check(set, &[]).ends_with(0).out;
-    assert!(usual.contains("HOLDS: each element is there in the end"), "{usual}");
+    assert!(usual.contains("HOLDS: every added element is eventually present"), "{usual}");
     assert!(
-        usual.contains("Allowed: stale read, once. Line 2 added 1, and line 4 read"),
+        unwrapped(&usual)
+            .contains("stale read (once). Line 2 added 1, but it is missing from line 4"),
         "{usual}"
     );
     check(set, &["--consistency", "linearizable"]).ends_with(1);
     check(set, &["--model", "set"]).ends_with(1);
     check(set, &["--model", "set", "--consistency", "eventual"]).ends_with(0);
     let register = check(STALE, &["--consistency", "eventual"]).ends_with(2).err;
-    assert!(register.contains("eventual is no promise about a cas-register"), "{register}");
+    assert!(register.contains("eventual does not apply to the model cas-register"), "{register}");
 }
 
 #[test]
@@ -417,4 +427,63 @@ fn a_value_of_thousands_of_letters_is_cut() {
     assert!(said.len() < 3_000 && said.contains("777…"), "{said}");
     let json = check(&stale, &["--json"]).ends_with(1).out;
     assert!(json.contains(&long), "programs get the whole value");
+}
+
+#[test]
+fn assumptions_are_printed_and_a_decisive_guess_names_its_flag() {
+    let read = |value: &str| {
+        format!(
+            "{{:process 0, :type :invoke, :f :read, :value nil}}\n{{:process 0, :type :ok, :f :read, :value {value}}}\n"
+        )
+    };
+    let (register, bank) = (read("8"), read("{:a 30, :b 40}"));
+    for (history, flag, right, wrong) in
+        [(&register, "initial", "8", "nil"), (&bank, "total", "70", "100")]
+    {
+        let option = format!("--{flag}");
+        let guessed = check(history, &[]).ends_with(3).out;
+        assert!(unwrapped(&guessed).contains(&format!("{option} {right}")), "{guessed}");
+        check(history, &[&option, wrong]).ends_with(1);
+        let given = check(history, &[&option, right]).ends_with(0).out;
+        assert!(given.contains("Assumption: ") && given.contains(&option), "{given}");
+        let json = check(history, &[&option, right, "--json"]).ends_with(0).out;
+        let json: Value = serde_json::from_str(&json).expect("an object");
+        assert_eq!(json["assumptions"][0]["name"], flag, "{json}");
+    }
+    check(&register, &["--infer-initial"]).ends_with(0);
+    check(&register, &["--total", "8"]).ends_with(2);
+}
+
+#[test]
+fn an_aborted_read_satisfies_only_read_uncommitted() {
+    let dirty = "\
+{:process 0, :type :invoke, :f :txn, :value [[:append :x 1]]}
+{:process 0, :type :fail, :f :txn, :value [[:append :x 1]]}
+{:process 1, :type :invoke, :f :txn, :value [[:r :x nil]]}
+{:process 1, :type :ok, :f :txn, :value [[:r :x [1]]]}
+";
+    assert!(check(dirty, &[]).ends_with(1).out.contains("the weaker model read-uncommitted"));
+    check(dirty, &["--consistency", "read-uncommitted"]).ends_with(0);
+}
+
+#[test]
+fn a_folder_falls_back_on_the_file_that_has_all_results() {
+    let place = Place::new();
+    place.write(
+        "test/history.edn",
+        "{:process 0, :type :invoke, :f :send, :value [[:send :k 9]]}
+{:process 0, :type :ok, :f :send, :value [[:send :k [4 9]]]}
+{:process 1, :type :invoke, :f :poll, :value [[:poll]]}
+{:process 1, :type :ok, :f :poll, :value [[:poll]]}
+",
+    );
+    let send = "0\t:invoke\t:send\t[[:send :k 9]]\n0\t:ok\t:send\t[[:send :k [4 9]]]\n";
+    place.write("test/history.txt", send);
+    assert!(place.sim(&["check", "test"]).ends_with(3).out.starts_with("test/history.edn"));
+    for (polled, code) in [("{:k [[4 9]]}", 0), ("{}", 1)] {
+        let poll = format!("1\t:invoke\t:poll\t[[:poll]]\n1\t:ok\t:poll\t[[:poll {polled}]]\n");
+        place.write("test/history.txt", &format!("{send}{poll}"));
+        assert!(place.sim(&["check", "test"]).ends_with(code).out.starts_with("test/history.txt"));
+        place.sim(&["check", "test/history.edn"]).ends_with(3);
+    }
 }

@@ -1,8 +1,20 @@
 //! Transactions, and operations on single registers, as reads and writes.
 
 use super::calls::Misfit;
-use super::symbols::Symbol;
+use super::symbols::{Symbol, Symbols};
 use super::{Access, AccessKind, Call, Found, Recorded, What};
+
+impl Access {
+    /// The access in words, such as `w :x 1`.
+    pub(crate) fn words(&self, symbols: &Symbols, show: &dyn Fn(Symbol) -> String) -> String {
+        let kind = match self.kind {
+            AccessKind::Read => "r",
+            AccessKind::Write => "w",
+            AccessKind::Append => "append",
+        };
+        format!("{kind} {} {}", symbols.show(self.key), show(self.value))
+    }
+}
 
 impl Recorded {
     /// Adds the reads and writes of a call, in their order.
@@ -24,14 +36,17 @@ impl Recorded {
             ("cas", _) => {
                 single.writes_as_given(&self.symbols)?;
                 let Some(&[expected, new]) = self.symbols.items(single.given) else {
-                    return Err(("this cas has no pair of values".into(), "write [1 2]".into()));
+                    return Err((
+                        "the value of this cas is not a pair".into(),
+                        "write [EXPECTED NEW], such as [1 2]".into(),
+                    ));
                 };
                 add(AccessKind::Read, expected);
                 add(AccessKind::Write, new);
             }
             (function, _) => {
-                let what = format!("`{function}` is only judged by linearizability");
-                let help = "judged by other promises are read, write, cas and delete";
+                let what = format!("`{function}` can only be checked for linearizability");
+                let help = "the other consistency models support only read, write, cas and delete";
                 return Err((what, help.into()));
             }
         }

@@ -27,8 +27,8 @@ impl Recorded {
     /// A call of one function. Its object stands beside the value, or before it in a tuple of `jepsen.independent`.
     pub(crate) fn single(&self, call: &Call) -> Result<Single<'_>, Misfit> {
         let What::One { function, key, given, found } = call.what else {
-            let what = "this is a transaction, and others are not";
-            return Err((what.into(), "split the file".into()));
+            let what = "this is a transaction, but other operations in the file are not";
+            return Err((what.into(), "check the two kinds in separate files".into()));
         };
         let function = self.symbols.written(function);
         if key.is_some() || !self.has_tuples {
@@ -58,8 +58,8 @@ impl Single<'_> {
             {
                 let [found, given] = [found, self.given].map(|value| symbols.brief(value));
                 let what = format!("`{} {given}` returned {found}", self.function);
-                let help = "this is no plain object, whose writes return what they were called with: let the test record \
-                            the values alone, or judge it by a model of your own";
+                let help = "a write must complete with the value that it was invoked with: record the values without \
+                            versions or other metadata, or define your own model";
                 Err((what, help.into()))
             }
             _ => Ok(()),
@@ -72,8 +72,8 @@ fn tuple(symbols: &Symbols, value: Symbol) -> Result<(Symbol, Symbol), Misfit> {
     match symbols.items(value) {
         Some(&[key, value]) => Ok((key, value)),
         _ => {
-            let what = format!("{} is no key with a value", symbols.brief(value));
-            Err((what, "other operations have values like [:x 1], as of jepsen.independent".into()))
+            let what = format!("{} is not a [key value] pair", symbols.brief(value));
+            Err((what, "the other operations use jepsen.independent pairs such as [:x 1], so this one must too".into()))
         }
     }
 }

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::model::Model;
 use super::symbols::{Quick, Symbol};
-use super::{Access, AccessKind, Call, Format, Outcome, Recorded, What};
+use super::{Access, AccessKind, Call, Format, Found, Outcome, Recorded, What};
 
 /// The first value of each register.
 #[expect(clippy::disallowed_types, reason = "nothing walks through it")]
@@ -51,6 +51,32 @@ impl Initial {
         };
         let has_registers = matches!(model, Model::CasRegister | Model::RwRegister);
         if is_open && has_registers { initial.found(recorded) } else { initial }
+    }
+
+    /// The values that the first reads imply, whatever the format.
+    pub(crate) fn inferred(recorded: &Recorded) -> Self {
+        let common = (recorded.format == Format::Plume).then_some(Symbol::ZERO);
+        let initial = Self { common, ..Self::default() };
+        if recorded.has_times { initial.found(recorded) } else { initial }
+    }
+
+    /// The registers that are taken to start with something, and their values. Where no value is known, the checker of
+    /// transactions takes one that was read and never written.
+    pub(crate) fn guesses(&self, recorded: &Recorded) -> BTreeMap<Symbol, Symbol> {
+        let mut written: BTreeSet<(Symbol, Symbol)> = BTreeSet::new();
+        each(recorded, |_, access| {
+            written.extend(is_write(access).then_some((access.key, access.value)))
+        });
+        let mut guesses = BTreeMap::new();
+        each(recorded, |call, access| {
+            let Access { key, value, .. } = *access;
+            let is_guess =
+                self.told(key).map_or_else(|| !written.contains(&(key, value)), |it| it == value);
+            if is_guess && call.is_ok() && value != self.common.unwrap_or(Symbol::NIL) {
+                guesses.entry(key).or_insert(value);
+            }
+        });
+        guesses
     }
 
     /// The value of a register at first.
@@ -112,6 +138,28 @@ impl Initial {
         }
         self
     }
+}
+
+/// Whether every register may have started as 0: some read found 0, and nothing found a register empty.
+///
+/// Jepsen's test of independent registers, which Maelstrom's `lin-kv` uses, starts from `nil` and writes small numbers. If
+/// such a history writes 0, an initial 0 is as likely to be left from an earlier run as any other value.
+pub(crate) fn may_be_zero(recorded: &Recorded) -> bool {
+    let (mut has_zero, mut has_nil) = (false, recorded.has_missing_keys);
+    let mut may_be_left = false;
+    each(recorded, |call, access| {
+        let is_read = call.is_ok() && !is_write(access);
+        may_be_left |= recorded.has_tuples && is_write(access) && access.value == Symbol::ZERO;
+        has_zero |= is_read && access.value == Symbol::ZERO;
+        has_nil |= is_read && access.value == Symbol::NIL;
+    });
+    let is_nil_read = |call: &Call| {
+        recorded.single(call).is_ok_and(|it| it.function == "read" && it.found == Found::Unknown)
+    };
+    has_zero
+        && !has_nil
+        && !may_be_left
+        && !recorded.calls.iter().filter(|call| call.is_ok()).any(is_nil_read)
 }
 
 fn is_write(access: &Access) -> bool {

@@ -2,7 +2,7 @@
 //! and each return, in EDN or as the same in JSON.
 
 use super::notation::{Form, Kind as Node, Notation, shown};
-use super::operations::{Said, is_nemesis, what, word};
+use super::operations::{Said, is_missing_key, is_nemesis, what, word};
 use super::pairing::{Event, Kind, Name, Pairing};
 use super::stream::Stream;
 use super::{Format, Mark, Mistake, Outcome, Recorded, Wrong};
@@ -23,6 +23,7 @@ struct Fields {
     key: Option<usize>,
     index: Option<usize>,
     time: Option<usize>,
+    error: Option<usize>,
     mark: Option<Mark>,
 }
 
@@ -45,8 +46,12 @@ impl Jepsen {
             Notation::Json => r#"{"process": 0, "type": "invoke", "f": "read", "value": null}"#,
         };
         if form.kind(0) != Node::Map {
-            let what = format!("`{}` is no operation", shown(&text[form.span(0)]));
-            return Err(Mistake::at(form.span(0), what, format!("an operation is {example}")));
+            let what = format!("`{}` is not an operation", shown(&text[form.span(0)]));
+            return Err(Mistake::at(
+                form.span(0),
+                what,
+                format!("an operation looks like {example}"),
+            ));
         }
         let fields = fields(form, text);
         let named = fields.process.filter(|node| form.kind(*node) != Node::Nil);
@@ -61,7 +66,11 @@ impl Jepsen {
         });
         let Some(node) = fields.kind else {
             let what = "this operation has no type";
-            return Err(Mistake::at(form.span(0), what, format!("an operation is {example}")));
+            return Err(Mistake::at(
+                form.span(0),
+                what,
+                format!("an operation looks like {example}"),
+            ));
         };
         let kind = match word(&text[form.span(node)]) {
             b"invoke" => Kind::Invoked,
@@ -69,7 +78,7 @@ impl Jepsen {
             b"fail" => Kind::Returned(Outcome::Failed),
             b"info" => Kind::Returned(Outcome::Unknown),
             other => {
-                let what = format!("`{}` is no type of an operation", shown(other));
+                let what = format!("`{}` is not a valid operation type", shown(other));
                 return Err(Mistake::at(
                     form.span(node),
                     what,
@@ -87,6 +96,8 @@ impl Jepsen {
         let function = fields.function.map_or(&b"txn"[..], |node| word(&text[form.span(node)]));
         let said = Said { function, value: fields.value, key: fields.key };
         let what = what(&mut self.pairing, form, text, &said, kind)?;
+        self.pairing.has_missing_keys |=
+            fields.error.is_some_and(|node| is_missing_key(&text[form.span(node)]));
         let mark = fields.mark.unwrap_or(Mark::None);
         let event = Event { process, kind, line, index, time, mark, what };
         let add = self.pairing.add(event);
@@ -106,8 +117,8 @@ impl Jepsen {
             )]
             Some(number) if form.kind(node) == Node::Number => Ok(number.max(0.0) as u64),
             _ => {
-                let what = format!("`{}` is no time", shown(written));
-                Err(Mistake::at(form.span(node), what, "a time is a number of nanoseconds"))
+                let what = format!("`{}` is not a valid time", shown(written));
+                Err(Mistake::at(form.span(node), what, "write the time as a number of nanoseconds"))
             }
         }
     }
@@ -124,6 +135,7 @@ fn fields(form: &Form, text: &[u8]) -> Fields {
             b"value" => fields.value = value,
             b"key" => fields.key = value,
             b"index" => fields.index = value,
+            b"error" => fields.error = value,
             b"time" => fields.time = value,
             b"final?" if value.is_some_and(|node| &text[form.span(node)] == b"true") => {
                 fields.mark = Some(Mark::Final);

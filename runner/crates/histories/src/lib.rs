@@ -1,4 +1,4 @@
-//! Reads histories that others recorded, and judges them: which operations clients invoked, and what they were told.
+//! Reads and checks recorded histories: which operations clients invoked, and what each one returned.
 //!
 //! `sim check` is this library with a command line. A crate of its own is optimised in every build: files have millions of
 //! operations. A file is read as a stream, form by form or line by line:
@@ -16,6 +16,7 @@
 //! - `workloads`: the same as those of Jepsen's and Maelstrom's workloads, which need no order of all operations.
 //! - `verdict`: what is said of a history, and the operations that prove it. `misfits` and `reasons` say why they do, of single
 //!   operations and of transactions.
+//! - `checking`: the verdict of `sim check`, with the assumptions that it makes about an incomplete file.
 //!
 //! ```
 //! use sim_histories::{Question, Verdict};
@@ -37,6 +38,7 @@
 
 mod accesses;
 mod calls;
+mod checking;
 mod closed;
 mod initial;
 mod jepsen;
@@ -70,6 +72,7 @@ use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
+pub use self::checking::{Assumption, Checked, Guarantee, Settings, inapplicable};
 use self::jepsen::Jepsen;
 pub use self::model::Model;
 use self::notation::Notation;
@@ -82,16 +85,16 @@ pub use self::verdict::{Consistency, Edge, Explanation, GoesOn, Question, Shown,
 /// A format of files.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Format {
-    /// Jepsen's history.edn, and the same as JSON: a map for each invocation and each return, one a line or all in
+    /// Jepsen's history.edn, or its JSON equivalent: one map per invocation or completion, either one per line or all in
     /// one list
     Jepsen,
-    /// Jepsen's jepsen.log, from which other lines are left out
+    /// Jepsen's history.txt or jepsen.log; lines that are not operations are ignored
     Log,
-    /// The output of `sim replay --export history`: a JSON object a line for each operation
+    /// The output of `sim replay --export history`: one JSON object per operation
     History,
-    /// A line `r(KEY,VALUE,SESSION,TRANSACTION)` or `w(…)` for each access, as Plume, PolySI and AWDIT read it
+    /// One line `r(KEY,VALUE,SESSION,TRANSACTION)` or `w(…)` per read or write, as used by Plume, PolySI and AWDIT
     Plume,
-    /// A line `r KEY VALUE` or `w KEY VALUE` for each access, as in the tests of AWDIT
+    /// One line `r KEY VALUE` or `w KEY VALUE` per read or write, as in AWDIT's tests
     Awdit,
 }
 
@@ -124,6 +127,8 @@ pub struct Recorded {
     has_lines: bool,
     /// Whether it has events of processes that inject faults.
     has_faults: bool,
+    /// Whether an operation failed with Maelstrom's error for a key that does not exist.
+    has_missing_keys: bool,
     /// Whether values are tuples of `jepsen.independent`, a key and its value.
     has_tuples: bool,
     symbols: Symbols,
@@ -133,6 +138,8 @@ pub struct Recorded {
     calls: Vec<Call>,
     /// The reads and writes of all transactions: each call has its part.
     accesses: Vec<Access>,
+    /// The request and the reply, in words, of each call that is marked as mismatched.
+    mismatches: Vec<[String; 2]>,
 }
 
 impl Recorded {
@@ -194,6 +201,8 @@ pub(crate) enum Mark {
     Final,
     /// The client lost or got partitions of a log meanwhile.
     Rebalanced,
+    /// Its reply is for another key or other accesses than its request. The number is its place among the mismatches.
+    Mismatched(u32),
 }
 
 /// The call of one function, or the accesses of a transaction.
@@ -309,14 +318,14 @@ fn recorded(source: &mut dyn Read, format: Option<Format>) -> Result<Recorded, W
         None if beginning.iter().all(u8::is_ascii_whitespace) => {
             return Err(Wrong::whole(
                 "the file is empty",
-                "a history has a line for each operation",
+                "a history needs at least one operation",
             ));
         }
         None => return Err(refused::unrecognised(beginning)),
     };
     if format == Format::Jepsen && refused::is_result(beginning) {
-        let help = "name history.edn, which is beside it";
-        return Err(Wrong::whole("the file has the results of a test, and not its history", help));
+        let help = "pass the history.edn in the same folder";
+        return Err(Wrong::whole("the file contains the results of a test, not its history", help));
     }
     let notation = notation_of(beginning);
     let recorded = match format {
@@ -327,7 +336,7 @@ fn recorded(source: &mut dyn Read, format: Option<Format>) -> Result<Recorded, W
         Format::Awdit => sessions::awdit(stream)?,
     };
     if recorded.calls.is_empty() && !recorded.has_faults {
-        let help = format!("no line of it is an operation in the format {}", format.name());
+        let help = format!("none of its lines is an operation in the {} format", format.name());
         return Err(Wrong::whole("the file has no operations", help));
     }
     Ok(recorded)
@@ -339,7 +348,7 @@ fn recognised(beginning: &[u8]) -> Option<Format> {
     let has = |word: &[u8]| beginning.windows(word.len()).any(|part| part == word);
     let first = beginning.iter().find(|byte| !byte.is_ascii_whitespace())?;
     match first {
-        b'{' if has(b"\"invoked_ns\"") => Some(Format::History),
+        b'{' | b'[' if has(b"\"invoked_ns\"") => Some(Format::History),
         b'{' | b'[' | b'(' | b';' | b'#' => Some(Format::Jepsen),
         // The log of a test can begin with a long preparation.
         _ if has(b":invoke") || has(b" jepsen.") => Some(Format::Log),

@@ -69,7 +69,7 @@ impl<'a> Fields<'a> {
 
     fn missing(&self, name: &str, example: &str) -> Mistake {
         let what = format!("this operation has no `{name}`");
-        Mistake::at(self.form.span(self.node), what, format!("it says {example}"))
+        Mistake::at(self.form.span(self.node), what, format!("add it, for example {example}"))
     }
 
     /// A number, which is written as a text where it exceeds 2^53.
@@ -81,12 +81,14 @@ impl<'a> Fields<'a> {
         match written.trim_matches('"').parse() {
             Ok(number) => Ok(Some(number)),
             Err(_) => {
-                let what =
-                    format!("`{name}` is {}, which is no whole number", shown(self.written(node)));
+                let what = format!(
+                    "`{name}` is {}, which is not a non-negative integer",
+                    shown(self.written(node))
+                );
                 Err(Mistake::at(
                     self.form.span(node),
                     what,
-                    "write 1500000, or null where there is none",
+                    "write digits only, such as 1500000, or null if there is no value",
                 ))
             }
         }
@@ -102,8 +104,8 @@ impl Reader {
     fn operation(&mut self, fields: &Fields<'_>, line: u64) -> Result<(), Mistake> {
         let Fields { form, text, .. } = *fields;
         if form.kind(0) != Kind::Map {
-            let what = format!("`{}` is no operation", shown(&text[form.span(0)]));
-            return Err(Mistake::at(form.span(0), what, "an operation is an object in braces"));
+            let what = format!("`{}` is not an operation", shown(&text[form.span(0)]));
+            return Err(Mistake::at(form.span(0), what, "each operation must be a JSON object"));
         }
         let client = fields.get("client");
         let client = client.ok_or_else(|| fields.missing("client", r#""client": "c1""#))?;
@@ -113,7 +115,7 @@ impl Reader {
             Some((_, b"\"refused\"")) => Outcome::Failed,
             Some((_, b"\"unknown\"")) => Outcome::Unknown,
             Some((node, other)) => {
-                let what = format!("{} is no outcome", shown(other));
+                let what = format!("{} is not a valid outcome", shown(other));
                 return Err(Mistake::at(
                     form.span(node),
                     what,
@@ -131,18 +133,22 @@ impl Reader {
         }
         if ended.is_some_and(|ended| ended < invoked) {
             let what = "this operation returned before it was invoked";
-            return Err(Mistake::at(form.span(0), what, "times do not run backwards"));
+            return Err(Mistake::at(
+                form.span(0),
+                what,
+                "ended_ns must not be less than invoked_ns",
+            ));
         }
         let places = u32::try_from(self.processes.len()).expect("fewer than 2^32");
         let (process, last, of) = self.known.entry(name).or_insert((places, None, 0));
         if *process == places {
             self.processes.push(name);
         } else if last.is_none_or(|last| last.0 > invoked.0) {
-            let what = format!("its client still waits for the operation of line {of}");
+            let what = format!("this client is still waiting for its operation on line {of}");
             return Err(Mistake::at(
                 form.span(0),
                 what,
-                "a client has one operation at a time, in order",
+                "a client runs one operation at a time, and they must be listed in order",
             ));
         }
         (*last, *of) = (ended, line);
@@ -196,11 +202,13 @@ impl Reader {
             has_times: true,
             has_lines: true,
             has_faults: false,
+            has_missing_keys: false,
             has_tuples: false,
             symbols: self.symbols,
             processes: self.processes,
             calls: self.calls,
             accesses: Vec::new(),
+            mismatches: Vec::new(),
         }
     }
 }

@@ -6,7 +6,7 @@
 //! reason had found another value.
 
 use super::notation::{End, Form, Kind as Node, Notation};
-use super::operations::{Said, is_nemesis, what};
+use super::operations::{Said, is_missing_key, is_nemesis, what};
 use super::pairing::{Event, Kind, Misfit, Name, Pairing};
 use super::stream::Stream;
 use super::symbols::Symbol;
@@ -73,11 +73,15 @@ fn event(
         Err(_) => Name { symbol: pairing.symbols.word(process), is_number: false },
     };
     let is_value = matches!(kind, Kind::Invoked | Kind::Returned(Outcome::Ok));
+    pairing.has_missing_keys |= !is_value && is_missing_key(value.as_bytes());
     let end = form.read(value.as_bytes(), 0, Notation::Edn, false);
     let value_node = match end {
         Ok(End::Whole(_)) => Some(0),
         _ if is_value => {
-            return Err((format!("`{value}` is no value"), "values are written in EDN".into()));
+            return Err((
+                format!("`{value}` is not a valid value"),
+                "values must be written in EDN".into(),
+            ));
         }
         _ => None,
     };

@@ -25,7 +25,7 @@ impl Explanation {
         states.dedup();
         let call = &history.calls[stuck];
         let because = format!(
-            "`{}` returned {}, when {}",
+            "`{}` returned {}, but {}",
             history.words(call, &places),
             history.returned_at(call),
             history.could_only_be(call, (model, name), &states)
@@ -51,23 +51,19 @@ impl Explanation {
         places.sort_unstable();
         let (words, at) = (history.words(call, &places), history.returned_at(call));
         let shown = match value {
-            Symbol::NIL => "that".to_owned(),
+            Symbol::NIL => "that value".to_owned(),
             value => history.symbols.show(value),
         };
         let (anomaly, why) = match writer {
             Some(writer) => {
                 let of = history.at(history.calls[writer].lines[0]);
-                let why = format!(
-                    "the operation of {of}, which would have left {shown} there, had failed"
-                );
+                let why =
+                    format!("the operation at {of}, which would have written {shown}, failed");
                 ("aborted read (G1a)", why)
             }
-            None => ("garbage read", format!("no operation had left {shown} there")),
+            None => ("garbage read", format!("no operation wrote {shown}")),
         };
-        let because = format!(
-            "`{words}` returned {at}, and {why}. If it was there before the history begins, name it with \
-             --initial"
-        );
+        let because = format!("`{words}` returned {at}, but {why}");
         let stuck = places.iter().position(|it| *it == place);
         history.explanation(anomaly, object, places, stuck, because)
     }
@@ -111,8 +107,7 @@ impl Recorded {
 
     /// Where a call returned.
     fn returned_at(&self, call: &Call) -> String {
-        let before = if self.has_lines { "in" } else { "at" };
-        format!("{before} {}", self.at(call.last_line()))
+        format!("at {}", self.at(call.last_line()))
     }
 
     /// The states that an object could have, and where a long one is not as the call found it.
@@ -124,7 +119,7 @@ impl Recorded {
     ) -> String {
         let (kind, verb) = match model {
             Model::CasRegister => ("register", "hold"),
-            Model::KeyValue => ("text", "be"),
+            Model::KeyValue => ("key", "hold"),
             Model::Set => ("set", "be"),
             Model::UnorderedQueue | Model::FifoQueue => ("queue", "be"),
             Model::Mutex => ("lock", "be"),
@@ -154,7 +149,7 @@ impl Recorded {
             }
         }
         let states: Vec<String> = states.iter().map(|state| clipped(state)).collect();
-        format!("{object} could only {verb} {}", states.join(", or "))
+        format!("{object} could only {verb} {} at that point", states.join(" or "))
     }
 }
 
@@ -175,8 +170,8 @@ fn difference(found: &[String], state: &str) -> Option<String> {
     let missing = there.iter().find(|element| !found.iter().any(|it| it == *element));
     let more = found.iter().find(|element| !there.contains(&element.as_str()));
     match (missing, more) {
-        (Some(missing), _) => Some(format!("could only have {missing} as well")),
-        (None, Some(more)) => Some(format!("could not have {more}")),
+        (Some(missing), _) => Some(format!("must also have contained {missing}")),
+        (None, Some(more)) => Some(format!("could not have contained {more}")),
         (None, None) => None,
     }
 }
@@ -191,8 +186,8 @@ fn parted(found: &str, state: &str) -> Option<String> {
     }
     let ends = |rest: String| match &*rest {
         "" => "end".to_owned(),
-        rest => format!("go on with `{rest}`"),
+        rest => format!("continue with `{rest}`"),
     };
     let (found, state) = (ends(found), ends(state));
-    Some(format!("could, after {same} letters, only {state}, and not {found}"))
+    Some(format!("should {state} after {same} characters, not {found}"))
 }

@@ -10,14 +10,14 @@ pub enum Model {
     /// Registers with read, write and cas
     #[value(alias = "register")]
     CasRegister,
-    /// Texts with get, put and append
+    /// String values with get, put and append
     KeyValue,
     /// Sets with add, remove and read
     Set,
-    /// Queues that give their elements back in any order: enqueue, dequeue and drain
+    /// Queues that may return elements in any order, with enqueue, dequeue and drain
     #[value(alias = "queue")]
     UnorderedQueue,
-    /// Queues that give their elements back in the order in which they came
+    /// First-in, first-out queues with enqueue and dequeue
     FifoQueue,
     /// Locks with acquire and release
     #[value(alias = "lock")]
@@ -117,6 +117,11 @@ impl Model {
         }
     }
 
+    /// Whether it is the linearizable counter that [`in_order`](Self::in_order) returns, or a user's own with its name.
+    pub(crate) fn is_built_in_counter(self) -> bool {
+        self.about().is_none() && self.name() == Counter::NAME
+    }
+
     pub(crate) fn about(self) -> Option<&'static About> {
         match self {
             Self::Specified(Specified { judge: Judge::Workload(workload), .. }) => {
@@ -162,9 +167,9 @@ impl Model {
                 (_, Some(Self::KeyValue)) => {
                     let has_key = matches!(call.what, What::One { key: Some(_), .. });
                     if !has_key && !history.has_tuples {
-                        let what = format!("line {}: `{function}` names no key", call.lines[0]);
-                        let help = "write {:f :put, :key :x, :value 1}, or judge a store of one text with \
-                                    --model key-value";
+                        let what = format!("line {}: `{function}` has no key", call.lines[0]);
+                        let help = "write {:f :put, :key :x, :value 1}, or pass --model key-value if the store has \
+                                    only one key";
                         return Err(Wrong::whole(what, help));
                     }
                     Self::KeyValue
@@ -172,10 +177,10 @@ impl Model {
                 (_, Some(model)) => model,
                 ("transaction", _) => {
                     let what = format!(
-                        "line {}: this format does not say what a transaction accessed",
+                        "line {}: this format does not record a transaction's reads and writes",
                         call.lines[0]
                     );
-                    return Err(Wrong::whole(what, "--export elle does"));
+                    return Err(Wrong::whole(what, "export the run with --export elle instead"));
                 }
                 (_, None) => {
                     let what =
@@ -189,9 +194,9 @@ impl Model {
     }
 }
 
-pub(crate) const FUNCTIONS: &str = "known are read, write, cas and delete of registers; get, put and append of a key-value store; \
-                         add, remove and read of sets; enqueue, dequeue and drain of queues; acquire and release of \
-                         locks; txn; and those of the workloads of Jepsen and Maelstrom";
+pub(crate) const FUNCTIONS: &str = "the supported functions are read, write, cas and delete for registers; get, put and append \
+    for key-value stores; add, remove and read for sets; enqueue, dequeue and drain for queues; acquire and release for \
+    locks; txn for transactions; and those of the Jepsen and Maelstrom workloads";
 
 /// A counter that is linearizable.
 struct Counter;

@@ -115,14 +115,17 @@ impl Form {
                         continue;
                     }
                     Some(Open::Brackets { closing, .. }) => {
-                        let what = format!("`{}` closes nothing here", char::from(first));
-                        let help = format!("`{}` comes first", char::from(closing));
+                        let what = format!(
+                            "`{}` does not match the last opening bracket",
+                            char::from(first)
+                        );
+                        let help = format!("expected `{}` first", char::from(closing));
                         return Err(Mistake::at(at..at + 1, what, help));
                     }
                     Some(Open::Discarded { .. }) => {
                         return Err(Mistake::at(
                             at..at + 1,
-                            "`#_` has no form behind it",
+                            "`#_` is not followed by a value to discard",
                             "delete it",
                         ));
                     }
@@ -164,8 +167,9 @@ impl Form {
                         Some(kind) => kind,
                         None => {
                             let to = at.max(from + 1);
-                            let what = format!("`{}` is no value", shown(&text[from..to]));
-                            let help = "values are numbers, \"texts\", names, lists, sets and maps";
+                            let what = format!("`{}` is not a valid value", shown(&text[from..to]));
+                            let help =
+                                "a value is a number, a \"string\", a name, a list, a set or a map";
                             return Err(Mistake::at(from..to, what, help));
                         }
                     }

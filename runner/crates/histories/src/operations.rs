@@ -29,7 +29,7 @@ pub(super) fn what(
             Some(node) if form.kind(node) == Node::List => transaction(pairing, form, node, text),
             other => {
                 let span = form.span(other.unwrap_or(0));
-                Err(Mistake::at(span, "a transaction is a list of accesses", ACCESS))
+                Err(Mistake::at(span, "a transaction must be a list of reads and writes", ACCESS))
             }
         };
         if read.is_err() && !is_value {
@@ -62,7 +62,8 @@ fn transaction(
     let from = place(&pairing.accesses);
     for access in form.items(node) {
         let wrong = || {
-            let what = format!("`{}` is no access", shown(&text[form.span(access)]));
+            let what =
+                format!("`{}` is not a read, write or append", shown(&text[form.span(access)]));
             Mistake::at(form.span(access), what, ACCESS)
         };
         if form.kind(access) != Node::List {
@@ -84,7 +85,7 @@ fn transaction(
     Ok(What::Transaction { from, to: place(&pairing.accesses) })
 }
 
-const ACCESS: &str = "accesses are [:r :x 1], [:w :x 1] and [:append :x 1]";
+const ACCESS: &str = "write each step as [:r :x 1], [:w :x 1] or [:append :x 1]";
 
 fn place(accesses: &[Access]) -> u32 {
     u32::try_from(accesses.len()).expect("fewer than 2^32 accesses")
@@ -96,6 +97,12 @@ pub(super) fn word(written: &[u8]) -> &[u8] {
         [b':', name @ ..] | [b'"', name @ .., b'"'] => name,
         name => name,
     }
+}
+
+/// Whether the error of an operation is Maelstrom's for a key that does not exist.
+pub(super) fn is_missing_key(error: &[u8]) -> bool {
+    const NAME: &[u8] = b"key-does-not-exist";
+    error.windows(NAME.len()).any(|part| part == NAME)
 }
 
 /// Whether this is the name of the process that injects faults.

@@ -49,9 +49,11 @@ pub(super) struct Pairing {
     unnamed: Vec<usize>,
     has_invocations: bool,
     pub(super) has_faults: bool,
+    pub(super) has_missing_keys: bool,
     tuples: Tuples,
     /// The first return without an invocation, with the name of its process.
     alone: Option<(u64, Symbol)>,
+    mismatches: Vec<[String; 2]>,
 }
 
 struct Process {
@@ -77,8 +79,10 @@ impl Pairing {
             unnamed: Vec::new(),
             has_invocations: false,
             has_faults: false,
+            has_missing_keys: false,
             tuples: Tuples::default(),
             alone: None,
+            mismatches: Vec::new(),
         }
     }
 
@@ -93,8 +97,13 @@ impl Pairing {
             let last = &mut self.processes[process as usize].last;
             if let Some((last, of)) = last.filter(|(last, _)| *last > time) {
                 let name = self.symbols.show(name);
-                let what = format!("time runs backwards for process {name}: {last} in line {of}");
-                return Err((what, "the events of a process are in their order".into()));
+                let what = format!(
+                    "time runs backwards for process {name}: it was already {last} on line {of}"
+                );
+                return Err((
+                    what,
+                    "list the events of each process in the order in which they happened".into(),
+                ));
             }
             *last = Some((time, line));
         }
@@ -110,8 +119,12 @@ impl Pairing {
             }
             (Kind::Invoked, Some(open)) => {
                 let (name, of) = (self.symbols.show(name), self.calls[open].lines[0]);
-                let what = format!("process {name} still waits for its operation of line {of}");
-                Err((what, "a process has one operation at a time: its return is missing".into()))
+                let what =
+                    format!("process {name} is still waiting for its operation on line {of}");
+                Err((
+                    what,
+                    "a process runs one operation at a time, so a completion is missing".into(),
+                ))
             }
             (Kind::Returned(outcome), Some(open)) => {
                 let ended = self.order.add(index, time);
@@ -119,15 +132,21 @@ impl Pairing {
                 process.open = None;
                 process.is_answered |= outcome != Outcome::Unknown;
                 let call = &mut self.calls[open];
+                let is_ok = outcome == Outcome::Ok;
+                let mismatch =
+                    is_ok.then(|| mismatch(&self.symbols, &self.accesses, call.what, what));
                 call.what =
                     returned(call.what, what, outcome, &mut self.accesses).map_err(|function| {
                         let [returned, invoked] =
                             function.map(|function| self.symbols.show(function));
                         let of = call.lines[0];
                         let what = format!(
-                            "`{returned}` returns, and `{invoked}` was invoked in line {of}"
+                            "this completes `{returned}`, but `{invoked}` was invoked on line {of}"
                         );
-                        (what, "a return names the function of its invocation".to_owned())
+                        (
+                            what,
+                            "a completion must have the same function as its invocation".to_owned(),
+                        )
                     })?;
                 call.lines[1] = line;
                 call.ended = Some(ended);
@@ -135,12 +154,21 @@ impl Pairing {
                 if mark != Mark::None {
                     call.mark = mark;
                 }
+                if let Some(words) = mismatch.flatten() {
+                    let place =
+                        u32::try_from(self.mismatches.len()).expect("fewer than 2^32 operations");
+                    call.mark = Mark::Mismatched(place);
+                    self.mismatches.push(words);
+                }
                 Ok(())
             }
             // Faults are injected by a process with a name, and reported like this.
             (Kind::Returned(Outcome::Unknown), None) if !is_number => Ok(()),
             (Kind::Returned(_), None) if self.has_invocations => {
-                let what = format!("process {} returns without a call", self.symbols.show(name));
+                let what = format!(
+                    "process {} completes an operation that it never invoked",
+                    self.symbols.show(name)
+                );
                 Err((what, CUT_OFF.into()))
             }
             // Some tools log only what has committed.
@@ -204,7 +232,8 @@ impl Pairing {
     pub(super) fn finish(mut self, format: Format) -> Result<Recorded, Wrong> {
         if let (Some((line, name)), true) = (self.alone, self.has_invocations) {
             let name = self.symbols.show(name);
-            let what = format!("line {line}: process {name} returns without a call");
+            let what =
+                format!("line {line}: process {name} completes an operation that it never invoked");
             return Err(Wrong::whole(what, CUT_OFF));
         }
         self.leave_out_faults();
@@ -214,12 +243,14 @@ impl Pairing {
             format,
             has_lines,
             has_faults: self.has_faults,
+            has_missing_keys: self.has_missing_keys,
             has_times: self.has_invocations || self.calls.is_empty(),
             has_tuples: self.tuples.are_there(&self.symbols, &self.calls),
             symbols: self.symbols,
             processes: self.processes.iter().map(|process| process.name).collect(),
             calls: self.calls,
             accesses: self.accesses,
+            mismatches: self.mismatches,
         })
     }
 
@@ -315,7 +346,7 @@ fn is_nothing(symbols: &Symbols, value: Symbol) -> bool {
 /// Functions that are invoked without a value.
 const TAKE_NOTHING: [&str; 7] = ["read", "get", "delete", "dequeue", "drain", "acquire", "release"];
 
-const CUT_OFF: &str = "its invocation is missing before this line";
+const CUT_OFF: &str = "add the missing invocation before this line";
 
 /// An operation after its return, or the functions that differ.
 fn returned(
@@ -358,6 +389,41 @@ fn returned(
         (What::Transaction { .. }, What::One { .. }) if outcome != Outcome::Ok => Ok(invoked),
         (What::Transaction { .. }, What::One { function, .. }) => Err([function, Symbol::NIL]),
         (What::One { function, .. }, What::Transaction { .. }) => Err([Symbol::NIL, function]),
+    }
+}
+
+/// The request and the reply in words, if the reply is for another key or other accesses. Pairing keeps only one of the two,
+/// so they cannot be compared later.
+fn mismatch(
+    symbols: &Symbols,
+    accesses: &[Access],
+    invoked: What,
+    returned: What,
+) -> Option<[String; 2]> {
+    match (invoked, returned) {
+        (What::One { key: Some(key), .. }, What::One { key: Some(other), .. })
+            if !fits(symbols, key, other) =>
+        {
+            Some([key, other].map(|key| format!("key {}", symbols.brief(key))))
+        }
+        (What::Transaction { from, to }, What::Transaction { from: start, to: end }) => {
+            let [request, reply] =
+                [from..to, start..end].map(|it| &accesses[it.start as usize..it.end as usize]);
+            // An invocation may leave out what the client decides only later.
+            let answers = |(one, other): (&Access, &Access)| {
+                let is_open = one.kind == AccessKind::Read || one.value == Symbol::NIL;
+                (one.kind, one.key) == (other.kind, other.key)
+                    && (is_open || one.value == other.value)
+            };
+            let is_same = request.len() == reply.len() && request.iter().zip(reply).all(answers);
+            let words = |accesses: &[Access]| {
+                let words =
+                    accesses.iter().map(|it| it.words(symbols, &|value| symbols.brief(value)));
+                format!("[{}]", words.collect::<Vec<_>>().join(", "))
+            };
+            (!is_same && !request.is_empty()).then(|| [request, reply].map(words))
+        }
+        _ => None,
     }
 }
 

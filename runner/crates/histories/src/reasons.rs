@@ -17,45 +17,46 @@ pub(crate) fn explanation(recorded: &Recorded, found: &Finding, keeps: Keeps) ->
     let because = match found.anomaly {
         _ if !found.cycle.is_empty() => concerned.reasons(),
         Anomaly::Internal => {
-            vec![format!("{last} read {object}, and missed what it had written there")]
+            vec![format!("{last} read {object} but did not see its own write")]
         }
         Anomaly::NonRepeatableRead => {
-            vec![format!("{last} read {object} twice, and found two values")]
+            vec![format!("{last} read {object} twice and got different values")]
         }
         Anomaly::GarbageRead => vec![format!(
-            "{last} read {} in {object}, which nothing wrote there. If it was there before the history \
-             begins, name it with --initial",
+            "{last} read {} from {object}, but no operation wrote that value",
             value()
         )],
         Anomaly::FutureRead if first != last => {
-            vec![format!("{first} read in {object} what {last} wrote there later")]
+            vec![format!("{first} read a value from {object} that {last} only wrote later")]
         }
-        Anomaly::FutureRead => vec![format!("{last} read in {object} what it wrote there later")],
+        Anomaly::FutureRead => {
+            vec![format!("{last} read a value from {object} that it only wrote later")]
+        }
         Anomaly::AbortedRead => {
             let [writer, reader] = concerned.ends();
             vec![format!(
-                "{reader} read {} in {object}, and {writer}, which wrote it, had failed",
+                "{reader} read {} from {object}, but {writer}, which wrote it, failed",
                 value()
             )]
         }
         Anomaly::IntermediateRead => {
             let [writer, reader] = concerned.ends();
             vec![format!(
-                "{reader} read {} in {object}, which {writer} had overwritten itself",
+                "{reader} read {} from {object}, an intermediate value that {writer} overwrote before committing",
                 value()
             )]
         }
         Anomaly::TornAppends => vec![format!(
-            "{last} read in {object} what {first} appended, but not once, in one piece and in its order"
+            "{last} read {object} and saw the appends of {first} repeated, split up or reordered"
         )],
         Anomaly::IncompatibleOrder => vec![format!(
-            "{first} and {last} read {object} in different orders: they part where one of them read {}",
+            "{first} and {last} read {object} in different orders, which first differ at element {}",
             value()
         )],
         _ if found.among.is_empty() => {
-            vec!["no order of all transactions lets each of them read what it read".to_owned()]
+            vec!["no order of the transactions explains all of their reads".to_owned()]
         }
-        _ => vec!["no order of these lets each of them read what it read".to_owned()],
+        _ => vec!["no order of these transactions explains all of their reads".to_owned()],
     };
     let anomaly = match found.anomaly.code() {
         Some(code) => format!("{} ({code})", found.anomaly),
@@ -130,7 +131,7 @@ impl<'a> Concerned<'a> {
             if let (Kind::Overwrote, None) = (dependency.kind, dependency.since)
                 && let Some(reader) = self.reader_of(dependency.object)
             {
-                reason.push_str(&format!(", as {} read", self.line(reader)));
+                reason.push_str(&format!(", as the read by {} shows", self.line(reader)));
                 told.push(reader);
             }
             reasons.push(reason);
@@ -160,14 +161,14 @@ impl<'a> Concerned<'a> {
             }
             (Kind::Read, _) => format!("{to} read what {from} wrote to {object}"),
             (Kind::Missed, _) => match self.written(it.to, it.object) {
-                Symbol::NIL => format!("{from} read {object} without what {to} wrote"),
+                Symbol::NIL => format!("{from} read {object} and did not see the write by {to}"),
                 value => {
                     let value = self.recorded.symbols.show(value);
-                    format!("{from} read {object} without {value}, which {to} wrote")
+                    format!("{from} read {object} and did not see {value}, which {to} wrote")
                 }
             },
             (Kind::Session, _) => format!("{from} came before {to} in the same process"),
-            (Kind::Time, _) => format!("{from} had returned when {to} was invoked"),
+            (Kind::Time, _) => format!("{from} returned before {to} was invoked"),
             _ => format!("{from} came before {to}"),
         }
     }

@@ -10,29 +10,30 @@ pub fn unreadable(beginning: &[u8]) -> Option<Wrong> {
 }
 
 fn cause(beginning: &[u8]) -> Option<(&'static str, &'static str)> {
-    const UNPACK: &str = "unpack it first: gunzip -c FILE | sim check -";
-    const UTF_8: &str = "save it as UTF-8, or type: iconv -f UTF-16 -t UTF-8 FILE | sim check -";
+    const UNPACK: &str = "decompress it first: gunzip -c FILE | sim check -";
+    const UTF_8: &str = "save it as UTF-8, or run: iconv -f UTF-16 -t UTF-8 FILE | sim check -";
     let begins = |magic: &[u8]| beginning.starts_with(magic);
     Some(match beginning {
         _ if begins(b"\x1f\x8b") => ("the file is compressed with gzip", UNPACK),
         _ if begins(b"\x28\xb5\x2f\xfd") => {
-            ("the file is compressed with zstd", "unpack it first: zstd -dc FILE | sim check -")
+            ("the file is compressed with zstd", "decompress it first: zstd -dc FILE | sim check -")
         }
         _ if begins(b"\xfd7zXZ") => {
-            ("the file is compressed with xz", "unpack it first: xz -dc FILE | sim check -")
+            ("the file is compressed with xz", "decompress it first: xz -dc FILE | sim check -")
         }
-        _ if begins(b"BZh") => {
-            ("the file is compressed with bzip2", "unpack it first: bzip2 -dc FILE | sim check -")
-        }
+        _ if begins(b"BZh") => (
+            "the file is compressed with bzip2",
+            "decompress it first: bzip2 -dc FILE | sim check -",
+        ),
         _ if begins(b"PK\x03\x04") => {
-            ("the file is a zip archive", "unpack it, and name the file history.edn in it")
+            ("the file is a zip archive", "extract it, and pass the history.edn inside")
         }
         _ if beginning.get(257..262) == Some(b"ustar") => {
-            ("the file is a tar archive", "unpack it, and name the file history.edn in it")
+            ("the file is a tar archive", "extract it, and pass the history.edn inside")
         }
         _ if begins(b"JEPSEN") => (
-            "the file is test.jepsen, in which Jepsen stores a whole test in a form of its own",
-            "name history.edn or jepsen.log, which are beside it",
+            "the file is test.jepsen, Jepsen's binary record of a whole test",
+            "pass the history.edn or jepsen.log in the same folder",
         ),
         // Without a mark at the beginning, every second byte of plain letters is zero.
         [0xff, 0xfe, ..]
@@ -40,11 +41,11 @@ fn cause(beginning: &[u8]) -> Option<(&'static str, &'static str)> {
         | [0, 1..=255, 0, 1..=255, ..]
         | [1..=255, 0, 1..=255, 0, ..] => ("the file is encoded in UTF-16", UTF_8),
         _ if beginning.iter().take(4_096).any(|byte| *byte == 0) => {
-            ("the file is no text", "name a history, such as Jepsen's history.edn")
+            ("the file is not text", "pass a history, such as Jepsen's history.edn")
         }
         _ if beginning.trim_ascii_start().starts_with(b"<") => (
-            "the file is a page for the browser",
-            "name the history itself, such as history.edn beside timeline.html",
+            "the file is an HTML page",
+            "pass the history itself, such as the history.edn next to timeline.html",
         ),
         _ => return None,
     })
@@ -55,16 +56,16 @@ pub(super) fn unrecognised(beginning: &[u8]) -> Wrong {
     let line = beginning.split(|byte| *byte == b'\n').next().unwrap_or_default();
     if line.starts_with(b"```") {
         let help = "delete the lines that begin with ```";
-        return Wrong::whole("the history stands in a code fence, as in Markdown", help);
+        return Wrong::whole("the history is inside a Markdown code fence", help);
     }
     let separates = |separator: u8| line.iter().filter(|byte| **byte == separator).count() > 1;
     if b",;\t".iter().any(|separator| separates(*separator)) {
-        let help = "write a line of JSON for each invocation and each return, such as {\"process\": 0, \"type\": \"invoke\", \
-                    \"f\": \"read\", \"value\": null}, or one for each operation: sim check --help";
-        return Wrong::whole("the file is a table, and a history is none", help);
+        let help = "write one line of JSON for each invocation and each completion, such as {\"process\": 0, \"type\": \"invoke\", \
+                    \"f\": \"read\", \"value\": null}, or one for each operation (see sim check --help)";
+        return Wrong::whole("the file is a table, which is not a supported format", help);
     }
-    let help = "--format names it: jepsen (EDN or JSON), log, history, plume or awdit";
-    Wrong::whole("its format is not recognised", help)
+    let help = "specify it with --format: jepsen (EDN or JSON), log, history, plume or awdit";
+    Wrong::whole("the file format is not recognised", help)
 }
 
 /// Whether this is the file `results.edn`, which tells what another checker found.
@@ -90,9 +91,9 @@ mod tests {
             (utf_16(&format!("\u{feff}{map}")), "UTF-16", "UTF-8"),
             (b"time,process,f,value\n1,0,read,7\n".to_vec(), "a table", "JSON"),
             (b"{:valid? true, :count 3}\n".to_vec(), "results", "history.edn"),
-            (b"<html><head>".to_vec(), "browser", "history.edn"),
+            (b"<html><head>".to_vec(), "HTML", "history.edn"),
             (format!("```edn\n{map}\n```\n").into_bytes(), "code fence", "```"),
-            (b"\x7fELF\x00\x00\x00".to_vec(), "no text", "history"),
+            (b"\x7fELF\x00\x00\x00".to_vec(), "not text", "history"),
         ] {
             let Err(Wrong::Whole { what, help }) = read(&*file, None) else { panic!("{cause}") };
             assert!(what.contains(cause) && help.contains(remedy), "{what}\n{help}");

@@ -89,7 +89,9 @@ impl Sessions {
             has_times: false,
             has_lines: true,
             has_faults: false,
+            has_missing_keys: false,
             has_tuples: false,
+            mismatches: Vec::new(),
             symbols: self.symbols,
             processes: self.processes,
             calls,
@@ -116,7 +118,7 @@ pub(super) fn plume(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
             continue;
         }
         let Some(Line { kind, key, value, session, transaction }) = Line::read(text) else {
-            return Err(stream.wrong(Mistake::at(line, "this is no access", PLUME)));
+            return Err(stream.wrong(Mistake::at(line, "this is not a read or a write", PLUME)));
         };
         let of = match last {
             Some((others, of)) if others == (session, transaction) => of,
@@ -133,8 +135,8 @@ pub(super) fn plume(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
                 let new = || (sessions.begin(place, number, Outcome::Ok), place);
                 let (of, its_session) = *transactions.entry(name).or_insert_with(new);
                 if its_session != place {
-                    let what = format!("transaction {name} is one of another session");
-                    let help = "each transaction of a file has a number of its own";
+                    let what = format!("transaction {name} already belongs to another session");
+                    let help = "transaction numbers must be unique across the whole file";
                     return Err(stream.wrong(Mistake::at(line, what, help)));
                 }
                 last = Some(((session, transaction), of));
@@ -146,7 +148,7 @@ pub(super) fn plume(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
     Ok(sessions.finish(Format::Plume))
 }
 
-const PLUME: &str = "accesses are r(KEY,VALUE,SESSION,TRANSACTION) and w(KEY,VALUE,SESSION,TRANSACTION), in numbers";
+const PLUME: &str = "write r(KEY,VALUE,SESSION,TRANSACTION) or w(KEY,VALUE,SESSION,TRANSACTION), with a number in each position";
 
 /// An access with its session, and its transaction unless that failed.
 struct Line {
@@ -203,7 +205,7 @@ pub(super) fn awdit(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
             fields.next().is_none().then_some((kind, key, value))
         });
         let Some((kind, key, value)) = access else {
-            return Err(stream.wrong(Mistake::at(line, "this is no access", AWDIT)));
+            return Err(stream.wrong(Mistake::at(line, "this is not a read or a write", AWDIT)));
         };
         let number = stream.line_of(line.start);
         let count = sessions.processes.len() as u64;
@@ -214,7 +216,7 @@ pub(super) fn awdit(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
     Ok(sessions.finish(Format::Awdit))
 }
 
-const AWDIT: &str = "accesses are `r KEY VALUE` and `w KEY VALUE`, in numbers; ----- ends a transaction, and ===== a session";
+const AWDIT: &str = "write `r KEY VALUE` or `w KEY VALUE` with numbers; ----- ends a transaction, and ===== ends a session";
 
 fn kind(line: &[u8]) -> Option<(AccessKind, &[u8])> {
     match line {

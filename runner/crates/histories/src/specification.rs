@@ -193,13 +193,19 @@ fn asked<S: Specification>(recorded: &Recorded, call: &Call) -> Result<Option<Ca
     let symbols = &recorded.symbols;
     let Some(function) = S::FUNCTIONS.iter().copied().find(|known| *known == name) else {
         let help = format!("its functions are {}", S::FUNCTIONS.join(", "));
-        return Err((format!("a {} has no function `{name}`", S::NAME), help));
+        return Err((format!("the model {} has no function `{name}`", S::NAME), help));
     };
     if call.outcome == Outcome::Failed {
         return Ok(None);
     }
     let (told, repeats) = match found {
         Found::Declined => (Some(Value::Name("declined".to_owned())), false),
+        // A counter that was never written reads as nil in many stores.
+        Found::Value(Symbol::NIL)
+            if name == "read" && Model::specified::<S>().is_built_in_counter() =>
+        {
+            (Some(Value::Number(0)), false)
+        }
         Found::Value(found) => (Some(value(symbols, found)), found == given),
         Found::Unknown => (None, false),
     };

@@ -65,13 +65,13 @@ impl<'a> Stream<'a> {
                 }
                 End::CutOff(_) | End::Blank if !self.is_over => self.more()?,
                 End::CutOff(from) => {
-                    let what = "the file ends in the midst of this";
+                    let what = "the file ends in the middle of this value";
                     return Err(self.wrong(Mistake::at(from..from + 1, what, CUT_OFF)));
                 }
                 End::Blank => {
                     let Some(line) = self.within else { return Ok(false) };
                     let end = self.buffer.len();
-                    let what = format!("the file ends before the list that line {line} begins");
+                    let what = format!("the list that starts on line {line} is never closed");
                     return Err(self.wrong(Mistake::at(end..end, what, CUT_OFF)));
                 }
                 End::Closed(at) if self.within.is_some() => {
@@ -82,7 +82,7 @@ impl<'a> Stream<'a> {
                     }
                 }
                 End::Closed(at) => {
-                    let what = "this closes what nothing has opened";
+                    let what = "this closing bracket has no opening bracket";
                     return Err(self.wrong(Mistake::at(at..at + 1, what, "delete it")));
                 }
             }
@@ -107,9 +107,12 @@ impl<'a> Stream<'a> {
                 if self.within.is_some() {
                     return Ok(true);
                 }
-                let what = "the list of operations has ended, and this follows it";
-                let mistake =
-                    Mistake::at(self.at..self.at + 1, what, "delete it, or name two files");
+                let what = "unexpected text after the list of operations";
+                let mistake = Mistake::at(
+                    self.at..self.at + 1,
+                    what,
+                    "delete it, or move it to a separate file",
+                );
                 return Err(self.wrong(mistake));
             }
             if self.is_over {
@@ -168,7 +171,7 @@ impl<'a> Stream<'a> {
     }
 }
 
-const CUT_OFF: &str = "it may have been cut off: copy it again, or delete what is incomplete";
+const CUT_OFF: &str = "the file may be truncated: copy it again, or delete the incomplete part";
 
 /// How many lines end in a text.
 fn newlines(text: &[u8]) -> u64 {

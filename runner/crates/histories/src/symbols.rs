@@ -246,9 +246,10 @@ impl Symbols {
             Ok(End::Whole(end)) if text[end..].trim().is_empty() => {
                 Ok(self.of(&form, 0, text.as_bytes()))
             }
-            _ => {
-                Err(Wrong::whole(format!("`{text}` is no value"), "write 0, :empty or \"a text\""))
-            }
+            _ => Err(Wrong::whole(
+                format!("`{text}` is not a valid value"),
+                "write it in EDN, such as 0, :empty or \"a string\"",
+            )),
         }
     }
 

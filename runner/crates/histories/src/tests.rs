@@ -72,7 +72,7 @@ fn a_violation_is_shown_by_the_operations_that_prove_it() {
     };
     let words: Vec<&str> = found.operations.iter().map(|operation| &*operation.words).collect();
     assert_eq!(words.last(), Some(&"read #{1}"));
-    assert_eq!(found.because, ["`read #{1}` returned in line 8 without 2, which line 3 had added"]);
+    assert_eq!(found.because, ["`read #{1}` returned at line 8 without 2, which line 3 had added"]);
 }
 
 /// The verdict on the lines that are shown, and nothing else.
@@ -114,7 +114,10 @@ fn a_lock_that_was_held_often_is_explained_by_a_few_operations() {
     };
     assert!(found.operations.len() <= 4, "{found:#?}");
     assert!(matches!(alone(&text, &found), Verdict::Violated(_)), "{found:#?}");
-    assert!(found.because[0].ends_with("when the lock could only be held"), "{found:#?}");
+    assert!(
+        found.because[0].ends_with("but the lock could only be held at that point"),
+        "{found:#?}"
+    );
 }
 
 #[test]
@@ -138,7 +141,10 @@ fn the_read_that_shows_an_order_is_among_the_operations() {
     };
     assert_eq!(found.operations.len(), 3, "{found:#?}");
     assert!(matches!(alone(&text, &found), Verdict::Violated(_)), "{found:#?}");
-    assert!(found.because.iter().any(|why| why.ends_with("as line 5 read")), "{found:#?}");
+    assert!(
+        found.because.iter().any(|why| why.ends_with("as the read by line 5 shows")),
+        "{found:#?}"
+    );
 }
 
 #[test]

@@ -96,12 +96,18 @@ fn add_list(
 ) -> Result<(), Misfit> {
     match access.kind {
         AccessKind::Write => {
-            return Err(("this writes, and others append".into(), "split the file".into()));
+            return Err((
+                "this transaction writes a register, but others append to lists".into(),
+                "check the two kinds in separate files".into(),
+            ));
         }
         AccessKind::Read if outcome == Outcome::Ok && access.value != Symbol::NIL => {
             let Some(items) = recorded.symbols.items(access.value) else {
                 let value = recorded.symbols.brief(access.value);
-                return Err((format!("{value} is no list"), "lists are read as [1 2 3]".into()));
+                return Err((
+                    format!("{value} is not a list"),
+                    "a read must return a list such as [1 2 3]".into(),
+                ));
             };
             lists.extend(items.iter().map(|item| item.bits()));
         }

@@ -248,7 +248,7 @@ fn returns_alone_are_judged_by_what_is_not_about_time() {
         ["0 ok write 1;0 invoke read;0 ok read 1", "0 invoke read;0 ok read 1;1 ok write 1"]
     {
         let wrong = read(events(cut_off).as_bytes(), None).expect_err("an invocation is missing");
-        assert!(format!("{wrong:?}").contains("returns without a call"), "{wrong:?}");
+        assert!(format!("{wrong:?}").contains("never invoked"), "{wrong:?}");
     }
 }
 

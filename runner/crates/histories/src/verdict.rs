@@ -2,47 +2,48 @@
 
 use sim_core::check::consistency::{Keeps, Level};
 
+use super::checking::inapplicable;
 use super::initial::Initial;
 use super::model::Model;
 use super::specification::{Judge, Specified};
 use super::symbols::Symbol;
-use super::workloads::{self, Judged};
+use super::workloads::{self, Judged, Known};
 use super::{AccessKind, Call, Found, Outcome, Recorded, What, Wrong, linearized, transactions};
 
-/// A consistency model that a database promises.
+/// A consistency model that a database guarantees.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Consistency {
     /// Each operation takes effect at one instant between its invocation and its return
     Linearizable,
-    /// All is as if the operations ran one after another, those of a process in their order
+    /// Operations appear to run one at a time, in an order that respects each process's own order
     Sequential,
-    /// Transactions run as if one after another, none before one that had returned when it was invoked
+    /// Transactions appear to run one at a time, in an order that respects real time
     StrictSerializable,
-    /// The same, but only those of a process keep their order
+    /// Transactions appear to run one at a time, in an order that respects each process's own order
     StrongSessionSerializable,
-    /// Transactions run as if one after another
+    /// Transactions appear to run one at a time
     Serializable,
-    /// No G0, G1 and G2-item: serializable, as far as reads of single objects show it
+    /// No G0, G1 or G2-item; the same as serializable when there are no predicate reads
     RepeatableRead,
-    /// Snapshot isolation, with all in the snapshot that had returned when the transaction was invoked
+    /// Snapshot isolation, where a snapshot includes every transaction that has already returned
     StrongSnapshotIsolation,
-    /// Snapshot isolation, with all in the snapshot that its process did before
+    /// Snapshot isolation, where a snapshot includes the process's own earlier transactions
     StrongSessionSnapshotIsolation,
-    /// Transactions read a snapshot, and of two that overlap and write to one object, one fails
+    /// Each transaction reads from a snapshot, and concurrent writes to the same key cannot both commit
     SnapshotIsolation,
-    /// A process that has seen something has seen all that led to it
+    /// A process that sees a write also sees every write that causally precedes it
     Causal,
-    /// A transaction sees all of another one or nothing
+    /// A transaction sees either all or none of another transaction's writes
     ReadAtomic,
-    /// No G0, G1a, G1b and G1c
+    /// No dirty writes, dirty reads or circular information flow (G0, G1a, G1b, G1c)
     ReadCommitted,
-    /// A process reads what it wrote, or something newer
+    /// A process reads its own writes, or newer ones
     ReadYourWrites,
-    /// A process reads what it read before, or something newer
+    /// A process never reads an older value than it has read before
     MonotonicReads,
-    /// The writes of a process take effect in their order
+    /// A process's writes take effect in the order in which it made them
     MonotonicWrites,
-    /// The writes of a process take effect after the writes that it has read
+    /// A process's writes take effect after the writes that it has read
     WritesFollowReads,
 }
 
@@ -245,7 +246,8 @@ pub struct Shown {
 }
 
 impl Recorded {
-    /// Judges the history.
+    /// Checks a history that is known to be complete, guessing initial values where needed. For a file from an outside
+    /// source, use [`check`](Self::check).
     ///
     /// # Errors
     /// If its operations are not of the model, or the promise is none about it.
@@ -263,27 +265,7 @@ impl Recorded {
         goes_on: GoesOn<'_>,
     ) -> Result<Verdict, Wrong> {
         let Question { model, consistency, budget, .. } = question;
-        if !consistency.is_about(*model) {
-            let what = format!("{} is no promise about a {}", consistency.name(), model.name());
-            let help = format!("promises are {}", Consistency::all_about(*model).join(", "));
-            return Err(Wrong::whole(what, help));
-        }
-        if consistency.needs_times() && !self.has_times {
-            let name = consistency.name();
-            let what = match self.format.has_times() {
-                true => format!("{name} is about time, and the history has no invocations"),
-                false => {
-                    format!("{name} is about time, and the format {} has none", self.format.name())
-                }
-            };
-            let help = match model.has_transactions() {
-                true => "--consistency strong-session-serializable, causal and others do without",
-                false => {
-                    "--consistency sequential, causal and others do without, where they are about the model"
-                }
-            };
-            return Err(Wrong::whole(what, help));
-        }
+        self.supports(*model, *consistency)?;
         let verdict = match model {
             Model::Specified(Specified { judge, .. }) => match judge {
                 Judge::Linearizable(judge) => judge(self, *budget, goes_on)?,
@@ -297,12 +279,33 @@ impl Recorded {
         }
     }
 
+    /// Makes sure that a consistency model is defined for the model, and that the history has the times that it needs.
+    pub(crate) fn supports(&self, model: Model, consistency: Consistency) -> Result<(), Wrong> {
+        if !consistency.is_about(model) {
+            return Err(inapplicable(&consistency.name(), model));
+        }
+        if !consistency.needs_times() || self.has_times {
+            return Ok(());
+        }
+        let lack = match self.format.has_times() {
+            true => "the history has no invocations".to_owned(),
+            false => format!("the {} format does not record it", self.format.name()),
+        };
+        let what = format!("{} depends on real-time order, but {lack}", consistency.name());
+        let help = match model.has_transactions() {
+            true => "try --consistency strong-session-serializable or causal, which do not need it",
+            false => "for registers, try --consistency sequential or causal, which do not need it",
+        };
+        Err(Wrong::whole(what, help))
+    }
+
     /// Anomalies that a workload allows, and a user may want to know: elements that were missing for a while, or came twice.
     ///
     /// # Errors
     /// If its operations are not of the model.
     pub fn notes(&self, question: &Question) -> Result<Vec<Explanation>, Wrong> {
-        let found = question.model.about().map(|about| Judged::of(self, about.workload));
+        let found =
+            question.model.about().map(|about| Judged::of(self, about.workload, Known::default()));
         Ok(found.transpose()?.map_or_else(Vec::new, |found| found.notes))
     }
 
@@ -342,7 +345,7 @@ impl Recorded {
         };
         let all = match model {
             Model::Specified(_) => match model.about() {
-                Some(about) => Judged::of(self, about.workload)?.violations,
+                Some(about) => Judged::of(self, about.workload, Known::default())?.violations,
                 None => Vec::new(),
             },
             _ if *consistency == Consistency::Linearizable => {
@@ -367,7 +370,7 @@ impl Recorded {
             What::Transaction { .. } => true,
         };
         if answered().next().is_none() {
-            return Some("no operation was answered: the log of the test may say why");
+            return Some("no operation succeeded; the test's log may say why");
         }
         let is_blind = model == Model::Set && !answered().any(is_read);
         is_blind.then_some("the set was never read")
@@ -424,14 +427,7 @@ impl Recorded {
             }
             What::Transaction { from, to } => {
                 let accesses = &self.accesses[from as usize..to as usize];
-                let words = accesses.iter().map(|access| {
-                    let kind = match access.kind {
-                        AccessKind::Read => "r",
-                        AccessKind::Write => "w",
-                        AccessKind::Append => "append",
-                    };
-                    format!("{kind} {} {}", self.symbols.show(access.key), show(access.value))
-                });
+                let words = accesses.iter().map(|access| access.words(&self.symbols, &show));
                 words.collect::<Vec<_>>().join(", ")
             }
         };

@@ -3,10 +3,11 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use sim_core::check::consistency::Fate;
 use sim_core::check::workload::{
-    Bank, Counter, Echoes, Elements, Finding, Forks, Ids, Log, Message, Queue, Report,
+    Anomaly, Bank, Counter, Echoes, Elements, Finding, Forks, Ids, Log, Message, Queue, Report,
 };
 
 use super::calls::{Misfit, Single};
@@ -57,75 +58,75 @@ const fn about(
 pub(crate) const ALL: [About; 11] = [
     about(
         Workload::GrowOnlySet,
-        ["grow-only-set", "each element is there in the end"],
+        ["grow-only-set", "every added element is eventually present"],
         &["set-full", "g-set", "broadcast"],
         &["add", "broadcast", "read"],
         true,
     ),
     about(
         Workload::TotalQueue,
-        ["total-queue", "what went in came out"],
+        ["total-queue", "every enqueued element is dequeued"],
         &[],
         &["enqueue", "dequeue", "drain"],
         true,
     ),
     about(
         Workload::Kafka,
-        ["kafka", "messages arrive once and in their order"],
+        ["kafka", "messages are not lost, duplicated or reordered"],
         &["log"],
         &["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"],
         true,
     ),
     about(
         Workload::Counter,
-        ["counter", "the counter is within its bounds"],
+        ["counter", "every read of the counter is within bounds"],
         &[],
         &["add", "read"],
         false,
     ),
     about(
         Workload::PnCounter,
-        ["pn-counter", "the counter is right in the end"],
+        ["pn-counter", "the counter converges to the correct sum"],
         &["g-counter"],
         &["add", "read"],
         true,
     ),
     about(
         Workload::Bank,
-        ["bank", "no money is made or lost, and no account is overdrawn"],
+        ["bank", "no money is created or lost, and no account is overdrawn"],
         &[],
         &["transfer", "read"],
         false,
     ),
     about(
         Workload::OverdraftBank,
-        ["overdraft-bank", "no money is made or lost"],
+        ["overdraft-bank", "no money is created or lost"],
         &[],
         &["transfer", "read"],
         false,
     ),
     about(
         Workload::LongFork,
-        ["long-fork", "all see the writes in one order"],
+        ["long-fork", "all reads agree on the order of writes"],
         &[],
         &["read", "write"],
         false,
     ),
     about(
         Workload::Comments,
-        ["comments", "each write is seen with those before it"],
+        ["comments", "no write is visible before an earlier one"],
         &["causal-reverse"],
         &["read", "write"],
         false,
     ),
     about(
         Workload::UniqueIds,
-        ["unique-ids", "each identifier is unique"],
+        ["unique-ids", "every identifier is unique"],
         &[],
         &["generate"],
         false,
     ),
-    about(Workload::Echo, ["echo", "each request is echoed"], &[], &["echo"], false),
+    about(Workload::Echo, ["echo", "every request is echoed"], &[], &["echo"], false),
 ];
 
 impl Workload {
@@ -142,7 +143,7 @@ impl Workload {
             if !functions.contains(&single.function) {
                 functions.push(single.function);
             }
-            first_read = first_read.or_else(|| read(call, single));
+            first_read = first_read.or_else(|| read(call, single).filter(|it| *it != Symbol::NIL));
             is_marked |= call.mark == Mark::Final;
         }
         let symbols = &history.symbols;
@@ -199,41 +200,66 @@ fn adds_again(history: &Recorded) -> bool {
 
 /// The verdict on a history, or on each of its objects.
 pub(crate) fn judge(history: &Recorded, workload: Workload) -> Result<Verdict, Wrong> {
-    let judged = Judged::of(history, workload)?;
-    Ok(match judged.violations.into_iter().next() {
-        Some(found) => Verdict::Violated(found),
-        None => judged.untested.map_or(Verdict::Holds, |why| Verdict::Unknown(why.to_owned())),
-    })
+    Ok(Judged::of(history, workload, Known::default())?.verdict())
+}
+
+/// What is known about the state before the history.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Known {
+    /// The amount of money in a bank.
+    pub(crate) total: Option<i64>,
+    /// The initial value of a counter.
+    pub(crate) start: i64,
 }
 
 /// All that a checker found, with the operations that show it.
+#[derive(Default)]
 pub(crate) struct Judged {
     pub(crate) violations: Vec<Explanation>,
+    /// The anomaly of each violation.
+    pub(crate) kinds: Vec<Anomaly>,
     pub(crate) notes: Vec<Explanation>,
-    pub(crate) untested: Option<&'static str>,
+    /// Why no object could be checked, if none could.
+    untested: Option<&'static str>,
+    /// The objects that could not be checked, each with the reason.
+    pub(crate) unchecked: Vec<(String, &'static str)>,
 }
 
 impl Judged {
-    pub(crate) fn of(history: &Recorded, workload: Workload) -> Result<Self, Wrong> {
+    pub(crate) fn verdict(&self) -> Verdict {
+        match self.violations.first() {
+            Some(found) => Verdict::Violated(found.clone()),
+            None => self.untested.map_or(Verdict::Holds, |why| Verdict::Unknown(why.to_owned())),
+        }
+    }
+
+    pub(crate) fn of(history: &Recorded, workload: Workload, known: Known) -> Result<Self, Wrong> {
         // Each object is judged by itself. The partitions of a log are named in its messages.
         let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
         for (place, call) in history.calls.iter().enumerate() {
             let single = history.single(call).map_err(|misfit| call.wrong(misfit))?;
             if !workload.about().functions.contains(&single.function) {
-                let what =
-                    format!("{} has no function `{}`", workload.about().name, single.function);
+                let what = format!(
+                    "the model {} has no function `{}`",
+                    workload.about().name,
+                    single.function
+                );
                 let help = format!("its functions are {}", workload.about().functions.join(", "));
                 return Err(call.wrong((what, help)));
             }
             objects.entry(single.object).or_default().push(place);
         }
-        let mut judged = Self { violations: Vec::new(), notes: Vec::new(), untested: None };
+        let mut judged = Self::default();
         let mut is_tested = false;
         for (object, calls) in objects {
-            let mut reader = Reader { history, places: Vec::new() };
+            let mut reader = Reader { history, known, places: Vec::new() };
             let report = reader.report(workload, &calls)?;
             let explain = |finding: &Finding| reader.explain(object, finding);
             judged.violations.extend(report.violations.iter().map(explain));
+            judged.kinds.extend(report.violations.iter().map(|finding| finding.anomaly));
+            judged
+                .unchecked
+                .extend(report.untested.map(|why| (history.symbols.brief(object), why)));
             judged.notes.extend(report.notes.iter().map(explain));
             is_tested |= report.untested.is_none();
             judged.untested = judged.untested.or(report.untested);
@@ -246,6 +272,7 @@ impl Judged {
 /// Hands calls to a checker.
 struct Reader<'a> {
     history: &'a Recorded,
+    known: Known,
     /// The calls that the checker has got.
     places: Vec<usize>,
 }
@@ -261,7 +288,7 @@ impl Reader<'_> {
                         return Ok(true);
                     }
                     let Some(found) = read(call, single) else { return Ok(false) };
-                    let (function, help) = ("`read` of a set", "it returns a set or a list");
+                    let (function, help) = ("`read` of a set", "it must return a set or a list");
                     let found = elements_of(&history.symbols, found, function, help)?;
                     elements.read(call.open(), &found, call.mark == Mark::Final);
                     Ok(true)
@@ -277,33 +304,30 @@ impl Reader<'_> {
                     let number = |value| {
                         history.symbols.integer(value).ok_or_else(|| {
                             let what = format!(
-                                "`{}` with {}",
+                                "`{}` has the invalid value {}",
                                 single.function,
                                 history.symbols.brief(value)
                             );
-                            (what, "a counter adds and returns whole numbers".to_owned())
+                            (what, "the values of a counter must be integers".to_owned())
                         })
                     };
                     match (single.function, single.found) {
                         ("read", Found::Value(found)) if call.is_ok() => {
-                            counter.read(call.open(), number(found)?, call.mark == Mark::Final);
+                            let found = if found == Symbol::NIL { 0 } else { number(found)? };
+                            counter.read(call.open(), found, call.mark == Mark::Final);
                         }
                         ("read", _) => return Ok(false),
                         _ => counter.add(call.fate(), call.open(), number(single.given)?),
                     }
                     Ok(true)
                 })?;
+                // The moments of calls start at 1, so this precedes them all.
+                counter.add(Fate::Committed, 0..0, self.known.start);
                 let is_always = workload == Workload::Counter;
                 Ok(if is_always { counter.within_bounds() } else { counter.in_the_end() })
             }
             Workload::Bank | Workload::OverdraftBank => {
-                let mut bank = Bank::default();
-                self.each(calls, |history, call, single| {
-                    let Some(found) = read(call, single) else { return Ok(false) };
-                    bank.read(&balances(&history.symbols, found)?);
-                    Ok(true)
-                })?;
-                Ok(bank.report(workload == Workload::OverdraftBank))
+                self.bank(calls, workload == Workload::OverdraftBank)
             }
             Workload::LongFork => {
                 let mut forks = Forks::default();
@@ -311,7 +335,7 @@ impl Reader<'_> {
                     let Some(found) = read(call, single) else { return Ok(false) };
                     let registers = accesses(&history.symbols, found).ok_or_else(|| {
                         let what = format!("`read` returned {}", history.symbols.brief(found));
-                        (what, "it returns accesses like [[:r 1 5] [:r 2 nil]]".to_owned())
+                        (what, "it must return a list such as [[:r 1 5] [:r 2 nil]]".to_owned())
                     })?;
                     forks.read(&registers);
                     Ok(true)
@@ -350,6 +374,45 @@ impl Reader<'_> {
         Ok(())
     }
 
+    fn bank(&mut self, calls: &[usize], allows_overdrafts: bool) -> Result<Report, Wrong> {
+        let mut bank = Bank::default();
+        let mut accounts: BTreeSet<u32> = BTreeSet::new();
+        // Accounts are compared as text, because JSON quotes the keys of a map. A transfer of another form may involve any.
+        let (mut involved, mut is_unclear) = (BTreeSet::new(), false);
+        self.each(calls, |history, call, single| {
+            let symbols = &history.symbols;
+            if single.function == "transfer" {
+                let is_end = |key: Symbol| {
+                    matches!(symbols.written(key).trim_matches(['"', ':']), "from" | "to")
+                };
+                let ends = symbols
+                    .entries(single.given)
+                    .into_iter()
+                    .flatten()
+                    .filter(|(key, _)| is_end(*key));
+                let ends: Vec<String> = ends.map(|(_, account)| symbols.text(account)).collect();
+                is_unclear |= ends.len() != 2;
+                involved.extend(ends);
+            }
+            let Some(found) = read(call, single) else { return Ok(false) };
+            let balances = balances(symbols, found)?;
+            accounts.extend(balances.iter().map(|(account, _)| *account));
+            bank.read(&balances);
+            Ok(true)
+        })?;
+        for account in accounts {
+            if is_unclear
+                || involved.contains(&self.history.symbols.text(Symbol::from_bits(account)))
+            {
+                bank.involve(account);
+            }
+        }
+        if let Some(total) = self.known.total {
+            bank.set_total(total);
+        }
+        Ok(bank.report(allows_overdrafts))
+    }
+
     fn queue(&mut self, calls: &[usize]) -> Result<Report, Wrong> {
         let mut queue = Queue::default();
         self.each(calls, |history, call, single| {
@@ -357,7 +420,7 @@ impl Reader<'_> {
                 ("enqueue", _) => queue.enqueue(call.fate(), call.open(), single.given.bits()),
                 ("dequeue", Found::Value(found)) if call.is_ok() => queue.dequeue(found.bits()),
                 ("drain", found) if call.is_ok() => {
-                    let help = "it returns a list of elements";
+                    let help = "it must return a list of elements";
                     let found = match found {
                         Found::Value(found) => {
                             elements_of(&history.symbols, found, "`drain`", help)?
@@ -393,8 +456,8 @@ impl Reader<'_> {
                 }
                 "send" | "poll" | "txn" => {
                     let [sent, polled] = messages(symbols, value).ok_or_else(|| {
-                        let what = format!("`{}` with {}", single.function, symbols.brief(value));
-                        let help = "its value is a list of [:send :x [0 7]] and [:poll {:x [[0 7] [1 8]]}]";
+                        let what = format!("`{}` has the invalid value {}", single.function, symbols.brief(value));
+                        let help = "its value must be a list of steps such as [:send :x [0 7]] and [:poll {:x [[0 7] [1 8]]}]";
                         (what, help.to_owned())
                     })?;
                     log.add(call.process, call.fate(), call.open(), &sent, &polled);
@@ -457,6 +520,9 @@ fn elements_of(
     function: &str,
     help: &str,
 ) -> Result<Vec<u32>, Misfit> {
+    if found == Symbol::NIL {
+        return Ok(Vec::new());
+    }
     let wrong = || (format!("{function} returned {}", symbols.brief(found)), help.to_owned());
     Ok(symbols.items(found).ok_or_else(wrong)?.iter().map(|element| element.bits()).collect())
 }
@@ -478,16 +544,19 @@ fn balances(symbols: &Symbols, value: Symbol) -> Result<Vec<(u32, Option<i64>)>,
     let balance = |value: Symbol| match symbols.integer(value) {
         None if value != Symbol::NIL => {
             let what = format!("`read` returned the balance {}", symbols.brief(value));
-            Err((what, "balances are whole numbers".to_owned()))
+            Err((what, "balances must be integers".to_owned()))
         }
         balance => Ok(balance),
     };
+    if value == Symbol::NIL {
+        return Ok(Vec::new());
+    }
     if let Some(entries) = symbols.entries(value) {
         return entries.map(|(account, value)| Ok((account.bits(), balance(value)?))).collect();
     }
     let listed = symbols.items(value).ok_or_else(|| {
         let what = format!("`read` of a bank returned {}", symbols.brief(value));
-        (what, "it returns the balance of each account, as {0 90, 1 10}".to_owned())
+        (what, "it must return the balance of each account, such as {0 90, 1 10}".to_owned())
     })?;
     (0..).zip(listed).map(|(account, value)| Ok((account, balance(*value)?))).collect()
 }

@@ -5,7 +5,7 @@ pub mod traced;
 
 use anstyle::{AnsiColor, Style};
 use serde_json::{Value as Json, json};
-use sim_histories::{Consistency, Edge, Explanation, Model, Recorded, Shown, Verdict};
+use sim_histories::{Assumption, Edge, Explanation, Guarantee, Model, Recorded, Shown, Verdict};
 
 use crate::terminal::{BAD, GOOD};
 use sim_text::table::{Cell, aligned};
@@ -13,37 +13,51 @@ use sim_text::words::{WIDTH, clipped, grouped, listed, many, readable, wrapped};
 
 const DOUBT: Style = AnsiColor::Magenta.on_default().bold();
 
-/// A history with the verdict on it.
+/// A checked history, with everything that its report shows.
 pub struct Judged {
+    /// The name of the file, as shown to the user.
     pub file: String,
+    /// The history that was checked.
     pub history: Recorded,
+    /// Its data type or workload.
     pub model: Model,
-    pub consistency: Consistency,
+    /// The consistency model that was checked. A workload has its own guarantee instead.
+    pub consistency: Guarantee,
+    /// The result of the check.
     pub verdict: Verdict,
     /// Why the verdict is unknown, if it is.
     pub why: String,
-    /// Anomalies that the promise allows, and a user may want to know.
+    /// What the verdict takes for granted.
+    pub assumptions: Vec<Assumption>,
+    /// Anomalies that the guarantee allows, but that a user may want to know about.
     pub notes: Vec<Explanation>,
-    /// After a violation, the strongest of the usual promises that the history keeps.
-    pub keeps: Option<Consistency>,
-    /// All anomalies, and all promises, if they were asked for.
+    /// After a violation, the strongest common consistency model that the history satisfies.
+    pub keeps: Option<Guarantee>,
+    /// All anomalies, if `--anomalies` was passed.
     pub anomalies: Vec<Explanation>,
+    /// The verdicts for all consistency models, if `--anomalies` was passed.
     pub promises: Promises,
 }
 
-/// The names of promises that a history keeps or not.
+/// The names of consistency models, grouped by verdict.
 #[derive(Default)]
 pub struct Promises {
+    /// Those that the history violates.
     pub ruled_out: Vec<String>,
+    /// Those that it satisfies.
     pub kept: Vec<String>,
+    /// Those for which the check was inconclusive.
     pub unknown: Vec<String>,
 }
 
 impl Promises {
     /// Each list with its heading, if it has anything.
     fn lists(&self) -> impl Iterator<Item = (&'static str, &[String])> {
-        let lists =
-            [("Ruled out", &self.ruled_out), ("Kept", &self.kept), ("Unknown", &self.unknown)];
+        let lists = [
+            ("Violates", &self.ruled_out),
+            ("Satisfies", &self.kept),
+            ("Inconclusive", &self.unknown),
+        ];
         lists.into_iter().filter(|(_, names)| !names.is_empty()).map(|(of, names)| (of, &names[..]))
     }
 }
@@ -52,6 +66,21 @@ impl Judged {
     /// The promise: a workload has a sentence for it.
     fn promise(&self) -> String {
         self.model.promise().map_or_else(|| self.consistency.name(), str::to_owned)
+    }
+
+    /// The guarantee as a clause that can follow "whether".
+    fn claim(&self) -> String {
+        let name = self.consistency.name();
+        let verb = if name.ends_with("able") { "is" } else { "satisfies" };
+        self.model.promise().map_or_else(|| format!("the history {verb} {name}"), str::to_owned)
+    }
+}
+
+/// The name of an anomaly for people. JSON and saved failures keep the released name.
+fn title(anomaly: &str) -> &str {
+    match anomaly {
+        "these operations fit in no order" => "no valid order of these operations exists",
+        name => name,
     }
 }
 
@@ -64,18 +93,24 @@ pub fn text(judged: &Judged) -> String {
         processes => format!("{processes} processes"),
     };
     let (promise, is_sentence) = (judged.promise(), model.promise().is_some());
-    let [whether, not] = if is_sentence { ["whether", ""] } else { ["whether it is", "not "] };
-    let mut lines = vec![format!("{file}: {}, {operations} of {processes}", model.name())];
+    let not = if is_sentence { "expected that " } else { "not " };
+    let mut lines = vec![format!("{file}: {}, {operations} by {processes}", model.name())];
+    for Assumption { text, .. } in &judged.assumptions {
+        lines.extend(wrapped(&format!("Assumption: {text}"), WIDTH));
+    }
     match verdict {
         Verdict::Holds => lines.push(format!("{GOOD}HOLDS{GOOD:#}: {promise}")),
         Verdict::Exhausted | Verdict::Unknown(_) => {
-            lines.push(format!("{DOUBT}UNKNOWN{DOUBT:#}: {whether} {promise}"));
-            lines.extend(wrapped(&format!("  {}", judged.why), WIDTH));
+            let mut headline =
+                wrapped(&format!("UNKNOWN: cannot tell whether {}", judged.claim()), WIDTH);
+            headline[0] = headline[0].replacen("UNKNOWN", &format!("{DOUBT}UNKNOWN{DOUBT:#}"), 1);
+            lines.extend(headline);
+            lines.extend(wrapped(&format!("  {}", readable(&capitalised(&judged.why))), WIDTH));
         }
         Verdict::Violated(found) => {
-            let on = found.object.as_ref().map(|object| format!(" on {}", clipped(object, 40)));
+            let on = found.object.as_ref().map(|object| format!(" on key {}", clipped(object, 40)));
             lines.push(format!("{BAD}VIOLATED{BAD:#}: {not}{promise}{}", on.unwrap_or_default()));
-            lines.push(format!("  {}", found.anomaly));
+            lines.push(format!("  {}", title(&found.anomaly)));
             lines.push(String::new());
             lines.extend(table(found, history.counted_by()));
             lines.push(String::new());
@@ -84,7 +119,7 @@ pub fn text(judged: &Judged) -> String {
             }
             if let Some(keeps) = keeps {
                 lines.push(String::new());
-                lines.push(format!("It is {}.", keeps.name()));
+                lines.push(format!("The history does satisfy the weaker model {}.", keeps.name()));
             }
             lines.extend(all(anomalies, history.counted_by()));
             for (heading, names) in judged.promises.lists() {
@@ -94,7 +129,7 @@ pub fn text(judged: &Judged) -> String {
     }
     for (anomaly, count, first) in kinds(notes) {
         let times = if count == 1 { "once".to_owned() } else { format!("{count} times") };
-        let note = format!("Allowed: {anomaly}, {times}. {}", capitalised(first));
+        let note = format!("Allowed anomaly: {anomaly} ({times}). {}", capitalised(first));
         lines.extend(wrapped(&readable(&note), WIDTH));
     }
     lines.iter().map(|line| format!("{line}\n")).collect()
@@ -129,9 +164,10 @@ fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
     let mut lines =
         vec![String::new(), format!("All {} anomalies:", grouped(anomalies.len() as u64))];
     for Explanation { anomaly, object, operations, because, .. } in anomalies {
-        let on = object.as_ref().map_or_else(String::new, |object| format!(" on {object}"));
+        let on = object.as_ref().map_or_else(String::new, |object| format!(" on key {object}"));
         let places: Vec<String> =
             operations.iter().map(|it| format!("{place} {}", it.line)).collect();
+        let anomaly = title(anomaly);
         lines.extend(wrapped(&format!("  {anomaly}{on}: {}", listed(&places)), WIDTH));
         for reason in because {
             lines.extend(wrapped(&format!("    {}", readable(reason)), WIDTH));
@@ -204,6 +240,8 @@ pub fn json(judged: &Judged) -> Json {
         "operations": history.operations(),
         "verdict": word,
     });
+    let assumption = |it: &Assumption| json!({ "name": it.name, "text": it.text });
+    object["assumptions"] = judged.assumptions.iter().map(assumption).collect();
     if model.promise().is_some() {
         let note =
             |(anomaly, count, first)| json!({ "anomaly": anomaly, "count": count, "first": first });
@@ -225,7 +263,7 @@ pub fn json(judged: &Judged) -> Json {
                 object["ruled_out"] = json!(judged.promises.ruled_out);
                 object["holds"] = json!(judged.promises.kept);
             }
-            object["keeps"] = json!(keeps.map(Consistency::name));
+            object["keeps"] = json!(keeps.map(Guarantee::name));
         }
     }
     object

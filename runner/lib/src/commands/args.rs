@@ -110,11 +110,11 @@ pub(crate) enum Command {
     /// in time, to see how many of those runs still fail. The result does not depend on the number
     /// of threads, unless the time budget runs out.
     Explain(Explain),
-    /// Check a recorded history for linearizability, serializability and more
+    /// Check a recorded history for linearizability, serializability or another guarantee
     ///
-    /// Reads Jepsen histories (EDN, JSON or log output) and histories written by `sim replay
-    /// --export`. Exits with code 0 if every history satisfies the consistency model, 1 if one does
-    /// not, 2 if one cannot be read, and 3 if the budget was too small to decide.
+    /// Reads histories from Jepsen and Maelstrom (EDN, JSON or log files) and from `sim replay --export`, and prints each
+    /// verdict with the assumptions behind it. Exits with 0 if every history passes, 1 if one violates the guarantee, 2 if
+    /// one cannot be read, and 3 if a result is inconclusive.
     Check(Check),
     /// Work through exercises: implement protocols in Rust, Go or Python
     ///
@@ -491,7 +491,7 @@ pub(crate) struct Explain {
 
 #[derive(Args, Debug)]
 pub(crate) struct Check {
-    /// The history files; `-` reads standard input
+    /// History files or Jepsen test folders; `-` reads standard input
     #[arg(value_name = "FILE", required = true)]
     pub(crate) files: Vec<PathBuf>,
 
@@ -499,49 +499,54 @@ pub(crate) struct Check {
     #[arg(long, value_name = "FORMAT")]
     pub(crate) format: Option<HistoryFormat>,
 
-    /// The data type that the operations act on [default: inferred from the operation names]
+    /// The data type or workload [default: detected from the operations]
     #[arg(long, value_name = "MODEL", value_parser = ModelNames)]
     pub(crate) model: Option<String>,
 
-    /// The consistency model to check [default: linearizable; strict-serializable for transactions;
-    /// for Jepsen and Maelstrom workloads, the model that their own checker uses]
-    #[arg(long, value_name = "PROMISE")]
+    /// The consistency model to check [default: strict-serializable for transactions, a workload's own guarantee for
+    /// Jepsen and Maelstrom workloads, otherwise linearizable]
+    #[arg(long, value_name = "GUARANTEE")]
     pub(crate) consistency: Option<Promise>,
 
-    /// The value of each register before the first write, in the same notation as the history file
-    /// [default: the first value read]
+    /// The initial value of every register or counter, in EDN [default: nil or 0]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     pub(crate) initial: Option<String>,
 
-    /// The maximum wall-clock time for the search
+    /// Let each register start with whatever value its first reads imply
+    #[arg(long, conflicts_with_all = ["initial", "trace"])]
+    pub(crate) infer_initial: bool,
+
+    /// The amount that a bank's balances must add up to [default: 100, as in Jepsen]
+    #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true, conflicts_with = "trace")]
+    pub(crate) total: Option<i64>,
+
+    /// The wall-clock time limit for each file
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
     pub(crate) budget: Duration,
 
-    /// The maximum memory for the search, in megabytes
+    /// The memory limit for the search, in megabytes
     #[arg(long, value_name = "MB", value_parser = clap::value_parser!(u64).range(1..=1 << 24),
           default_value_t = 4_096)]
     pub(crate) memory: u64,
 
-    /// Check events logged by nodes against the invariants of this protocol
+    /// Check events logged by real nodes against this protocol's invariants
     ///
-    /// The files are then event logs instead of histories, with one JSON object per line, such as
-    /// {"node": "n1", "event": "leader", "term": 3}. The events for raft, with their fields, are:
-    /// restart; follower and leader (term); vote (term, and the candidate in `for`); append (index,
-    /// term, and optionally value); truncate and commit (index); snapshot (index, term).
+    /// The files then contain one JSON event per line instead of a history, such as {"node": "n1", "event": "leader",
+    /// "term": 3}. The events for raft, with their fields, are: restart; follower and leader (term); vote (term, for);
+    /// append (index, term, optional value); truncate and commit (index); snapshot (index, term).
     #[arg(long, value_name = "PROTOCOL",
           conflicts_with_all = ["format", "model", "consistency", "initial", "html"])]
     pub(crate) trace: Option<String>,
 
-    /// After a violation, list all anomalies, the consistency models that they rule out, and the
-    /// models that the history still satisfies
+    /// After a violation, list all anomalies and show which consistency models the history satisfies
     #[arg(long, conflicts_with = "trace")]
     pub(crate) anomalies: bool,
 
-    /// Write the verdict as an HTML report
+    /// Also write the verdict as an HTML report
     #[arg(long, value_name = "FILE")]
     pub(crate) html: Option<PathBuf>,
 
-    /// Print one line of JSON per file
+    /// Print one line of JSON for each file
     #[arg(long)]
     pub(crate) json: bool,
 }

@@ -1,4 +1,4 @@
-//! `sim check`: is a history as its database promises?
+//! `sim check`: checks a recorded history against a consistency model.
 
 mod etcd;
 mod found;
@@ -27,7 +27,7 @@ use sim_view::terminal::{Color, Out};
 pub(super) fn check(catalogue: &Catalogue, args: &Check, color: Color) -> anyhow::Result<u8> {
     if let Some(page) = &args.html {
         if args.files.len() > 1 {
-            bail!("a page shows the verdict on one history: name one file");
+            bail!("--html writes a report on a single history: pass only one file");
         }
         files::find_room_for(page)?;
     }
@@ -60,7 +60,7 @@ fn history(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Said, Ref
     let judged = history::judge(catalogue, args, path)?;
     if let Some(page) = &args.html {
         files::place_text(page, &judged::page::page(&judged)).map_err(|error| {
-            let (what, help) = (error.to_string(), "name another file with --html".into());
+            let (what, help) = (error.to_string(), "pass a different path to --html".into());
             Refused::new(path, Wrong::Whole { what, help })
         })?;
     }
@@ -143,7 +143,7 @@ impl Refused {
 
     fn json(&self) -> Json {
         let (line, what, help) = match &self.wrong {
-            Wrong::File(error) => (None, format!("cannot read it: {error}"), ""),
+            Wrong::File(error) => (None, format!("cannot read the file: {error}"), ""),
             Wrong::Whole { what, help } => (None, what.clone(), &**help),
             Wrong::Text { number, what, help, .. } => (Some(number), what.clone(), &**help),
         };
@@ -155,8 +155,8 @@ impl Refused {
         let Self { name, wrong } = self;
         match wrong {
             Wrong::File(error) => {
-                let problem = Problem::new(format!("cannot read it: {error}"));
-                ScenarioErrors::file(&name, problem.help("name a file, or - for standard input"))
+                let problem = Problem::new(format!("cannot read the file: {error}"));
+                ScenarioErrors::file(&name, problem.help("pass a file, or - for standard input"))
             }
             Wrong::Whole { what, help } => {
                 ScenarioErrors::file(&name, Problem::new(what).help(help))

@@ -101,7 +101,10 @@ impl Reader<'_> {
         };
         let unclear = |what: &str| {
             let value = self.symbols.brief(given);
-            Err((format!("`{function}` with {value}"), format!("its value is a {what}")))
+            Err((
+                format!("`{function}` has the invalid value {value}"),
+                format!("its value must be a {what}"),
+            ))
         };
         match (self.model, function) {
             (Model::CasRegister, "read") => match value {
@@ -120,6 +123,7 @@ impl Reader<'_> {
             },
             (Model::KeyValue, "get" | "read") => match value {
                 Some(value) => {
+                    let value = if value == Symbol::NIL { Symbol::EMPTY } else { value };
                     let text = Told::Text(self.symbols.text(value).into());
                     one(Key::Text { name }, Function::Read, Some(text))
                 }
@@ -136,11 +140,15 @@ impl Reader<'_> {
                     let members = Told::Members(members.iter().copied().collect());
                     one(Key::Members { name }, Function::Read, Some(members))
                 }
+                Some((Symbol::NIL, None)) => {
+                    let none = Told::Members(std::iter::empty().collect());
+                    one(Key::Members { name }, Function::Read, Some(none))
+                }
                 Some((value, None)) => {
                     let what = format!("`read` of a set returned {}", self.symbols.brief(value));
                     Err((
                         what,
-                        "it returns a set or a list; --model cas-register reads values".into(),
+                        "it must return a set or a list; for single values, pass --model cas-register".into(),
                     ))
                 }
                 None => Ok(()),
@@ -178,7 +186,7 @@ impl Reader<'_> {
             (Model::Mutex, "acquire") => one(Key::Mutex { name }, Function::Acquire, done),
             (Model::Mutex, "release") => one(Key::Mutex { name }, Function::Release, done),
             (model, function) => {
-                let what = format!("{} has no function `{function}`", model.name());
+                let what = format!("the model {} has no function `{function}`", model.name());
                 Err((what, FUNCTIONS.to_owned()))
             }
         }

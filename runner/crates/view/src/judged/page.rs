@@ -3,7 +3,7 @@
 
 use sim_histories::{Explanation, Shown, Verdict};
 
-use super::Judged;
+use super::{Judged, capitalised, title};
 use crate::page::escaped;
 use sim_text::words::many;
 
@@ -11,22 +11,22 @@ use sim_text::words::many;
 pub fn page(judged: &Judged) -> String {
     let Judged { file, history, model, verdict, keeps, .. } = judged;
     let (promise, is_sentence) = (escaped(&judged.promise()), model.promise().is_some());
-    let [it_is, whether, not] = if is_sentence {
-        ["Holds:", "Unknown: whether", "Violated:"]
-    } else {
-        ["It is", "Unknown: whether it is", "It is not"]
-    };
+    let claim = judged.claim();
+    let not = if is_sentence { "Expected that" } else { "The history violates" };
     let (class, word, proof) = match verdict {
-        Verdict::Holds => ("holds", format!("{it_is} {promise}."), String::new()),
+        Verdict::Holds => ("holds", escaped(&capitalised(&claim)), String::new()),
         Verdict::Exhausted | Verdict::Unknown(_) => {
-            let why = format!("<p>{}</p>", escaped(&judged.why));
-            ("unknown", format!("{whether} {promise}."), why)
+            let why = format!("<p>{}</p>", escaped(&capitalised(&judged.why)));
+            ("unknown", format!("Cannot tell whether {}.", escaped(&claim)), why)
         }
         Verdict::Violated(found) => {
             let place = history.counted_by();
             let mut page = proof(found, place);
             if let Some(keeps) = keeps {
-                page.push_str(&format!("<p>It is <b>{}</b>.</p>", keeps.name()));
+                page.push_str(&format!(
+                    "<p>The history does satisfy the weaker model <b>{}</b>.</p>",
+                    keeps.name()
+                ));
             }
             for (heading, names) in judged.promises.lists() {
                 page.push_str(&format!("<p>{heading}: {}</p>", names.join(", ")));
@@ -36,6 +36,9 @@ pub fn page(judged: &Judged) -> String {
             ("violated", format!("{not} {promise}."), page)
         }
     };
+    let assumptions =
+        judged.assumptions.iter().map(|it| format!("<p>Assumption: {}</p>\n", escaped(&it.text)));
+    let assumptions: String = assumptions.collect();
     let about = format!(
         "{} · {} · {}",
         model.name(),
@@ -56,7 +59,7 @@ pub fn page(judged: &Judged) -> String {
 </head>
 <body>
 <header><h1><span class=\"badge {class}\">{class}</span> {word}</h1><p>{file} · {about}</p></header>
-{proof}
+{assumptions}{proof}
 </body>
 </html>
 "
@@ -68,8 +71,8 @@ const STYLE: &str = include_str!("page.css");
 /// The operations, and why they prove the violation. Each has the number of its line, as in the reasons.
 fn proof(found: &Explanation, place: &str) -> String {
     let Explanation { anomaly, object, operations, because, stuck, cycle } = found;
-    let on = object.as_ref().map(|object| format!(" on <code>{}</code>", escaped(object)));
-    let mut page = format!("<h2>{}{}</h2>\n", escaped(anomaly), on.unwrap_or_default());
+    let on = object.as_ref().map(|object| format!(" on key <code>{}</code>", escaped(object)));
+    let mut page = format!("<h2>{}{}</h2>\n", escaped(title(anomaly)), on.unwrap_or_default());
     page.push_str(&bars(operations, *stuck));
     if !cycle.is_empty() {
         page.push_str("<h3>The cycle</h3>\n<ol class=\"cycle\">\n");

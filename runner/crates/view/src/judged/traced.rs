@@ -9,30 +9,40 @@ use sim_text::words::{WIDTH, clipped, many, wrapped};
 pub struct Traced {
     /// The logs of the nodes.
     pub files: Vec<String>,
+    /// The protocol whose invariants were checked.
     pub protocol: &'static str,
+    /// The number of nodes in the logs.
     pub nodes: usize,
+    /// The number of events in the logs.
     pub events: u64,
     /// The invariants, with what was found of each.
     pub found: Vec<(&'static str, Found)>,
 }
 
+/// The result for one invariant.
 pub enum Found {
+    /// No event violated it.
     Holds,
-    /// By an event, given by its line and its text.
+    /// An event violated it.
     Violated {
+        /// The line number of the event.
         line: u64,
         /// The line, and its file if there are several.
         place: String,
+        /// What went wrong.
         message: String,
+        /// The text of the event.
         event: String,
     },
-    /// No event could violate it, because there is none of this name.
+    /// It was not checked, because the trace has no event that could violate it.
     Untested {
+        /// The kind of event that is needed.
         missing: &'static str,
     },
 }
 
 impl Traced {
+    /// 1 if an invariant is violated, otherwise 3 if one was not checked, otherwise 0.
     pub fn exit_code(&self) -> u8 {
         let codes = self.found.iter().map(|(_, found)| match found {
             Found::Violated { .. } => 1,
@@ -43,10 +53,12 @@ impl Traced {
         [1, 3].into_iter().find(|code| codes.contains(code)).unwrap_or(0)
     }
 
+    /// The report for the terminal.
     pub fn text(&self) -> String {
         let Self { files, protocol, nodes, events, found } = self;
         let (events, nodes) = (many(*events, "event"), many(*nodes as u64, "node"));
-        let heading = format!("{}: {events} of {nodes}, judged as {protocol}", files.join(", "));
+        let heading =
+            format!("{}: {events} from {nodes}, checked against {protocol}", files.join(", "));
         let mut lines = wrapped(&heading, WIDTH);
         let mut held = Vec::new();
         for (property, found) in found {
@@ -58,7 +70,7 @@ impl Traced {
                     lines.push(format!("  {}", clipped(event, WIDTH - 2)));
                 }
                 Found::Untested { missing } => lines.push(format!(
-                    "{DOUBT}UNKNOWN{DOUBT:#}: {property}, for want of an event `{missing}`"
+                    "{DOUBT}UNKNOWN{DOUBT:#}: {property} was not checked: the trace has no `{missing}` event"
                 )),
             }
         }
@@ -66,6 +78,7 @@ impl Traced {
         lines.iter().map(|line| format!("{line}\n")).collect()
     }
 
+    /// The report as a JSON object.
     pub fn json(&self) -> Json {
         let Self { files, protocol, nodes, events, found } = self;
         let verdict = ["holds", "violated", "", "unknown"][usize::from(self.exit_code())];

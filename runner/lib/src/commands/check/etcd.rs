@@ -76,7 +76,7 @@ impl Etcd {
     /// Reads a line of the trace.
     pub(super) fn read(&mut self, file: usize, number: u64, text: &str) -> Result<(), String> {
         let logged: Logged = serde_json::from_str(text)
-            .map_err(|error| format!("this is no event of etcd's raft: {error}"))?;
+            .map_err(|error| format!("this is not a valid etcd raft trace event: {error}"))?;
         self.lines.push(Line { file, number, time: logged.ts, event: logged.event });
         Ok(())
     }

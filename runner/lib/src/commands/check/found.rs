@@ -34,6 +34,12 @@ pub(super) fn history(path: &Path) -> Result<PathBuf, Wrong> {
     Err(nothing_in(&folder, &[]))
 }
 
+/// The other files in the folder of a test that have the same history, in case this one omits results.
+pub(super) fn alternatives(history: &Path) -> impl Iterator<Item = PathBuf> {
+    let later = HISTORIES.iter().skip_while(|name| !history.ends_with(name)).skip(1);
+    later.map(|name| history.with_file_name(name)).filter(|file| file.is_file())
+}
+
 /// How deep a test lies in its folder: `store/latest`, or `store/etcd/latest`.
 const DEEPEST: usize = 5;
 
@@ -49,10 +55,10 @@ fn folders_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
 fn nothing_in(folder: &Path, folders: &[PathBuf]) -> Wrong {
     let what = format!("there is no history in the folder {}", shown(folder));
     let help = match folders {
-        [] => "name the folder of a test, with its history.edn or jepsen.log, or the file itself"
+        [] => "pass a test folder that contains history.edn or jepsen.log, or the file itself"
             .to_owned(),
         [first, ..] => {
-            format!("name one of the {} folders in it, such as {}", folders.len(), shown(first))
+            format!("pass one of the {} folders in it, such as {}", folders.len(), shown(first))
         }
     };
     Wrong::Whole { what, help }

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use clap::ValueEnum;
 use sim_core::Duration;
 use sim_core::check::consistency::Anomaly;
-use sim_histories::{Consistency, GoesOn, Model, Question, Recorded, Verdict, Wrong};
+use sim_histories::{
+    Assumption, GoesOn, Guarantee, Model, Question, Recorded, Settings, Verdict, Wrong,
+};
 
 use super::promise::Promise;
 use super::{Refused, found, model, open};
@@ -15,11 +16,32 @@ use sim_record::run::memory::used;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_view::judged::{Judged, Promises};
 
-/// Reads a file and judges it. In a folder, that is the history of a test.
+/// Checks a file, or the history in the folder of a test.
 pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Judged, Refused> {
-    let path = found::history(path).map_err(|wrong| Refused::new(path, wrong))?;
-    let (file, source) = open(&path)?;
-    let wrong = |wrong: Wrong| Refused::new(&path, wrong);
+    let file = found::history(path).map_err(|wrong| Refused::new(path, wrong))?;
+    let (first, lacks_results) = check_file(catalogue, args, &file)?;
+    if lacks_results && path.is_dir() {
+        for other in found::alternatives(&file) {
+            // A log that was cut off must not stand in for the whole history.
+            if let Ok((mut judged, false)) = check_file(catalogue, args, &other)
+                && judged.history.operations() == first.history.operations()
+            {
+                let text = format!(
+                    "this file has the same history as {}, which omits some results",
+                    first.file
+                );
+                judged.assumptions.push(Assumption::new("file", text));
+                return Ok(judged);
+            }
+        }
+    }
+    Ok(first)
+}
+
+/// The verdict on a file, and whether it is unknown because the file omits results.
+fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judged, bool), Refused> {
+    let (file, source) = open(path)?;
+    let wrong = |wrong: Wrong| Refused::new(path, wrong);
     let mut history = sim_histories::read(source, args.format).map_err(wrong)?;
     let own = || catalogue.models().iter().copied().find(|model| model.describes(&history));
     let model: Model = match &args.model {
@@ -29,68 +51,73 @@ pub(super) fn judge(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<
             None => Question::about(&history).map_err(wrong)?.model,
         },
     };
-    let mut question = Promise::question(args.consistency, &history, model).map_err(wrong)?;
-    question.initial.clone_from(&args.initial);
-    question.budget = u64::MAX;
+    let mut settings = Promise::settings(args.consistency, &history, model).map_err(wrong)?;
+    settings.initial.clone_from(&args.initial);
+    settings.infers_initial = args.infer_initial;
+    settings.total = args.total;
+    settings.budget = u64::MAX;
+    settings.lists_anomalies = args.anomalies;
     let limits = Limits::new(args);
     let goes_on = || limits.goes_on();
-    let verdict = history.judge_while(&question, &goes_on).map_err(wrong)?;
-    let notes = history.notes(&question).map_err(wrong)?;
-    let (mut keeps, mut anomalies, mut promises) = (None, Vec::new(), Promises::default());
-    if let Verdict::Violated(found) = &verdict {
+    let checked = history.check(&settings, &goes_on).map_err(wrong)?;
+    let (mut keeps, mut promises) = (None, Promises::default());
+    if let Verdict::Violated(found) = &checked.verdict {
         if args.anomalies {
-            anomalies = history.anomalies(&question, &goes_on).map_err(wrong)?;
-            promises = all(&mut history, &question, &goes_on);
+            promises = all(&mut history, &settings, &goes_on);
         }
-        // A value that nothing wrote fits weaker promises only if it was there at first.
-        let is_garbage = found.anomaly == Anomaly::GarbageRead.to_string();
-        for &consistency in question.consistency.weaker().iter().filter(|_| !is_garbage) {
-            let weaker = Question { consistency, ..question.clone() };
-            let limits = limits.beside();
-            // Not all operations are judged by weaker promises.
-            if consistency.is_about(question.model)
-                && matches!(history.judge_while(&weaker, &|| limits.goes_on()), Ok(Verdict::Holds))
-            {
-                keeps = Some(consistency);
-                break;
-            }
+        // No guarantee allows a read of a value that nothing wrote.
+        if found.anomaly != Anomaly::GarbageRead.to_string() {
+            keeps = settings.guarantee.weaker().into_iter().find(|weaker| {
+                let limits = limits.beside();
+                verdict(&mut history, &settings, *weaker, &|| limits.goes_on())
+                    == Some(Verdict::Holds)
+            });
         }
     }
-    let why = match &verdict {
+    let why = match &checked.verdict {
         Verdict::Unknown(why) => why.clone(),
         _ => limits.reached(),
     };
-    let Question { model, consistency, .. } = question;
-    Ok(Judged {
+    let judged = Judged {
         file,
         history,
-        model,
-        consistency,
-        verdict,
+        model: settings.model,
+        consistency: settings.guarantee,
+        verdict: checked.verdict,
         why,
-        notes,
+        assumptions: checked.assumptions,
+        notes: checked.notes,
         keeps,
-        anomalies,
+        anomalies: checked.anomalies,
         promises,
-    })
+    };
+    Ok((judged, checked.lacks_results))
 }
 
-/// All promises about the model, by the verdicts on them. Those that the history cannot tell of are left out.
-fn all(history: &mut Recorded, question: &Question, goes_on: GoesOn<'_>) -> Promises {
+/// The verdict for another guarantee; `None` if that does not apply to the history.
+fn verdict(
+    history: &mut Recorded,
+    settings: &Settings,
+    guarantee: Guarantee,
+    goes_on: GoesOn<'_>,
+) -> Option<Verdict> {
+    let mut settings = settings.clone();
+    (settings.guarantee, settings.lists_anomalies) = (guarantee, false);
+    history.check(&settings, goes_on).ok().map(|checked| checked.verdict)
+}
+
+/// All guarantees that apply to the history, grouped by their verdicts.
+fn all(history: &mut Recorded, settings: &Settings, goes_on: GoesOn<'_>) -> Promises {
     let mut promises = Promises::default();
-    // The promise of a workload is the only one about it.
-    let about =
-        |it: &&Consistency| question.model.promise().is_none() && it.is_about(question.model);
-    for &consistency in Consistency::value_variants().iter().filter(about) {
-        let question = Question { consistency, ..question.clone() };
-        match history.judge_while(&question, goes_on) {
-            Ok(Verdict::Holds) => promises.kept.push(consistency.name()),
-            Ok(Verdict::Violated(_)) => promises.ruled_out.push(consistency.name()),
-            Ok(Verdict::Exhausted | Verdict::Unknown(_)) => {
-                promises.unknown.push(consistency.name())
-            }
-            Err(_) => {}
-        }
+    // A workload has only its own guarantee.
+    for guarantee in Guarantee::all().filter(|_| settings.model.promise().is_none()) {
+        let list = match verdict(history, settings, guarantee, goes_on) {
+            Some(Verdict::Holds) => &mut promises.kept,
+            Some(Verdict::Violated(_)) => &mut promises.ruled_out,
+            Some(Verdict::Exhausted | Verdict::Unknown(_)) => &mut promises.unknown,
+            None => continue,
+        };
+        list.push(guarantee.name());
     }
     promises
 }
@@ -123,11 +150,11 @@ impl Limits {
         if self.watch.elapsed() < self.budget {
             let megabytes = self.memory >> 20;
             format!(
-                "the search needs more than {megabytes} MB; --memory {} allows more",
+                "the search reached its memory limit of {megabytes} MB; raise it, for example with --memory {}",
                 4 * megabytes
             )
         } else {
-            format!("the search takes longer than {}; --budget 10m allows more", self.budget)
+            format!("the search reached its time limit of {}; raise it with --budget", self.budget)
         }
     }
 

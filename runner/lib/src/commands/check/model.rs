@@ -19,7 +19,7 @@ pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
         let names: Vec<&str> = all.chain(own()).map(Model::name).collect();
         let help = match closest(name, names.iter().copied()) {
             Some(closest) => format!("did you mean {closest}?"),
-            None => format!("models are {}", names.join(", ")),
+            None => format!("the models are {}", names.join(", ")),
         };
         Wrong::Whole { what: format!("there is no model {name}"), help }
     })

@@ -1,61 +1,57 @@
-//! The promises that `--consistency` names.
+//! The guarantees that `--consistency` accepts.
 
 use std::sync::LazyLock;
 
 use clap::ValueEnum;
 use clap::builder::PossibleValue;
-use sim_histories::{Consistency, Model, Question, Recorded, Wrong};
+use sim_histories::{Guarantee, Model, Question, Recorded, Settings, Wrong, inapplicable};
 
-/// A promise about the order of all operations, or about the end of the test.
+/// A guarantee about the order of all operations, or about the end of the test.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Promise {
-    InOrder(Consistency),
+    InOrder(Guarantee),
     InTheEnd,
 }
 
 impl ValueEnum for Promise {
     fn value_variants<'a>() -> &'a [Self] {
         static ALL: LazyLock<Vec<Promise>> = LazyLock::new(|| {
-            let all = Consistency::value_variants().iter().copied().map(Promise::InOrder);
-            all.chain([Promise::InTheEnd]).collect()
+            Guarantee::all().map(Promise::InOrder).chain([Promise::InTheEnd]).collect()
         });
         &ALL
     }
 
     fn to_possible_value(&self) -> Option<PossibleValue> {
         match self {
-            Self::InOrder(consistency) => consistency.to_possible_value(),
+            Self::InOrder(Guarantee::Consistency(consistency)) => consistency.to_possible_value(),
+            Self::InOrder(Guarantee::ReadUncommitted) => {
+                Some(PossibleValue::new("read-uncommitted").help("No dirty writes (G0)"))
+            }
+            Self::InOrder(_) => None,
             Self::InTheEnd => Some(PossibleValue::new("eventual").help(
-                "All that was acknowledged is there in the end: of sets, queues and counters",
+                "Every acknowledged update is visible by the end of the test (sets, queues and counters)",
             )),
         }
     }
 }
 
 impl Promise {
-    /// The question whether a history keeps this promise, or what is usually promised of its model.
-    pub(super) fn question(
+    /// The settings that check this guarantee or, if there is none, the usual one for the model.
+    pub(super) fn settings(
         promise: Option<Self>,
         history: &Recorded,
         model: Model,
-    ) -> Result<Question, Wrong> {
-        let (name, judged) = match promise {
-            None => return Ok(Question::of(history, model)),
+    ) -> Result<Settings, Wrong> {
+        let (name, checked) = match promise {
+            None => return Ok(Question::of(history, model).into()),
             Some(Self::InTheEnd) => ("eventual".to_owned(), model.in_the_end()),
-            Some(Self::InOrder(consistency)) => (consistency.name(), model.in_order()),
+            Some(Self::InOrder(guarantee)) => (guarantee.name(), model.in_order()),
         };
-        let Some(judged) = judged else {
-            let what = format!("{name} is no promise about a {}", model.name());
-            let help = model.promise().map_or_else(
-                || format!("promises are {}", Consistency::all_about(model).join(", ")),
-                |promise| format!("what is judged is whether {promise}"),
-            );
-            return Err(Wrong::Whole { what, help });
-        };
-        let mut question = Question::of(history, judged);
-        if let Some(Self::InOrder(consistency)) = promise {
-            question.consistency = consistency;
+        let checked = checked.ok_or_else(|| inapplicable(&name, model))?;
+        let mut settings = Settings::from(Question::of(history, checked));
+        if let Some(Self::InOrder(guarantee)) = promise {
+            settings.guarantee = guarantee;
         }
-        Ok(question)
+        Ok(settings)
     }
 }

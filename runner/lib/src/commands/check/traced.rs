@@ -28,10 +28,10 @@ pub(super) fn judge(
     let tracers = || catalogue.entries().filter_map(|entry| Some((entry.name(), entry.tracer()?)));
     let Some((protocol, mut tracer)) = tracers().find(|(name, _)| *name == protocol) else {
         let names: Vec<&str> = tracers().map(|(name, _)| name).collect();
-        let what = format!("{protocol} judges no traces");
+        let what = format!("--trace does not support {protocol}");
         let help = match closest(protocol, names.iter().copied()) {
             Some(closest) => format!("did you mean {closest}?"),
-            None => format!("protocols that do: {}", names.join(", ")),
+            None => format!("the supported protocols are: {}", names.join(", ")),
         };
         return Err((0, Wrong::Whole { what, help }));
     };
@@ -98,13 +98,13 @@ pub(super) struct Event<'a> {
 /// The JSON object in a line.
 fn object<T: DeserializeOwned>(text: &str, number: u64) -> Result<T, Wrong> {
     serde_json::from_str(text).map_err(|error| {
-        mistake(text, number, "this is no object of JSON".into(), error.column().max(1) - 1)
+        mistake(text, number, "this is not a JSON object".into(), error.column().max(1) - 1)
     })
 }
 
 /// An error in a line.
 fn mistake(text: &str, number: u64, what: String, from: usize) -> Wrong {
-    let help = r#"an event is {"node": "n1", "event": "leader", "term": 3}: sim check --help"#;
+    let help = r#"an event looks like {"node": "n1", "event": "leader", "term": 3} (see sim check --help)"#;
     let span = from.min(text.len())..text.len();
     Wrong::Text { number, text: text.to_owned(), span, what, help: help.into() }
 }
@@ -121,7 +121,7 @@ fn read(sources: Vec<Source>) -> Result<(Vec<String>, Vec<String>), Misfit> {
         let text = String::from_utf8_lossy(&bytes);
         let text = text.trim_start_matches('\u{feff}');
         if text.trim().is_empty() {
-            let help = "a trace has a line of JSON for each event of a node";
+            let help = "a trace needs one line of JSON for each event";
             let what = "the trace is empty".into();
             return Err((place, Wrong::Whole { what, help: help.into() }));
         }
@@ -164,7 +164,7 @@ fn events(texts: &[String]) -> Result<Vec<Event<'_>>, Misfit> {
             let node = match head.node {
                 Json::String(name) => name,
                 Json::Number(number) => number.to_string(),
-                _ => return Err(wrong("this event does not name its node".into())),
+                _ => return Err(wrong("this event has no `node` field".into())),
             };
             let kind = head.event.as_str().unwrap_or_default().to_owned();
             let term = head.term.as_u64().unwrap_or(0);

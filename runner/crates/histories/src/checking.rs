@@ -1,0 +1,258 @@
+//! The verdict of `sim check`, which never rests on a silent guess.
+//!
+//! [`Recorded::judge`] takes a history as it is, and suits a caller that recorded it and knows that it is complete. A file
+//! from elsewhere may leave things open: initial values, a bank's total, which reads are final, the order of events with
+//! equal timestamps, or the results of some operations. [`Recorded::check`] settles each of these by convention and reports
+//! the assumption. If only an unconventional guess would let the history pass, the verdict is unknown.
+//!
+//! - `replies`: whether each reply answers its request, what `nil` means, and whether any reply could have been wrong.
+//! - `registers`: initial values.
+//! - `totals`: banks, counters, sets, queues and logs.
+//! - `ties`: operations of one process with equal timestamps.
+//! - `uncommitted`: read uncommitted.
+
+#[cfg(test)]
+mod damaged;
+mod registers;
+mod replies;
+#[cfg(test)]
+mod tests;
+mod ties;
+mod totals;
+mod uncommitted;
+
+use clap::ValueEnum;
+
+use crate::{Call, Consistency, Explanation, GoesOn, Model, Question, Recorded, Verdict, Wrong};
+
+/// A consistency model that [`Recorded::check`] supports.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Guarantee {
+    /// One that [`Recorded::judge`] supports as well.
+    Consistency(Consistency),
+    /// Transactions do not overwrite each other in a cycle (Adya's PL-1).
+    ReadUncommitted,
+}
+
+impl Guarantee {
+    /// All of them, in the order in which `--help` lists them.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Consistency::value_variants().iter().flat_map(|&one| {
+            let next = (one == Consistency::ReadCommitted).then_some(Self::ReadUncommitted);
+            [Self::Consistency(one)].into_iter().chain(next)
+        })
+    }
+
+    /// Its name on the command line.
+    #[must_use]
+    pub fn name(self) -> String {
+        match self {
+            Self::Consistency(consistency) => consistency.name(),
+            Self::ReadUncommitted => "read-uncommitted".to_owned(),
+        }
+    }
+
+    /// Whether it is defined for a model.
+    #[must_use]
+    pub const fn applies_to(self, model: Model) -> bool {
+        match self {
+            Self::Consistency(consistency) => consistency.is_about(model),
+            Self::ReadUncommitted => model.has_transactions(),
+        }
+    }
+
+    /// The common guarantees that are weaker, the strongest first.
+    #[must_use]
+    pub fn weaker(self) -> Vec<Self> {
+        let Self::Consistency(consistency) = self else { return Vec::new() };
+        let weaker = consistency.weaker();
+        let is_isolation = *weaker.last().unwrap_or(&consistency) == Consistency::ReadCommitted;
+        let last = is_isolation.then_some(Self::ReadUncommitted);
+        weaker.iter().copied().map(Self::Consistency).chain(last).collect()
+    }
+}
+
+/// The error for a consistency model that is not defined for a model.
+#[must_use]
+pub fn inapplicable(consistency: &str, model: Model) -> Wrong {
+    let what = format!("{consistency} does not apply to the model {}", model.name());
+    let help = match model.promise() {
+        Some(guarantee) => format!("omit --consistency to check that {guarantee}"),
+        None => {
+            let all = Guarantee::all().filter(|one| one.applies_to(model)).map(Guarantee::name);
+            format!("choose one of {}", all.collect::<Vec<_>>().join(", "))
+        }
+    };
+    Wrong::whole(what, help)
+}
+
+/// What to check, and what the user knows that the history does not record.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The data type or workload.
+    pub model: Model,
+    /// The consistency model. Workloads have a guarantee of their own instead.
+    pub guarantee: Guarantee,
+    /// The initial value of every register or counter, in EDN.
+    pub initial: Option<String>,
+    /// Whether to accept any initial values that the first reads of registers imply.
+    pub infers_initial: bool,
+    /// The amount of money in a bank.
+    pub total: Option<i64>,
+    /// The limit of each search, as in [`Question::budget`].
+    pub budget: u64,
+    /// Whether to list all anomalies after a violation.
+    pub lists_anomalies: bool,
+}
+
+impl From<Question> for Settings {
+    fn from(Question { model, consistency, initial, budget }: Question) -> Self {
+        Self {
+            model,
+            guarantee: Guarantee::Consistency(consistency),
+            initial,
+            infers_initial: false,
+            total: None,
+            budget,
+            lists_anomalies: false,
+        }
+    }
+}
+
+/// A verdict, with everything that it depends on.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Checked {
+    /// The verdict.
+    pub verdict: Verdict,
+    /// What the checker took for granted.
+    pub assumptions: Vec<Assumption>,
+    /// Anomalies that the guarantee allows, such as stale reads of an eventually consistent set.
+    pub notes: Vec<Explanation>,
+    /// All anomalies of a violation, if [`Settings::lists_anomalies`] is set.
+    pub anomalies: Vec<Explanation>,
+    /// Whether the verdict is unknown because the file omits results. Another file of the same test may have them.
+    pub lacks_results: bool,
+}
+
+impl Checked {
+    fn new(verdict: Verdict) -> Self {
+        let (assumptions, notes, anomalies) = (Vec::new(), Vec::new(), Vec::new());
+        Self { verdict, assumptions, notes, anomalies, lacks_results: false }
+    }
+
+    fn assuming(mut self, name: &'static str, text: impl Into<String>) -> Self {
+        self.assumptions.push(Assumption::new(name, text));
+        self
+    }
+
+    const fn is_violated(&self) -> bool {
+        matches!(self.verdict, Verdict::Violated(_))
+    }
+}
+
+/// Something that a verdict depends on and the history does not establish.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Assumption {
+    /// Its kind, for programs: `initial`, `total`, `final_reads` and so on.
+    pub name: &'static str,
+    /// The assumption in words.
+    pub text: String,
+}
+
+impl Assumption {
+    /// An assumption of this kind.
+    pub fn new(name: &'static str, text: impl Into<String>) -> Self {
+        Self { name, text: text.into() }
+    }
+}
+
+impl Recorded {
+    /// Checks a history from an outside source, and reports the assumptions behind the verdict. The search gives up soon
+    /// after `goes_on` returns `false`.
+    ///
+    /// ```
+    /// use sim_histories::{Question, Settings, Verdict};
+    ///
+    /// // Nothing wrote the 3, so the verdict depends on the initial value.
+    /// let file = "{:process 0, :type :invoke, :f :read, :value nil}
+    ///             {:process 0, :type :ok, :f :read, :value 3}";
+    /// let mut history = sim_histories::read(file.as_bytes(), None).expect("a Jepsen history");
+    /// let mut settings = Settings::from(Question::about(&history).expect("a register"));
+    /// let checked = history.check(&settings, &|| true).expect("the settings apply");
+    /// assert!(matches!(checked.verdict, Verdict::Unknown(_)));
+    /// settings.initial = Some("3".into());
+    /// let checked = history.check(&settings, &|| true).expect("the settings apply");
+    /// assert_eq!(checked.verdict, Verdict::Holds);
+    /// ```
+    ///
+    /// # Errors
+    /// If the operations do not belong to the model, or the settings do not apply to it.
+    pub fn check(&mut self, settings: &Settings, goes_on: GoesOn<'_>) -> Result<Checked, Wrong> {
+        let model = settings.model;
+        match settings.guarantee {
+            Guarantee::Consistency(consistency) => self.supports(model, consistency)?,
+            other if other.applies_to(model) => {}
+            other => return Err(inapplicable(&other.name(), model)),
+        }
+        if settings.total.is_some() && !totals::is_bank(model) {
+            let what = format!("--total does not apply to the model {}", model.name());
+            return Err(Wrong::whole(what, "omit it, or pass --model bank"));
+        }
+        let (calls, nil) = replies::with_nil_resolved(self, model);
+        let mut checked = self.with_calls(calls, |history| {
+            let checked = ties::check(history, &|history| history.check_model(settings, goes_on))?;
+            Ok::<_, Wrong>(replies::review(history, model, checked))
+        })?;
+        checked.assumptions.extend(nil);
+        let is_used = registers::has_registers(model) || totals::is_counter(model);
+        if settings.initial.is_some() && !is_used {
+            let text = "--initial is ignored, because this check always starts from an empty state";
+            checked = checked.assuming("initial", text);
+        }
+        match &checked.verdict {
+            Verdict::Violated(first) if settings.lists_anomalies => {
+                if checked.anomalies.is_empty() {
+                    checked.anomalies.push(first.clone());
+                }
+            }
+            _ => checked.anomalies.clear(),
+        }
+        Ok(checked)
+    }
+
+    /// Runs the checker of the model.
+    fn check_model(&mut self, settings: &Settings, goes_on: GoesOn<'_>) -> Result<Checked, Wrong> {
+        match (settings.model, settings.model.about()) {
+            (_, Some(about)) => totals::check(self, about.workload, settings),
+            (Model::Specified(_), None) => {
+                let question = Question::of(self, settings.model);
+                let question = Question { budget: settings.budget, ..question };
+                Ok(Checked::new(self.judge_while(&question, goes_on)?))
+            }
+            _ => registers::check(self, settings, goes_on),
+        }
+    }
+
+    /// Runs a function on the history with other operations, if there are any, and then restores the recorded ones.
+    fn with_calls<T>(&mut self, calls: Option<Vec<Call>>, run: impl FnOnce(&mut Self) -> T) -> T {
+        let Some(calls) = calls else { return run(self) };
+        let recorded = std::mem::replace(&mut self.calls, calls);
+        let result = run(self);
+        self.calls = recorded;
+        result
+    }
+}
+
+/// The first few items of a list, in words.
+fn some_of(items: impl ExactSizeIterator<Item = String>) -> String {
+    const SHOWN: usize = 5;
+    let hidden = items.len().saturating_sub(SHOWN);
+    let mut shown: Vec<String> = items.take(SHOWN).collect();
+    let last = if hidden > 0 { Some(format!("{hidden} more")) } else { shown.pop() };
+    let last = last.unwrap_or_default();
+    if shown.is_empty() { last } else { format!("{} and {last}", shown.join(", ")) }
+}

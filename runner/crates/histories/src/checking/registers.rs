@@ -1,0 +1,124 @@
+//! The initial values of registers: given by the user, conventional, or guessed.
+
+use std::collections::BTreeMap;
+
+use super::{Checked, Guarantee, Settings, some_of, uncommitted};
+use crate::initial::{self, Initial};
+use crate::symbols::Symbol;
+use crate::{Consistency, Format, GoesOn, Model, Recorded, Verdict, Wrong};
+use crate::{linearized, transactions};
+
+pub(super) const fn has_registers(model: Model) -> bool {
+    matches!(model, Model::CasRegister | Model::RwRegister)
+}
+
+/// Checks the operations of a built-in data type.
+///
+/// Registers conventionally all start as `nil`, or all as 0. If the history is violated from there but passes from other
+/// initial values, it may equally show data left by an earlier test or a real bug, and only the user can tell which.
+pub(super) fn check(
+    history: &mut Recorded,
+    settings: &Settings,
+    goes_on: GoesOn<'_>,
+) -> Result<Checked, Wrong> {
+    let model = settings.model;
+    let given = settings.initial.as_ref().map(|text| history.symbols.read(text)).transpose()?;
+    let history = &*history;
+    if !has_registers(model) {
+        return run(history, settings, &mut Initial::default(), goes_on);
+    }
+    let starting_as = |value: Symbol, source: &str| {
+        let mut initial = Initial::of(history, model, Some(value));
+        let text = format!("every register starts as {} ({source})", history.symbols.brief(value));
+        Ok::<_, Wrong>(run(history, settings, &mut initial, goes_on)?.assuming("initial", text))
+    };
+    if let Some(value) = given {
+        return starting_as(value, "from --initial");
+    }
+    let usual = if history.format == Format::Plume { Symbol::ZERO } else { Symbol::NIL };
+    let conventional = starting_as(usual, "change this with --initial")?;
+    // In sim's own format, a read of an empty register returns null, so there is nothing to guess.
+    let is_settled = history.format == Format::History && !settings.infers_initial;
+    if !conventional.is_violated() || is_settled {
+        return Ok(conventional);
+    }
+    if usual == Symbol::NIL && initial::may_be_zero(history) {
+        let zero = starting_as(Symbol::ZERO, "inferred; change this with --initial")?;
+        if !zero.is_violated() {
+            return Ok(zero);
+        }
+    }
+    let mut initial = Initial::inferred(history);
+    let mut inferred = run(history, settings, &mut initial, goes_on)?;
+    let guesses = initial.guesses(history);
+    if guesses.is_empty() && inferred.verdict != Verdict::Holds {
+        return Ok(conventional);
+    }
+    let values = described(history, &guesses);
+    if inferred.verdict == Verdict::Holds && !settings.infers_initial {
+        let mut all = guesses.values();
+        let same = all.next().filter(|first| all.all(|other| other == *first));
+        let accept = match same {
+            Some(value) => format!(
+                "--initial {} if every register started with that value, --infer-initial to accept any initial values",
+                history.symbols.brief(*value)
+            ),
+            None => "--infer-initial to accept these values".to_owned(),
+        };
+        let why = format!(
+            "the history passes only if {values}. Pass {accept}, or --initial {} to see the violation",
+            history.symbols.show(usual)
+        );
+        inferred.verdict = Verdict::Unknown(why);
+        return Ok(inferred);
+    }
+    Ok(inferred.assuming("initial", format!("{values} (inferred from the first reads)")))
+}
+
+/// Guessed initial values as a clause: `the register starts as 3`.
+fn described(history: &Recorded, guesses: &BTreeMap<Symbol, Symbol>) -> String {
+    let one = |(register, value): (&Symbol, &Symbol)| {
+        let value = history.symbols.brief(*value);
+        match *register {
+            Symbol::NIL => format!("the register starts as {value}"),
+            name => format!("register {} starts as {value}", history.symbols.brief(name)),
+        }
+    };
+    if guesses.is_empty() {
+        return "some registers are not empty at the start".to_owned();
+    }
+    some_of(guesses.iter().map(one))
+}
+
+/// Checks the history from these initial values.
+fn run(
+    history: &Recorded,
+    settings: &Settings,
+    initial: &mut Initial,
+    goes_on: GoesOn<'_>,
+) -> Result<Checked, Wrong> {
+    let Settings { model, budget, lists_anomalies, .. } = *settings;
+    let mut checked;
+    match settings.guarantee {
+        Guarantee::Consistency(Consistency::Linearizable) => {
+            checked = Checked::new(linearized::judge(history, model, initial, budget, goes_on)?);
+            if lists_anomalies && checked.is_violated() {
+                checked.anomalies =
+                    linearized::anomalies(history, model, initial, budget, goes_on)?;
+            }
+        }
+        Guarantee::Consistency(level) => {
+            let read = transactions::read(history, model, initial)?;
+            checked = Checked::new(transactions::judge(history, &read, level, budget, goes_on));
+            if lists_anomalies && checked.is_violated() {
+                checked.anomalies = transactions::anomalies(history, &read, level, budget, goes_on);
+            }
+        }
+        Guarantee::ReadUncommitted => {
+            // This rejects operations that do not belong to the model.
+            transactions::read(history, model, initial)?;
+            checked = Checked::new(uncommitted::check(history, model, initial)?);
+        }
+    }
+    Ok(checked)
+}

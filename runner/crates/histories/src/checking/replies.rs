@@ -1,0 +1,241 @@
+//! Replies: what `nil` means, whether each one answers its request, and whether any could have been wrong.
+
+use super::{Assumption, Checked, totals};
+use crate::calls::Single;
+use crate::symbols::{Symbol, Symbols};
+use crate::workloads::Workload;
+use crate::{AccessKind, Call, Explanation, Format, Found, Mark, Model, Recorded, Verdict, What};
+
+/// What a successful operation means by returning `nil`.
+enum Nil {
+    /// It is a result like any other.
+    Result(&'static str),
+    /// It says nothing about the state.
+    Unchecked(&'static str),
+}
+
+/// The meaning of `nil` as the result of a function; `None` if the function has no result.
+fn nil(model: Model, function: &str) -> Option<Nil> {
+    let workload = model.about().map(|about| about.workload);
+    Some(match (model, function) {
+        (Model::CasRegister, "read" | "get") => {
+            Nil::Unchecked("a read that returns nil matches any value, as in Knossos")
+        }
+        (Model::KeyValue, "read" | "get") => {
+            Nil::Result("a read that returns nil found an empty string")
+        }
+        (Model::FifoQueue, "dequeue") => {
+            Nil::Result("a dequeue that returns nil found the queue empty")
+        }
+        (_, "dequeue") if model == Model::UnorderedQueue || workload.is_some() => {
+            Nil::Unchecked("a dequeue that returns nil removed nothing, and is not checked")
+        }
+        (_, "read") if totals::is_counter(model) || model.is_built_in_counter() => {
+            Nil::Result("a read that returns nil found the counter at 0")
+        }
+        (_, "read") if totals::is_bank(model) => {
+            Nil::Result("a read that returns nil found no accounts")
+        }
+        (_, "read") if workload == Some(Workload::LongFork) => return None,
+        (_, "read") if model == Model::Set || workload.is_some() => {
+            Nil::Result("a read that returns nil found an empty set")
+        }
+        (_, "generate" | "echo") if workload.is_some() => {
+            Nil::Result("nil is a reply like any other")
+        }
+        (Model::Specified(_), "read" | "get") => {
+            Nil::Unchecked("a read that returns nil is not checked")
+        }
+        _ => return None,
+    })
+}
+
+/// The operations with each `nil` result interpreted for the model, if that changes any, and the assumption behind that.
+pub(super) fn with_nil_resolved(
+    history: &Recorded,
+    model: Model,
+) -> (Option<Vec<Call>>, Option<Assumption>) {
+    let (mut calls, mut assumption): (Option<Vec<Call>>, _) = (None, None);
+    // Only Jepsen writes nil both for an empty result and for none at all.
+    let is_ambiguous = matches!(history.format, Format::Jepsen | Format::Log);
+    for (place, call) in history.calls.iter().enumerate().filter(|(_, call)| call.is_ok()) {
+        let (What::One { function, key, .. }, Ok(single)) = (call.what, history.single(call))
+        else {
+            continue;
+        };
+        let is_nil = match single.found {
+            Found::Unknown => is_ambiguous,
+            found => found == Found::Value(Symbol::NIL),
+        };
+        let (found, text) = match is_nil.then(|| nil(model, single.function)).flatten() {
+            Some(Nil::Result(text)) => (Found::Value(Symbol::NIL), text),
+            Some(Nil::Unchecked(text))
+                if single.found == Found::Unknown || single.function == "dequeue" =>
+            {
+                (Found::Unknown, text)
+            }
+            _ => continue,
+        };
+        assumption.get_or_insert_with(|| Assumption::new("nil", text));
+        if found != single.found {
+            let key = if history.has_tuples { Some(single.object) } else { key };
+            calls.get_or_insert_with(|| history.calls.clone())[place].what =
+                What::One { function, key, given: single.given, found };
+        }
+    }
+    (calls, assumption)
+}
+
+/// Corrects a checker's verdict for what the checker cannot see: it is given the results, and trusts that they are complete
+/// and belong to their requests.
+pub(super) fn review(history: &Recorded, model: Model, mut checked: Checked) -> Checked {
+    let successful = || history.calls.iter().enumerate().filter(|(_, call)| call.is_ok());
+    let mismatches = successful().filter_map(|(place, call)| mismatch(history, model, place, call));
+    let mismatches: Vec<Explanation> = mismatches.collect();
+    if let Some(first) = mismatches.first() {
+        return Checked {
+            anomalies: mismatches.clone(),
+            ..Checked::new(Verdict::Violated(first.clone()))
+        };
+    }
+    if let Some(why) = successful().find_map(|(_, call)| altered_write(history, model, call)) {
+        checked.verdict = Verdict::Unknown(why);
+    } else if checked.verdict != Verdict::Holds {
+        return checked;
+    } else if successful().next().is_none() {
+        let why = "no operation succeeded; the test's log may say why";
+        checked.verdict = Verdict::Unknown(why.to_owned());
+    } else if let Some((_, call)) = successful().find(|(_, it)| lacks_result(history, model, it)) {
+        let at = history.at(call.last_line());
+        checked.verdict =
+            Verdict::Unknown(format!("the read at {at} succeeded, but its result is not recorded"));
+        checked.lacks_results = true;
+    } else if !successful().any(|(_, call)| could_be_wrong(history, model, call)) {
+        let why = "no operation returned a result that could be checked; the test needs at least one successful read";
+        checked.verdict = Verdict::Unknown(why.to_owned());
+    }
+    checked
+}
+
+/// The violation, if a reply is for another key or other operations than its request.
+fn mismatch(history: &Recorded, model: Model, place: usize, call: &Call) -> Option<Explanation> {
+    let symbols = &history.symbols;
+    let [request, reply] = match (call.mark, call.what) {
+        (Mark::Mismatched(number), _) => history.mismatches[number as usize].clone(),
+        (_, What::One { key, given, found: Found::Value(found), .. }) => {
+            let single = history.single(call).ok()?;
+            let key_of = |value| symbols.items(value).and_then(<[Symbol]>::first);
+            let has_other_key =
+                history.has_tuples && key.is_none() && key_of(given) != key_of(found);
+            if !has_other_key && has_requested_steps(symbols, model, single) {
+                return None;
+            }
+            [given, found].map(|value| symbols.brief(value))
+        }
+        _ => return None,
+    };
+    let [invoked, returned] = call.lines.map(|line| history.at(line));
+    let because =
+        format!("{invoked} requested {request}, but the reply at {returned} is for {reply}");
+    let anomaly = "reply does not match request";
+    Some(history.explanation(anomaly, Symbol::NIL, vec![place], Some(0), because))
+}
+
+/// Whether a reply lists the steps of its request, in workloads whose operations have several.
+fn has_requested_steps(symbols: &Symbols, model: Model, single: Single<'_>) -> bool {
+    let has_steps = match model.about().map(|about| about.workload) {
+        Some(Workload::Kafka) => matches!(single.function, "send" | "poll" | "txn"),
+        workload => workload == Some(Workload::LongFork),
+    };
+    let (true, Found::Value(found)) = (has_steps, single.found) else { return true };
+    let steps = |value| -> Option<Vec<[Symbol; 3]>> {
+        let step = |step: &Symbol| {
+            let (&kind, rest) = symbols.items(*step)?.split_first()?;
+            Some(match (symbols.written(kind).trim_matches(['"', ':']), rest) {
+                ("r", &[key, ..]) => [kind, key, Symbol::NIL],
+                ("w", &[key, value]) => [kind, key, value],
+                // The reply puts the offset before the message.
+                ("send", &[key, value]) => match symbols.items(value) {
+                    Some(&[_, message]) => [kind, key, message],
+                    _ => [kind, key, value],
+                },
+                _ => [kind, Symbol::NIL, Symbol::NIL],
+            })
+        };
+        let mut steps: Vec<_> = symbols.items(value)?.iter().map(step).collect::<Option<_>>()?;
+        steps.sort_unstable();
+        Some(steps)
+    };
+    steps(single.given).is_none_or(|requested| steps(found) == Some(requested))
+}
+
+/// Why it is unclear what a write wrote, if its completion has another value than its invocation. An acknowledgement of
+/// another kind, such as `:ok` for a number, is not a value.
+fn altered_write(history: &Recorded, model: Model, call: &Call) -> Option<String> {
+    const WRITES: [&str; 9] =
+        ["write", "cas", "put", "append", "add", "remove", "enqueue", "broadcast", "transfer"];
+    let is_own = matches!(model, Model::Specified(_)) && model.about().is_none();
+    if is_own || history.format == Format::History || matches!(call.what, What::Transaction { .. })
+    {
+        return None;
+    }
+    let Single { function, given, found: Found::Value(found), .. } = history.single(call).ok()?
+    else {
+        return None;
+    };
+    let symbols = &history.symbols;
+    let kind = |value| (symbols.integer(value).is_some(), symbols.has_parts(value));
+    let is_acknowledgement =
+        || matches!(symbols.text(found).trim_start_matches(':'), "ok" | "OK" | "true");
+    // A completion may add fields to a map, such as a timestamp.
+    let extends = || match (symbols.entries(given), symbols.entries(found)) {
+        (Some(mut given), Some(found)) => {
+            let found: Vec<_> = found.collect();
+            given.all(|entry| found.contains(&entry))
+        }
+        _ => false,
+    };
+    if found == given
+        || !WRITES.contains(&function)
+        || kind(found) != kind(given)
+        || is_acknowledgement()
+        || extends()
+    {
+        return None;
+    }
+    let [invoked, returned] = call.lines.map(|line| history.at(line));
+    let [given, found] = [given, found].map(|value| symbols.brief(value));
+    Some(format!(
+        "{invoked} invoked `{function} {given}`, but {returned} completed it with {found}, so it is unclear which value \
+         was written. Record the same value in both"
+    ))
+}
+
+/// Whether a successful read has no result, not even `nil`.
+fn lacks_result(history: &Recorded, model: Model, call: &Call) -> bool {
+    let is_long_fork = model.about().is_some_and(|about| about.workload == Workload::LongFork);
+    (history.format == Format::History || is_long_fork)
+        && history.single(call).is_ok_and(|single| {
+            matches!(single.function, "read" | "get") && single.found == Found::Unknown
+        })
+}
+
+/// Whether the reply of a successful operation depends on the state, so that a faulty system could have got it wrong.
+fn could_be_wrong(history: &Recorded, model: Model, call: &Call) -> bool {
+    if let What::Transaction { from, to } = call.what {
+        let accesses = &history.accesses[from as usize..to as usize];
+        return accesses.iter().any(|access| access.kind == AccessKind::Read);
+    }
+    let Ok(Single { function, given, found, .. }) = history.single(call) else { return false };
+    match function {
+        "cas" | "acquire" | "release" | "drain" | "poll" | "txn" => true,
+        "read" | "get" | "dequeue" | "generate" | "echo" => found != Found::Unknown,
+        // The functions of a user's own model can have any name.
+        _ => {
+            matches!(model, Model::Specified(_))
+                && model.about().is_none()
+                && !(model.is_built_in_counter()
+                    && [Found::Unknown, Found::Value(given)].contains(&found))
+        }
+    }
+}

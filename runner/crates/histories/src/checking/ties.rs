@@ -1,0 +1,101 @@
+//! Operations of one process that touch: one returns at the same timestamp at which the next is invoked.
+//!
+//! The readers treat all events with equal timestamps as concurrent, which loses the order within a process. Restoring it is
+//! exact if only one process is affected at each timestamp. With several, a single sequence of events must also order them
+//! against each other. A pass is then still valid, but a violation must be confirmed without the added order.
+
+use std::collections::BTreeMap;
+
+use super::Checked;
+use crate::{Call, Recorded, Verdict, Wrong};
+
+type Run<'a> = &'a dyn Fn(&mut Recorded) -> Result<Checked, Wrong>;
+
+/// How many processes are tried one by one to confirm a violation.
+const TRIED: usize = 64;
+
+/// Runs a checker with the operations of each process in their order.
+pub(super) fn check(history: &mut Recorded, run: Run<'_>) -> Result<Checked, Wrong> {
+    let mut last: Vec<Option<usize>> = vec![None; history.processes.len()];
+    let mut touching: Vec<[usize; 2]> = Vec::new();
+    for (place, call) in history.calls.iter().enumerate().filter(|_| history.has_times) {
+        let before = last[call.process as usize].replace(place);
+        let overlaps = |before: &usize| history.calls[*before].ended > Some(call.invoked);
+        touching.extend(before.filter(overlaps).map(|before| [before, place]));
+    }
+    if touching.is_empty() {
+        return run(history);
+    }
+    let text =
+        "operations with equal timestamps are concurrent, unless they belong to the same process";
+    let (calls, is_exact) = separated(&history.calls, &touching);
+    let mut ordered = history.with_calls(Some(calls), run)?.assuming("equal_times", text);
+    let Verdict::Violated(found) = &ordered.verdict else { return Ok(ordered) };
+    if is_exact {
+        return Ok(ordered);
+    }
+    let mut processes: BTreeMap<u32, Vec<[usize; 2]>> = BTreeMap::new();
+    for pair in touching {
+        processes.entry(history.calls[pair[0]].process).or_default().push(pair);
+    }
+    // The processes in the counterexample are the most likely to confirm it.
+    let mut processes: Vec<_> = processes.into_iter().collect();
+    processes.sort_by_cached_key(|(process, _)| {
+        let name = history.symbols.text(history.processes[*process as usize]);
+        found.operations.iter().all(|operation| operation.process != name)
+    });
+    for (_, pairs) in processes.iter().take(TRIED) {
+        let (calls, _) = separated(&history.calls, pairs);
+        let checked = history.with_calls(Some(calls), run)?;
+        match checked.verdict {
+            Verdict::Violated(_) => return Ok(checked.assuming("equal_times", text)),
+            Verdict::Exhausted => break,
+            _ => {}
+        }
+    }
+    let why = "the verdict depends on the order of events that have equal timestamps. Record the history with a finer clock, \
+               or number its events (invoked_order and ended_order, or :index)";
+    ordered.verdict = Verdict::Unknown(why.to_owned());
+    Ok(ordered)
+}
+
+/// The calls, with the first of each pair returning before the second is invoked, and whether no other order was added.
+fn separated(calls: &[Call], pairs: &[[usize; 2]]) -> (Vec<Call>, bool) {
+    let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(2 * calls.len());
+    for (place, call) in calls.iter().enumerate() {
+        events.push((call.invoked, false, place));
+        events.extend(call.ended.map(|ended| (ended, true, place)));
+    }
+    events.sort_unstable();
+    // A block is a run of invocations followed by a run of returns. Events that were tied are in the same block.
+    let mut blocks = vec![[0; 2]; calls.len()];
+    let (mut block, mut was_return) = (0_usize, false);
+    for &(_, is_return, place) in &events {
+        block += usize::from(was_return && !is_return);
+        was_return = is_return;
+        blocks[place][usize::from(is_return)] = block;
+    }
+    let mut is_moved = vec![[false; 2]; calls.len()];
+    let mut owners: BTreeMap<usize, u32> = BTreeMap::new();
+    let mut is_exact = true;
+    for &[first, second] in pairs.iter().filter(|[one, next]| blocks[*one][1] == blocks[*next][0]) {
+        (is_moved[first][1], is_moved[second][0]) = (true, true);
+        let process = calls[first].process;
+        is_exact &= *owners.entry(blocks[first][1]).or_insert(process) == process;
+    }
+    // The pairs go between the other invocations and the other returns, so they stay concurrent with both.
+    events.sort_by_key(|&(_, is_return, place)| {
+        let end = usize::from(is_return);
+        match is_moved[place][end] {
+            true => (blocks[place][end], 1, place, is_return),
+            false => (blocks[place][end], 2 * end, 0, false),
+        }
+    });
+    let mut calls = calls.to_vec();
+    for (moment, (_, is_return, place)) in (1..).zip(events) {
+        let call = &mut calls[place];
+        if is_return { call.ended = Some(moment) } else { call.invoked = moment }
+    }
+    calls.sort_by_key(|call| call.invoked);
+    (calls, is_exact)
+}

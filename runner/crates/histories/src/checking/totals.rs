@@ -1,0 +1,234 @@
+//! What the histories of workloads leave open: a bank's total, which reads are final, and whether anything looked for an
+//! element that seems to be lost.
+
+use std::collections::BTreeMap;
+
+use sim_core::check::workload::Anomaly;
+
+use super::{Checked, Settings, some_of};
+use crate::symbols::Symbol;
+use crate::workloads::{Judged, Known, Workload};
+use crate::{Call, Found, Mark, Model, Outcome, Recorded, Verdict, Wrong};
+
+/// The `:total-amount` of `jepsen.tests.bank`.
+const USUAL_TOTAL: i64 = 100;
+
+pub(super) fn is_bank(model: Model) -> bool {
+    model.about().is_some_and(|it| matches!(it.workload, Workload::Bank | Workload::OverdraftBank))
+}
+
+pub(super) fn is_counter(model: Model) -> bool {
+    model.about().is_some_and(|it| matches!(it.workload, Workload::Counter | Workload::PnCounter))
+}
+
+/// Checks the history of a workload.
+pub(super) fn check(
+    history: &mut Recorded,
+    workload: Workload,
+    settings: &Settings,
+) -> Result<Checked, Wrong> {
+    let run = |history: &Recorded| Judged::of(history, workload, Known::default());
+    match workload {
+        Workload::Bank | Workload::OverdraftBank => bank(history, workload, settings.total),
+        Workload::Counter | Workload::PnCounter => counter(history, workload, settings),
+        Workload::Kafka => Ok(log(history, run(history)?)),
+        Workload::TotalQueue => Ok(queue(history, run(history)?)),
+        Workload::GrowOnlySet => {
+            let text = match history.calls.iter().any(|call| call.mark == Mark::Final) {
+                true => "the latest read and every read marked :final? must contain all elements",
+                false => {
+                    "no read is marked :final?, so only the latest read must contain all elements"
+                }
+            };
+            Ok(checked(run(history)?).assuming("final_reads", text))
+        }
+        _ => Ok(checked(run(history)?)),
+    }
+}
+
+fn checked(judged: Judged) -> Checked {
+    let checked = Checked::new(judged.verdict());
+    let Judged { violations, notes, unchecked, .. } = judged;
+    let checked = Checked { anomalies: violations, notes, ..checked };
+    if unchecked.is_empty() || checked.verdict != Verdict::Holds {
+        return checked;
+    }
+    let keys = some_of(unchecked.into_iter().map(|(key, why)| format!("{key} ({why})")));
+    checked.assuming(
+        "unchecked_keys",
+        format!("the verdict excludes the keys that could not be checked: {keys}"),
+    )
+}
+
+/// The successful calls of a function.
+fn successful<'a>(history: &'a Recorded, function: &'a str) -> impl Iterator<Item = &'a Call> {
+    let is_it = move |call: &&Call| history.single(call).is_ok_and(|it| it.function == function);
+    history.calls.iter().filter(|call| call.is_ok()).filter(is_it)
+}
+
+fn bank(history: &Recorded, workload: Workload, given: Option<i64>) -> Result<Checked, Wrong> {
+    let run = |total| Judged::of(history, workload, Known { total, ..Known::default() });
+    if let Some(total) = given {
+        let text = format!("the balances must add up to {total} (from --total)");
+        return Ok(checked(run(given)?).assuming("total", text));
+    }
+    let usual = run(Some(USUAL_TOTAL))?;
+    let other = usual.kinds.iter().find_map(|kind| match kind {
+        Anomaly::WrongTotal { found, .. } => Some(*found),
+        _ => None,
+    });
+    let Some(other) = other else {
+        let text = format!(
+            "the balances must add up to {USUAL_TOTAL} (Jepsen's default; change this with --total)"
+        );
+        return Ok(checked(usual).assuming("total", text));
+    };
+    // Reads that disagree with each other are wrong whatever the total is.
+    let mut checked = checked(run(None)?);
+    if checked.is_violated() {
+        let text = "the balances must add up to the same total in every read (set it with --total)";
+        return Ok(checked.assuming("total", text));
+    }
+    checked.verdict = Verdict::Unknown(format!(
+        "the balances add up to {other}, but the history does not say how much money the bank started with. Pass \
+         --total {other} if that is correct, or else the real total (Jepsen's default is {USUAL_TOTAL})"
+    ));
+    Ok(checked)
+}
+
+fn counter(
+    history: &mut Recorded,
+    workload: Workload,
+    settings: &Settings,
+) -> Result<Checked, Wrong> {
+    let (start, source) = match settings.initial.as_deref().map(str::trim) {
+        None => (0, "change this with --initial"),
+        Some("nil") => (0, "from --initial"),
+        Some(text) => {
+            let what = format!("`{text}` is not a valid initial value for a counter");
+            (text.parse().map_err(|_| Wrong::whole(what, "pass an integer"))?, "from --initial")
+        }
+    };
+    let known = Known { start, ..Known::default() };
+    let run = |history: &mut Recorded| {
+        let text = format!("the counter starts at {start} ({source})");
+        Ok::<_, Wrong>(checked(Judged::of(history, workload, known)?).assuming("initial", text))
+    };
+    if workload == Workload::Counter {
+        let checked = run(history)?;
+        if !checked.is_violated() {
+            return Ok(checked);
+        }
+        let text = "every read must be up to date; for an eventually consistent counter, such as Maelstrom's g-counter, \
+                    pass --consistency eventual";
+        return Ok(checked.assuming("consistency", text));
+    }
+    if history.calls.iter().any(|call| call.mark == Mark::Final) {
+        return Ok(run(history)?
+            .assuming("final_reads", "only the reads marked :final? must return the full sum"));
+    }
+    let mut calls = history.calls.clone();
+    let finals = last_reads(history);
+    finals.iter().for_each(|place| calls[*place].mark = Mark::Final);
+    let lines = some_of(finals.iter().map(|place| history.at(calls[*place].last_line())));
+    let lines = if finals.is_empty() { "there are none".to_owned() } else { lines };
+    let text = format!(
+        "no read is marked :final?, so the last read of each process counts as final if it started after all additions \
+         ({lines})"
+    );
+    Ok(history.with_calls(Some(calls), run)?.assuming("final_reads", text))
+}
+
+/// The successful reads with which processes ended. One that started before the last addition ended is not final: its process
+/// merely stopped early.
+fn last_reads(history: &Recorded) -> Vec<usize> {
+    let mut last: BTreeMap<(Symbol, u32), Option<usize>> = BTreeMap::new();
+    let mut added: BTreeMap<Symbol, u64> = BTreeMap::new();
+    for (place, call) in history.calls.iter().enumerate() {
+        let Ok(single) = history.single(call) else { continue };
+        let is_read = single.function == "read";
+        last.insert((single.object, call.process), (is_read && call.is_ok()).then_some(place));
+        if !is_read && call.outcome != Outcome::Failed {
+            let until = added.entry(single.object).or_default();
+            *until = call.ended.unwrap_or(call.invoked).max(*until);
+        }
+    }
+    let is_late = |object, place: &usize| {
+        added.get(&object).is_none_or(|it| *it < history.calls[*place].invoked)
+    };
+    let late =
+        last.into_iter().filter_map(|((object, _), read)| read.filter(|it| is_late(object, it)));
+    let mut late: Vec<usize> = late.collect();
+    late.sort_unstable();
+    late
+}
+
+/// The verdict without the violations that the history cannot prove. It is unknown unless others remain.
+fn doubting(mut judged: Judged, is_unproven: fn(&Anomaly) -> bool, why: String) -> Checked {
+    let mut kinds = judged.kinds.iter();
+    judged.violations.retain(|_| !kinds.next().is_some_and(is_unproven));
+    let mut checked = checked(judged);
+    if !checked.is_violated() {
+        checked.verdict = Verdict::Unknown(why);
+    }
+    checked
+}
+
+fn log(history: &Recorded, judged: Judged) -> Checked {
+    let symbols = &history.symbols;
+    let polls = |call: &Call| -> Vec<&[Symbol]> {
+        let Ok(single) = history.single(call) else { return Vec::new() };
+        let value = if let Found::Value(found) = single.found { found } else { single.given };
+        let steps = symbols.items(value).unwrap_or_default().iter();
+        let is_poll = |step: &&[Symbol]| {
+            step.first()
+                .is_some_and(|kind| symbols.written(*kind).trim_matches(['"', ':']) == "poll")
+        };
+        steps.filter_map(|step| symbols.items(*step)).filter(is_poll).collect()
+    };
+    let successful = || history.calls.iter().filter(|call| call.is_ok());
+    let is_unseen = |kind: &Anomaly| {
+        matches!(
+            kind,
+            Anomaly::Unseen { .. }
+                | Anomaly::Skipped { .. }
+                | Anomaly::Polled { is_back: false, .. }
+        )
+    };
+    if let Some(call) = successful().find(|call| polls(call).iter().any(|poll| poll.len() == 1)) {
+        let why = format!(
+            "the poll at {} succeeded, but its result is not recorded. Check the test's history.txt instead, which may \
+             have it",
+            history.at(call.last_line())
+        );
+        let checked = doubting(judged, is_unseen, why);
+        return Checked { lacks_results: !checked.is_violated(), ..checked };
+    }
+    if successful().all(|call| polls(call).is_empty()) {
+        return doubting(judged, is_unseen, "no poll succeeded".to_owned());
+    }
+    checked(judged).assuming(
+        "final_reads",
+        "consumers polled every partition to its end before the test stopped",
+    )
+}
+
+fn queue(history: &Recorded, judged: Judged) -> Checked {
+    let is_lost = |kind: &Anomaly| matches!(kind, Anomaly::LeftBehind { .. });
+    if !judged.kinds.iter().any(is_lost) {
+        return checked(judged);
+    }
+    if successful(history, "drain").next().is_none() {
+        let why = "some elements were never dequeued, but no drain succeeded, so they may still be in the queue";
+        return doubting(judged, is_lost, why.to_owned());
+    }
+    let text = "a dequeue with an unknown outcome removed nothing, as in Jepsen";
+    let is_in_doubt = |call: &Call| {
+        call.outcome == Outcome::Unknown
+            && history.single(call).is_ok_and(|it| it.function == "dequeue")
+    };
+    match history.calls.iter().any(is_in_doubt) {
+        true => checked(judged).assuming("unknown_outcomes", text),
+        false => checked(judged),
+    }
+}

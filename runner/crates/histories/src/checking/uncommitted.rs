@@ -1,0 +1,163 @@
+//! Read uncommitted (Adya's PL-1): committed transactions do not overwrite each other in a cycle (G0).
+//!
+//! A read may see any write, even one that is later aborted or overwritten, but not a value that nobody wrote, nor an element
+//! more often than it was appended. The order of writes follows from the lists that were read and, for registers, from
+//! transactions that read a value and then overwrite it, as with Elle's `:wfr-keys?`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::initial::Initial;
+use crate::symbols::Symbol;
+use crate::{Access, AccessKind, Edge, Explanation, Model, Recorded, Verdict, Wrong};
+
+/// For each transaction, those that it overwrote, each with the key and with the transaction whose read shows that.
+type Overwritten = BTreeMap<usize, BTreeMap<usize, (Symbol, usize)>>;
+
+pub(super) fn check(history: &Recorded, model: Model, initial: &Initial) -> Result<Verdict, Wrong> {
+    let calls = &history.calls;
+    let mut transactions: Vec<Vec<Access>> = vec![Vec::new(); calls.len()];
+    let mut writers: BTreeMap<(Symbol, Symbol), Vec<usize>> = BTreeMap::new();
+    for (place, (call, accesses)) in calls.iter().zip(&mut transactions).enumerate() {
+        history.accesses_of(call, accesses).map_err(|misfit| call.wrong(misfit))?;
+        for write in accesses.iter().filter(|access| access.kind != AccessKind::Read) {
+            writers.entry((write.key, write.value)).or_default().push(place);
+        }
+    }
+    let mut overwritten = Overwritten::new();
+    let mut is_ambiguous = false;
+    let mut lists: BTreeSet<(Symbol, Symbol)> = BTreeSet::new();
+    for (reader, accesses) in transactions.iter().enumerate().filter(|(it, _)| calls[*it].is_ok()) {
+        for (step, &Access { kind, key, value }) in accesses.iter().enumerate() {
+            if kind != AccessKind::Read || value == Symbol::NIL {
+                continue;
+            }
+            let wrong = |anomaly: &str, value: Symbol, why: &str| {
+                let at = history.at(calls[reader].lines[0]);
+                let [value, name] = [value, key].map(|it| history.symbols.brief(it));
+                let because = format!("{at} read {value} from {name}, {why}");
+                Ok(Verdict::Violated(history.explanation(
+                    anomaly,
+                    key,
+                    vec![reader],
+                    Some(0),
+                    because,
+                )))
+            };
+            let mut add = |earlier: usize, later: usize| {
+                if earlier != later {
+                    overwritten.entry(later).or_default().entry(earlier).or_insert((key, reader));
+                }
+            };
+            if model == Model::ListAppend {
+                if !lists.insert((key, value)) {
+                    continue;
+                }
+                let mut counts: BTreeMap<Symbol, usize> = BTreeMap::new();
+                let mut last = None;
+                for &element in history.symbols.items(value).unwrap_or_default() {
+                    let count = counts.entry(element).or_default();
+                    *count += 1;
+                    match writers.get(&(key, element)).map(Vec::as_slice) {
+                        None => {
+                            return wrong(
+                                "garbage read",
+                                element,
+                                "but no transaction appended it",
+                            );
+                        }
+                        Some(all) if all.len() < *count => {
+                            return wrong("duplicate", element, "more often than it was appended");
+                        }
+                        Some(&[writer]) if calls[writer].is_ok() => {
+                            last.replace(writer)
+                                .into_iter()
+                                .for_each(|earlier| add(earlier, writer));
+                        }
+                        Some(all) => is_ambiguous |= all.len() > 1,
+                    }
+                }
+                continue;
+            }
+            let is_write = |access: &&Access| access.kind != AccessKind::Read && access.key == key;
+            let overwrites = accesses[step..].iter().any(|access| is_write(&access));
+            let is_initial = value == initial.get(key);
+            match writers.get(&(key, value)).map(Vec::as_slice) {
+                None if is_initial => {}
+                None => return wrong("garbage read", value, "but no transaction wrote it"),
+                Some(&[writer]) if !is_initial => {
+                    let last = transactions[writer].iter().rfind(is_write);
+                    if overwrites
+                        && calls[writer].is_ok()
+                        && last.is_some_and(|it| it.value == value)
+                    {
+                        add(writer, reader);
+                    }
+                }
+                Some(_) => is_ambiguous |= overwrites,
+            }
+        }
+    }
+    Ok(match cycle(&overwritten) {
+        Some(cycle) => Verdict::Violated(explanation(history, &overwritten, &cycle)),
+        None if is_ambiguous => Verdict::Unknown(
+            "the same value was written more than once, so it is unclear which write a read observed".to_owned(),
+        ),
+        None => Verdict::Holds,
+    })
+}
+
+/// Transactions of which each is overwritten by the next, and the last by the first.
+fn cycle(overwritten: &Overwritten) -> Option<Vec<usize>> {
+    let earlier = |place: usize| overwritten.get(&place).into_iter().flat_map(BTreeMap::keys);
+    // Whether the depth-first search has left a transaction that it reached.
+    let mut is_left: BTreeMap<usize, bool> = BTreeMap::new();
+    for &start in overwritten.keys() {
+        if is_left.contains_key(&start) {
+            continue;
+        }
+        is_left.insert(start, false);
+        let mut path = vec![(start, earlier(start))];
+        while let Some((place, rest)) = path.last_mut() {
+            let Some(&next) = rest.next() else {
+                is_left.insert(*place, true);
+                path.pop();
+                continue;
+            };
+            match is_left.get(&next) {
+                Some(true) => {}
+                Some(false) => {
+                    let from = path.iter().position(|(place, _)| *place == next)?;
+                    return Some(path[from..].iter().rev().map(|(place, _)| *place).collect());
+                }
+                None => {
+                    is_left.insert(next, false);
+                    path.push((next, earlier(next)));
+                }
+            }
+        }
+    }
+    None
+}
+
+fn explanation(history: &Recorded, overwritten: &Overwritten, cycle: &[usize]) -> Explanation {
+    let pairs = || cycle.iter().copied().zip(cycle.iter().copied().cycle().skip(1));
+    let places = pairs().flat_map(|(from, to)| [from, overwritten[&to][&from].1]);
+    let places: Vec<usize> = places.collect::<BTreeSet<_>>().into_iter().collect();
+    let reason = |(from, to): (usize, usize)| {
+        let (key, reader) = overwritten[&to][&from];
+        let [from, to, reader] =
+            [from, to, reader].map(|it| history.at(history.calls[it].lines[0]));
+        let key = history.symbols.brief(key);
+        format!("{from} wrote to {key} before {to} did, as the read by {reader} shows")
+    };
+    let shown = |place: usize| places.partition_point(|other| *other < place);
+    let edge = |(from, to)| Edge { from: shown(from), to: shown(to), kind: "ww" };
+    Explanation {
+        anomaly: "dirty write (G0)".to_owned(),
+        object: None,
+        because: pairs().map(reason).collect(),
+        stuck: None,
+        cycle: pairs().map(edge).collect(),
+        operations: history.shown(places),
+    }
+}
