@@ -3,7 +3,6 @@
 
 use sim_core::{Duration, Time};
 
-#[doc(hidden)]
 pub use sim_scenario::quantity::Sort;
 
 /// A quantity that a scenario measures.
