@@ -268,8 +268,8 @@ fn a_violation_is_explained_in_a_few_lines() {
     );
     let expected = "\
 key 'x' is not linearizable: 2 operations conflict (times in ms)
-  c3#1  5.000..6.000  Get('x')     told Value(Some(2))
-  c1#2  7.000..9.000  Get('x')     told Value(Some(1))
+  c3#1  5.000..6.000  Get('x')     returned Value(Some(2))
+  c1#2  7.000..9.000  Get('x')     returned Value(Some(1))
 the longest valid order has 3 operations:
   c1#1  1.000..2.000  Put('x', 1)  state 1
   c2#1  3.000..       Put('x', 2)  state 2

@@ -3,6 +3,8 @@
 //! No single step violates a history, so the last steps of its run say nothing about the bug. The judgement does. It is
 //! read from the message, which is all that a [`Judge`](sim_core::check::Judge) returns and all that a result file
 //! keeps. The names are those of Adya 1999, and of Kingsbury and Alvaro 2020, where they have one.
+//!
+//! Result files from earlier releases say "told" where today's messages say "returned", so both are accepted.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -39,7 +41,7 @@ fn named(message: &str) -> Option<&str> {
     name.chars().all(|letter| letter.is_ascii_lowercase() || " -".contains(letter)).then_some(name)
 }
 
-/// An operation among those that fit in no order: `c2#1  323.000..325.000  get z  told absent`.
+/// An operation among those that fit in no order: `c2#1  323.000..325.000  get z  returned absent`.
 struct Row<'a> {
     id: &'a str,
     /// In microseconds.
@@ -51,7 +53,8 @@ struct Row<'a> {
 
 impl<'a> Row<'a> {
     fn read(line: &'a str) -> Option<Self> {
-        let (operation, result) = line.rsplit_once("  told ")?;
+        let (operation, result) =
+            line.rsplit_once("  returned ").or_else(|| line.rsplit_once("  told "))?;
         let mut words = operation.split_whitespace();
         let (id, (invoked, ended)) = (words.next()?, words.next()?.split_once("..")?);
         let micros = |millis: &str| millis.replace('.', "").parse().ok();
@@ -74,7 +77,9 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
     let (_, end) = message.split_once("\nno order lets ")?;
     let stuck = window.iter().find(|row| end.split(' ').next() == Some(row.id))?;
     let misfit = end.lines().nth(1)?.strip_prefix("  in state ")?;
-    let (state, due) = misfit.split_once(" it would be told ")?;
+    let (state, due) = misfit
+        .split_once(" it would return ")
+        .or_else(|| misfit.split_once(" it would be told "))?;
     let is_read = ["get", "read"].iter().any(|verb| stuck.verb.eq_ignore_ascii_case(verb));
     if is_read || state == due {
         // The window has only the operations that rule out each order. If the read does so alone, no write explains it.

@@ -30,7 +30,7 @@ impl<'a> Counterexample<'a> {
         let row = |place: u32| {
             let Operation { id, asked, invoked, ended, outcome } = &operations[place as usize];
             let ended = ended.filter(|_| matches!(outcome, Outcome::Ok(_)));
-            Row::new(*id, *invoked, ended, format!("{asked:?}"), format!("told {outcome}"))
+            Row::new(*id, *invoked, ended, format!("{asked:?}"), format!("returned {outcome}"))
         };
         let rows: Vec<Row> = among.chunk_by(u32::eq).map(|same| row(same[0])).collect();
         let columns = Columns::of(rows.iter());

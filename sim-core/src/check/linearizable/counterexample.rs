@@ -193,7 +193,7 @@ impl fmt::Display for Counterexample {
         let row = |entry: &Entry, end| {
             Row::new(entry.id, entry.invoked, entry.ended, entry.asked.clone(), end)
         };
-        let told = |entry: &Entry| row(entry, format!("told {}", entry.told));
+        let told = |entry: &Entry| row(entry, format!("returned {}", entry.told));
         let left = |placed: &Placed| row(&placed.entry, format!("state {}", placed.leaves));
         let window: Vec<_> = self.window[hidden..].iter().map(told).collect();
         let reached: Vec<_> = self.reached.iter().map(left).collect();
@@ -214,7 +214,7 @@ impl fmt::Display for Counterexample {
         writeln!(f, "no order lets {} return {told}:", self.stuck.id)?;
         for Misfit { state, expected } in &self.states {
             let (state, expected) = (fit(state, 32), fit(expected, 20));
-            writeln!(f, "  in state {state} it would be told {expected}")?;
+            writeln!(f, "  in state {state} it would return {expected}")?;
         }
         Ok(())
     }

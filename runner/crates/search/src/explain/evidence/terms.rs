@@ -6,10 +6,50 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim_record::chronicle::{Chronicle, Operation};
 
 /// Words that say nothing about a step.
-const EMPTY_WORDS: [&str; 40] = [
-    "a", "after", "an", "and", "are", "as", "at", "but", "by", "fit", "fits", "for", "from", "had",
-    "has", "have", "in", "is", "it", "its", "key", "last", "longest", "ms", "no", "not", "of",
-    "on", "or", "order", "other", "that", "the", "these", "this", "to", "told", "was", "which",
+const EMPTY_WORDS: [&str; 44] = [
+    "a",
+    "after",
+    "an",
+    "and",
+    "are",
+    "as",
+    "at",
+    "but",
+    "by",
+    "conflict",
+    "for",
+    "from",
+    "had",
+    "has",
+    "have",
+    "in",
+    "is",
+    "it",
+    "its",
+    "key",
+    "last",
+    "longest",
+    "ms",
+    "no",
+    "not",
+    "of",
+    "on",
+    "operations",
+    "or",
+    "order",
+    "other",
+    "return",
+    "returned",
+    "that",
+    "the",
+    "this",
+    "times",
+    "to",
+    "told",
+    "transactions",
+    "valid",
+    "was",
+    "which",
     "with",
 ];
 
@@ -94,7 +134,7 @@ impl Terms {
 
     /// Gives weight to the terms of a verdict, and of the operations that it names.
     pub(super) fn ask(&mut self, run: &Chronicle, verdict: &str) {
-        // The engine puts the deadline of a missed goal first: `not within 5s of the last fault: `.
+        // The engine puts the deadline of a missed goal first: `not satisfied within 5s of the last fault: `.
         let unmet = verdict.strip_prefix("not ").and_then(|rest| rest.split_once(": "));
         let verdict = unmet.map_or(verdict, |(_, unmet)| unmet);
         // The lines between have operations, and compare with others.
