@@ -5,7 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/believes_the_poll.yaml --seed 0
 about: >-
-  Breaks agreement: a value is decided as soon as a majority reports it, though others may see none.
+  Violates agreement: a node decides a value as soon as a majority reports it, although other nodes
+  may not see that majority.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: believes_the_poll }

@@ -1,11 +1,12 @@
-# decides does not hold under the flaw coin_ignored: not within 500ms of the last fault: A, B, C
-# have not decided.
+# decides does not hold under the flaw coin_ignored: not satisfied within 500ms of the last fault:
+# A, B, C have not decided.
 # Shrunk from seed 0 of scenarios/ben_or/coin.yaml with config.flaw=coin_ignored:
 #   from 0 faults, 3 requests, 3 nodes, 500ms, 2,964 events
 #   to   0 faults, 2 requests, 3 nodes, 500ms, 4,483 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/coin_ignored.yaml --seed 0
-about: 'Breaks decides: the result of the coin toss is ignored, and all nodes always guess 1.'
+about: >-
+  Violates decides: the result of the coin toss is ignored, and every node always picks 1.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: coin_ignored }

@@ -4,7 +4,8 @@
 #   to   0 faults, 2 requests, 5 nodes, 7 decisions, 5.00ms, 26 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/copies_counted.yaml --seed 0
-about: 'Breaks one_vote: a duplicated message counts as if another node had sent it too.'
+about: >-
+  Violates one_vote: a duplicated message is counted twice, as if two nodes had sent it.
 protocol: ben_or
 nodes: [A, B, C, D, E]
 config: { flaw: copies_counted }

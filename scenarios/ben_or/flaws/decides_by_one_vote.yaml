@@ -4,7 +4,9 @@
 #   to   0 faults, 2 requests, 3 nodes, 2 decisions, 4.00ms, 21 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/decides_by_one_vote.yaml --seed 0
-about: 'Breaks agreement: one vote is enough to decide, though other nodes may count none.'
+about: >-
+  Violates agreement: a node decides on a single vote, although other nodes may not receive that
+  vote.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: decides_by_one_vote }

@@ -4,7 +4,9 @@
 #   to   0 faults, 2 requests, 4 nodes, 1 decision, 2.00ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/half_quorum_of_even.yaml --seed 0
-about: 'Breaks one_vote: two of four reports count as a majority, and two values may have them.'
+about: >-
+  Violates one_vote: two reports out of four count as a majority, so both values can have a
+  majority.
 protocol: ben_or
 nodes: [A, B, C, D]
 config: { flaw: half_quorum_of_even }

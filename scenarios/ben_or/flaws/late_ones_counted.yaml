@@ -4,7 +4,8 @@
 #   to   0 faults, 2 requests, 3 nodes, 3 decisions, 2.00ms, 24 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/late_ones_counted.yaml --seed 0
-about: 'Breaks one_vote: a delayed message counts for the current phase, whichever it belongs to.'
+about: >-
+  Violates one_vote: a delayed message from an earlier phase is counted in the current phase.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: late_ones_counted }

@@ -4,7 +4,8 @@
 #   to   0 faults, 2 requests, 4 nodes, 1 decision, 2.00ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/most_of_those_heard.yaml --seed 0
-about: 'Breaks one_vote: a majority of the received reports counts as a majority of all nodes.'
+about: >-
+  Violates one_vote: a majority of the reports received is treated as a majority of all nodes.
 protocol: ben_or
 nodes: [A, B, C, D]
 config: { flaw: most_of_those_heard }

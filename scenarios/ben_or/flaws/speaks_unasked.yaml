@@ -4,7 +4,8 @@
 #   to   0 faults, 0 requests, 1 node, 0ns, 1 event
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/speaks_unasked.yaml --seed 0
-about: 'Breaks validity: a node without a proposal reports 1, though no client may have proposed that.'
+about: >-
+  Violates validity: a node without a proposal reports 1, even if no client proposed 1.
 protocol: ben_or
 nodes: [A]
 config: { flaw: speaks_unasked }

@@ -6,7 +6,9 @@
 #   to   1 fault, 1 request, 4 nodes, 1 decision, 40.0ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/duplicate_echoes_counted.yaml --seed 0
-about: 'Breaks one_ready_value: a second echo of the same node counts as another node''s.'
+about: >-
+  Violates one_ready_value: a second echo from the same node is counted as if it came from another
+  node.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: duplicate_echoes_counted }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/echo_2f_plus_1.yaml --seed 0
 about: >-
-  Breaks one_ready_value: 2f + 1 echoes are enough, and not only of 3f + 1 nodes: of six, two values
-  may have them.
+  Violates one_ready_value: the echo quorum is 2f + 1 whatever the cluster size, so with six nodes
+  two values can both reach a quorum.
 protocol: bracha
 nodes: [A, B, C, D, E]
 config: { flaw: echo_2f_plus_1 }

@@ -1,11 +1,13 @@
-# integrity does not hold under the flaw sender_not_checked: A delivered 1 of broadcast D/1, but D
+# integrity does not hold under the flaw sender_not_checked: A delivered 1 for broadcast D/1, but D
 # broadcast nothing.
 # Shrunk from seed 3 of scenarios/bracha/in_anothers_name.yaml with config.flaw=sender_not_checked:
 #   from 1 fault, 2 requests, 4 nodes, 132ms, 60 events
 #   to   1 fault, 1 request, 4 nodes, 3.00ms, 26 events
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/sender_not_checked.yaml --seed 0
-about: 'Breaks integrity: a node accepts a value in the name of an origin that did not send it.'
+about: >-
+  Violates integrity: a node accepts an initial value without checking that it came from the origin
+  of the broadcast.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: sender_not_checked }

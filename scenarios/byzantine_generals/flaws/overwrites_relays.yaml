@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/overwrites_relays.yaml --seed 0
 about: >-
-  Breaks loyal_commander_obeyed: only the last message of each general is kept, whichever path it
-  came on.
+  Violates loyal_commander_obeyed: only the last message from each general is kept, regardless of
+  the path that it took.
 protocol: byzantine_generals
 nodes: [A, B, C, D, E]
 config: { flaw: overwrites_relays, traitors: 2 }

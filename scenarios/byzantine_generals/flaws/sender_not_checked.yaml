@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/sender_not_checked.yaml --seed 0
 about: >-
-  Breaks loyal_commander_obeyed: a general accepts an order that another relays in a third one's
-  name.
+  Violates loyal_commander_obeyed: a general accepts a relayed order without checking that the
+  sender is who the message claims.
 protocol: byzantine_generals
 nodes: [A, B, C, D]
 config: { flaw: sender_not_checked }

@@ -6,7 +6,9 @@
 #   to   1 fault, 1 request, 3 nodes, 1 decision, 150ms, 16 events
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/signatures_not_counted.yaml --seed 0
-about: 'Breaks same_order: an order counts in the last round with the commander''s signature alone.'
+about: >-
+  Violates same_order: an order that carries only the commander's signature is still accepted in the
+  last round.
 protocol: byzantine_generals
 nodes: [A, B, C]
 config: { flaw: signatures_not_counted, messages: signed }

@@ -6,7 +6,9 @@
 #   to   1 fault, 0 requests, 3 nodes, 100ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/traitors_by_number.yaml --seed 0
-about: 'Breaks same_order: m follows from the number of generals, so that three tolerate no traitor.'
+about: >-
+  Violates same_order: the number of tolerated traitors is derived from the number of generals, so
+  three generals tolerate none.
 protocol: byzantine_generals
 nodes: [A, B, C]
 config: { flaw: traitors_by_number, messages: signed }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/caches_uncommitted.yaml --seed 0
 about: >-
-  Breaks served_is_committed: the coordinator changes its own copy before the database has the
-  write.
+  Violates served_is_committed: the coordinator updates its own copy before the write reaches the
+  database.
 protocol: cache
 nodes: [database, A]
 config: { flaw: caches_uncommitted }

@@ -1,6 +1,6 @@
-# served_in_time does not hold under the flaw counts_from_copy: A serves x = nothing (version 0)
-# 110ms after the database sent it.
-# Shrunk (not to the end) from seed 0 of scenarios/cache/short_lived.yaml with nodes=[database, A]
+# served_in_time does not hold under the flaw counts_from_copy: A serves x = nothing (version 0) as
+# late as 110ms after the database sent it.
+# Shrunk (stopped early) from seed 0 of scenarios/cache/short_lived.yaml with nodes=[database, A]
 # and config={ttl: 100ms} and network={latency: 20ms} and disk=~ and clients=~ and script=[{at: 0ms,
 # through: A, do: get x}, {at: 130ms, through: A, do: get x}] and run.for=200ms and expect={always:
 # [served_in_time]} and config.flaw=counts_from_copy:
@@ -9,7 +9,7 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/counts_from_copy.yaml --seed 0
 about: >-
-  Breaks served_in_time: the time to live begins when the copy arrives, not when the database was
+  Violates served_in_time: the TTL starts when the copy arrives, rather than when the database was
   read.
 protocol: cache
 nodes: [database, A]

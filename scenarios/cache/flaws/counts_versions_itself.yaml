@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/counts_versions_itself.yaml --seed 0
 about: >-
-  Breaks invalidation_is_final: the coordinator gives a write the version after its own copy's,
-  which others may have.
+  Violates invalidation_is_final: the coordinator derives the version of a write from its own copy,
+  so two writes can get the same version.
 protocol: cache
 nodes: [database, A, B]
 config: { flaw: counts_versions_itself }

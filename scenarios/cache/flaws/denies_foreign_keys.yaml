@@ -1,14 +1,15 @@
-# linearizable does not hold under the flaw denies_foreign_keys: key y is not linearizable: these 2
-# fit in no order (ms):
-#   c1#1  0.000..17.000   put y 3000001  told done
-#   c1#2  17.000..17.000  get y          told absent
-# Shrunk (not to the end) from seed 0 of scenarios/cache/lossy.yaml with
+# linearizable does not hold under the flaw denies_foreign_keys: key y is not linearizable: 2
+# operations conflict (times in ms):
+#   c1#1  0.000..17.000   put y 3000001  returned done
+#   c1#2  17.000..17.000  get y          returned absent
+# Shrunk (stopped early) from seed 0 of scenarios/cache/lossy.yaml with
 # config.flaw=denies_foreign_keys:
 #   from 0 faults, 444 requests, 6 nodes, 10.0s, 3,804 events
 #   to   0 faults, 2 requests, 6 nodes, 19.6ms, 21 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/denies_foreign_keys.yaml --seed 6
-about: 'Breaks linearizable: a node that is no replica of a key says that there is no such key.'
+about: >-
+  Violates linearizable: a node that is not a replica of a key replies that the key does not exist.
 protocol: cache
 nodes: [database, A, B, C, D, E]
 config: { flaw: denies_foreign_keys }

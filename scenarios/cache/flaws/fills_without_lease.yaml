@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/fills_without_lease.yaml --seed 0
 about: >-
-  Breaks invalidation_is_final: a late fill brings back a value that was overwritten meanwhile
-  (Nishtala et al. 2013).
+  Violates invalidation_is_final: fills need no lease, so a delayed fill restores a value that has
+  since been overwritten.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: fills_without_lease }

@@ -1,13 +1,13 @@
-# on_its_replicas does not hold under the flaw hashes_no_key: A takes B for a replica of x, and
-# those are C, E and A.
+# on_its_replicas does not hold under the flaw hashes_no_key: A treats B as a replica of x, but its
+# replicas are C, E and A.
 # Shrunk from seed 0 of scenarios/cache/swarm.yaml with config.flaw=hashes_no_key:
 #   from 24 faults, 4 requests, 5 nodes, 191ms, 15 events
 #   to   0 faults, 1 request, 5 nodes, 0ns, 7 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/hashes_no_key.yaml --seed 0
 about: >-
-  Breaks on_its_replicas: all keys have one place on the ring, and the nodes that follow it have
-  everything.
+  Violates on_its_replicas: all keys hash to the same position on the ring, so the same few nodes
+  hold everything.
 protocol: cache
 nodes: [database, A, B, C, E]
 config: { flaw: hashes_no_key }

@@ -1,13 +1,15 @@
-# linearizable does not hold under the flaw ignores_misses: key x is not linearizable: these 2 fit
-# in no order (ms):
-#   c1#1  2.000..6.000  put x 1  told done
-#   c2#2  7.000..9.000  get x    told absent
+# linearizable does not hold under the flaw ignores_misses: key x is not linearizable: 2 operations
+# conflict (times in ms):
+#   c1#1  2.000..6.000  put x 1  returned done
+#   c2#2  7.000..9.000  get x    returned absent
 # Shrunk from seed 0 of scenarios/cache/flaws/ignores_misses.yaml:
 #   from 1 fault, 4 requests, 4 nodes, 82.0ms, 40 events
 #   to   1 fault, 3 requests, 4 nodes, 9.10ms, 29 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/ignores_misses.yaml --seed 0
-about: 'Breaks linearizable: a read takes the newest copy, though another replica was told to drop it.'
+about: >-
+  Violates linearizable: a read returns the newest cached copy, even if another replica has
+  invalidated it.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: ignores_misses }

@@ -1,13 +1,14 @@
-# linearizable does not hold under the flaw invalidates_later: key x is not linearizable: these 2
-# fit in no order (ms):
-#   c1#1  2.000..4.000  put x 1  told done
-#   c2#2  6.000..8.000  get x    told absent
+# linearizable does not hold under the flaw invalidates_later: key x is not linearizable: 2
+# operations conflict (times in ms):
+#   c1#1  2.000..4.000  put x 1  returned done
+#   c2#2  6.000..8.000  get x    returned absent
 # Shrunk from seed 0 of scenarios/cache/flaws/invalidates_later.yaml:
 #   from 0 faults, 5 requests, 4 nodes, 2 decisions, 82.0ms, 49 events
 #   to   0 faults, 3 requests, 4 nodes, 2 decisions, 8.50ms, 29 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/invalidates_later.yaml --seed 0
-about: 'Breaks linearizable: a write is acknowledged before the replicas are invalidated.'
+about: >-
+  Violates linearizable: a write is acknowledged before the replicas are invalidated.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: invalidates_later }

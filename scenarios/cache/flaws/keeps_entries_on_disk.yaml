@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/keeps_entries_on_disk.yaml --seed 0
 about: >-
-  Breaks invalidation_is_final: a restarted cache node serves its old entries, and has missed
-  invalidations.
+  Violates invalidation_is_final: a restarted cache node serves its old entries, although it missed
+  invalidations while it was down.
 protocol: cache
 nodes: [database, A, B]
 config: { flaw: keeps_entries_on_disk }

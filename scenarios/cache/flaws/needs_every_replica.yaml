@@ -1,12 +1,13 @@
-# reply does not hold under the flaw needs_every_replica: c1#2 put x 3000070 was not answered:
-# outcome unknown.
-# Shrunk (not to the end) from seed 0 of scenarios/cache/dies.yaml with
+# reply does not hold under the flaw needs_every_replica: c1#2 put x 3000070 was not answered
+# (outcome: unknown).
+# Shrunk (stopped early) from seed 0 of scenarios/cache/dies.yaml with
 # config.flaw=needs_every_replica:
 #   from 1 fault, 199 requests, 4 nodes, 5.02s, 2,492 events
 #   to   1 fault, 2 requests, 4 nodes, 2.00s, 69 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/needs_every_replica.yaml --seed 0
-about: 'Breaks reply: a dead replica blocks its keys.'
+about: >-
+  Violates reply: requests wait for every replica, so one dead replica makes its keys unavailable.
 protocol: cache
 nodes: [database, node1, node2, node3]
 config: { flaw: needs_every_replica }

@@ -1,13 +1,12 @@
-# served_in_time does not hold under the flaw renews_on_read: A serves x = nothing (version 0) 104ms
-# after the database sent it.
+# served_in_time does not hold under the flaw renews_on_read: A serves x = nothing (version 0) as
+# late as 104ms after the database sent it.
 # Shrunk from seed 0 of scenarios/cache/flaws/renews_on_read.yaml:
 #   from 0 faults, 3 requests, 2 nodes, 120ms, 13 events
 #   to   0 faults, 3 requests, 2 nodes, 105ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/renews_on_read.yaml --seed 0
 about: >-
-  Breaks served_in_time: each read begins the time to live anew, so a popular entry is served for
-  ever.
+  Violates served_in_time: every read resets the TTL, so a popular entry is served forever.
 protocol: cache
 nodes: [database, A]
 config: { flaw: renews_on_read, ttl: 100ms }

@@ -1,15 +1,15 @@
-# linearizable does not hold under the flaw replies_before_filling: key y is not linearizable: these
-# 2 fit in no order (ms):
-#   c2#1  7.000..11.000   get y    told 2
-#   c3#1  12.000..14.000  get y    told 1
+# linearizable does not hold under the flaw replies_before_filling: key y is not linearizable: 2
+# operations conflict (times in ms):
+#   c2#1  7.000..11.000   get y    returned 2
+#   c3#1  12.000..14.000  get y    returned 1
 # Shrunk from seed 0 of scenarios/cache/flaws/replies_before_filling.yaml:
 #   from 0 faults, 5 requests, 5 nodes, 4 decisions, 15.0ms, 51 events
 #   to   0 faults, 5 requests, 5 nodes, 4 decisions, 15.0ms, 51 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/replies_before_filling.yaml --seed 0
 about: >-
-  Breaks linearizable: a client gets a new value while a majority of the replicas still has the old
-  one.
+  Violates linearizable: a client gets a new value while a majority of the replicas still has the
+  old one.
 protocol: cache
 nodes: [database, A, B, D, E]
 config: { flaw: replies_before_filling }

@@ -1,13 +1,13 @@
-# on_its_replicas does not hold under the flaw salts_its_ring: A takes B for a replica of x, and
-# those are C, D and A.
+# on_its_replicas does not hold under the flaw salts_its_ring: A treats B as a replica of x, but its
+# replicas are C, D and A.
 # Shrunk from seed 0 of scenarios/cache/lossy.yaml with config.flaw=salts_its_ring:
 #   from 0 faults, 5 requests, 6 nodes, 14.4ms, 14 events
 #   to   0 faults, 1 request, 5 nodes, 0ns, 7 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/salts_its_ring.yaml --seed 0
 about: >-
-  Breaks on_its_replicas: each process hashes in its own way, so nodes look for a key in different
-  places.
+  Violates on_its_replicas: each process uses a different hash seed, so nodes disagree about where a
+  key is stored.
 protocol: cache
 nodes: [database, A, B, C, D]
 config: { flaw: salts_its_ring }

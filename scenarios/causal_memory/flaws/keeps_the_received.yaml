@@ -1,14 +1,14 @@
-# seen_is_replaced does not hold under the flaw keeps_the_received: B keeps write 1/A of x, which a
-# later writer had read.
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
+# seen_is_replaced does not hold under the flaw keeps_the_received: B keeps write 1/A of x, although
+# a client read it and then overwrote it.
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=keeps_the_received:
 #   from 1 fault, 5 requests, 2 nodes, 4.00s, 87 events
 #   to   0 faults, 3 requests, 2 nodes, 3.00s, 72 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/keeps_the_received.yaml --seed 0
 about: >-
-  Breaks seen_is_replaced: a write leaves the value that it replaces, if that was written at another
-  node.
+  Violates seen_is_replaced: a write fails to remove the value that it replaces if that value was
+  written at another node.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: keeps_the_received }

@@ -1,14 +1,14 @@
-# seen_is_replaced does not hold under the flaw keeps_the_seen: B keeps write 1/B of x, which a
-# later writer had read.
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
+# seen_is_replaced does not hold under the flaw keeps_the_seen: B keeps write 1/B of x, although a
+# client read it and then overwrote it.
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=keeps_the_seen:
 #   from 1 fault, 5 requests, 2 nodes, 4.00s, 87 events
 #   to   0 faults, 2 requests, 1 node, 0ns, 6 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/keeps_the_seen.yaml --seed 0
 about: >-
-  Breaks seen_is_replaced: a client that has read two values writes a third one beside them, and
-  conflicts grow.
+  Violates seen_is_replaced: a write does not replace the siblings that its client has read, so
+  conflicts accumulate.
 protocol: causal_memory
 nodes: [B]
 config: { flaw: keeps_the_seen }

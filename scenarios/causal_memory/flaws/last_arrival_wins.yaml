@@ -1,14 +1,14 @@
 # nothing_unseen_is_lost does not hold under the flaw last_arrival_wins: B drops write 1/B of x,
 # which no writer of the key had read.
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=last_arrival_wins:
 #   from 1 fault, 2 requests, 2 nodes, 2.02s, 37 events
 #   to   0 faults, 2 requests, 2 nodes, 10.0ms, 11 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/last_arrival_wins.yaml --seed 0
 about: >-
-  Breaks nothing_unseen_is_lost: of two concurrent writes each node keeps the one that came last,
-  and replicas differ.
+  Violates nothing_unseen_is_lost: each node keeps whichever of two concurrent writes arrived last,
+  so replicas diverge.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: last_arrival_wins }

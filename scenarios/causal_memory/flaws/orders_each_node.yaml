@@ -1,12 +1,14 @@
-# causes_first does not hold under the flaw orders_each_node: C shows y = 2 (1/B) after 1/A, and
-# lacks writes that led to it: it has [].
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/comment.yaml with
+# causes_first does not hold under the flaw orders_each_node: C makes y = 2 (1/B) after 1/A visible
+# without all of its dependencies: it has applied only [].
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/comment.yaml with
 # config.flaw=orders_each_node:
 #   from 0 faults, 3 requests, 3 nodes, 1.20s, 23 events
 #   to   0 faults, 3 requests, 3 nodes, 2.00ms, 17 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/orders_each_node.yaml --seed 5
-about: 'Breaks causes_first: a node shows an answer before the question, and its readers wait for that.'
+about: >-
+  Violates causes_first: writes are ordered only per origin node, so a node can expose an answer
+  before the question, and its readers must wait.
 protocol: causal_memory
 nodes: [A, B, C]
 config: { flaw: orders_each_node }

@@ -1,6 +1,6 @@
 # nothing_unseen_is_lost does not hold under the flaw replaces_its_past: A drops write 1/A of x,
 # which no writer of the key had read.
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=replaces_its_past and faults=~ and run.for=1s and clients={count: 1} and script=[{at:
 # 0s, through: A, do: put x 1}, {at: 100ms, by: c1, do: put y 2}, {at: 200ms, by: c1, do: put x 3}]
 # and expect={always: [nothing_unseen_is_lost]}:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/replaces_its_past.yaml --seed 0
 about: >-
-  Breaks nothing_unseen_is_lost: a client that has read another key replaces values of this one that
-  it has not read.
+  Violates nothing_unseen_is_lost: a write replaces every value in its client's causal past,
+  including values of this key that the client never read.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: replaces_its_past }

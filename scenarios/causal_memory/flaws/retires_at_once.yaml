@@ -1,6 +1,6 @@
-# handed_over does not hold under the flaw retires_at_once: A may be shut down, and no other node
-# has all of [].
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/joins_and_leaves.yaml with
+# handed_over does not hold under the flaw retires_at_once: A has finished retiring, but no
+# remaining node has all of [].
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/joins_and_leaves.yaml with
 # config.flaw=retires_at_once and nodes=[A, B] and clients=~ and faults=~ and network={latency:
 # 10ms} and script=[{at: 0s, through: A, do: put x 1}, {at: 2ms, through: A, do: retire}] and
 # run.for=1s and expect={always: [handed_over]}:
@@ -8,7 +8,8 @@
 #   to   0 faults, 1 request, 1 node, 0ns, 3 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/retires_at_once.yaml --seed 0
-about: 'Breaks handed_over: a node is shut down with writes that are nowhere else.'
+about: >-
+  Violates handed_over: a node retires immediately, even if it holds the only copy of some writes.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: retires_at_once }

@@ -1,6 +1,6 @@
-# causes_first does not hold under the flaw serves_behind: B shows x = 3 (1/B) after 1/A, and lacks
-# writes that led to it: it has [].
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/moving.yaml with
+# causes_first does not hold under the flaw serves_behind: B makes x = 3 (1/B) after 1/A visible
+# without all of its dependencies: it has applied only [].
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/moving.yaml with
 # config.flaw=serves_behind and nodes=[A, B] and clients={count: 1, timeout: 100ms, retry: 50ms} and
 # network={latency: 1ms} and disk={fsync: 1ms} and faults=[{partition: A | B, at: 0s}, {crash: A,
 # at: 20ms}] and script=[{at: 0s, by: c1, do: put x 1}, {at: 30ms, by: c1, do: put x 2}, {at: 300ms,
@@ -9,7 +9,9 @@
 #   to   2 faults, 3 requests, 2 nodes, 273ms, 13 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/serves_behind.yaml --seed 0
-about: 'Breaks causes_first: a client that moves to another node does not find there what it knows.'
+about: >-
+  Violates causes_first: a node serves a client that has moved from another node before it has the
+  writes that the client has seen.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: serves_behind }

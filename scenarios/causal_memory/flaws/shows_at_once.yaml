@@ -1,14 +1,14 @@
-# causes_first does not hold under the flaw shows_at_once: B shows y = 2 (2/A) after 1/A, and lacks
-# writes that led to it: it has [].
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/two_keys.yaml with
+# causes_first does not hold under the flaw shows_at_once: B makes y = 2 (2/A) after 1/A visible
+# without all of its dependencies: it has applied only [].
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/two_keys.yaml with
 # config.flaw=shows_at_once:
 #   from 0 faults, 2 requests, 2 nodes, 1 decision, 1.10s, 14 events
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 2.00ms, 11 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/shows_at_once.yaml --seed 0
 about: >-
-  Breaks causes_first: a node shows each write when it comes, and takes earlier ones that are
-  delayed for old.
+  Violates causes_first: a node applies each write on arrival, and discards earlier writes that
+  arrive late as stale.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: shows_at_once, anti_entropy: 5s }

@@ -1,6 +1,6 @@
-# answered_is_kept does not hold under the flaw tells_before_it_stores: A replied as of [1/A], and
-# after a crash it has [].
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/moving.yaml with
+# answered_is_kept does not hold under the flaw tells_before_it_stores: A sent replies based on
+# [1/A], but restarted with [].
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/moving.yaml with
 # config.flaw=tells_before_it_stores and nodes=[A] and clients=~ and network={latency: 10ms} and
 # disk={fsync: 1ms} and faults=[{crash: A, at: 1ms, until: 2ms}] and script=[{at: 0s, through: A,
 # do: put x 1}] and run.for=1s and expect={always: [answered_is_kept]}:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
-  Breaks answered_is_kept: a node loses a sent write in a crash, and gives its dot to the next
-  write.
+  Violates answered_is_kept: a node sends a write before it is durable, loses it in a crash, and
+  reuses its dot for the next write.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: tells_before_it_stores }

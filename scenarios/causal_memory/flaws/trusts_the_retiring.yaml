@@ -1,11 +1,13 @@
-# handed_over does not hold under the flaw trusts_the_retiring: A may be shut down, and no node that
-# stays has all of [1/A 1/B].
+# handed_over does not hold under the flaw trusts_the_retiring: A has finished retiring, but no
+# remaining node has all of [1/A 1/B].
 # Shrunk from seed 4 of scenarios/causal_memory/two_leave.yaml with config.flaw=trusts_the_retiring:
 #   from 2 faults, 3 requests, 3 nodes, 2.20s, 79 events
 #   to   0 faults, 2 requests, 2 nodes, 201ms, 22 events
 # It fails on every seed.
 #   sim replay scenarios/causal_memory/flaws/trusts_the_retiring.yaml --seed 0
-about: 'Breaks handed_over: two nodes are shut down, each because the other one has its writes.'
+about: >-
+  Violates handed_over: two nodes retire at the same time, each relying on the other to keep its
+  writes.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: trusts_the_retiring }

@@ -1,5 +1,5 @@
-# written_once does not hold under the flaw writes_again: A writes c1#1 a second time.
-# Shrunk (not to the end) from seed 0 of scenarios/causal_memory/lossy.yaml with
+# written_once does not hold under the flaw writes_again: A executes write c1#1 a second time.
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/lossy.yaml with
 # config.flaw=writes_again and network={latency: 1ms} and clients={count: 1, retry: 100ms} and
 # script=[{at: 0s, by: c1, do: put x 1}] and schedule=[{message: A -> c1 reply#1, drop: true}] and
 # run.for=1s and expect={always: [written_once]}:
@@ -8,7 +8,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/writes_again.yaml --seed 0
 about: >-
-  Breaks written_once: a retried write is executed again, and brings back a value that was replaced.
+  Violates written_once: a retried write is executed again, and restores a value that had been
+  overwritten.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: writes_again }

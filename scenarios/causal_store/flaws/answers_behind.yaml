@@ -1,12 +1,12 @@
-# shows_what_was_seen does not hold under the flaw answers_behind: c2#2 get y read nothing as of []:
-# its client had seen [1/B].
+# shows_what_was_seen does not hold under the flaw answers_behind: c2#2 get y returned nothing as of
+# [], but its client had already seen [1/B].
 # Shrunk from seed 2 of scenarios/causal_store/offline.yaml with config.flaw=answers_behind:
 #   from 4 faults, 167 requests, 3 nodes, 12.0s, 1,291 events
 #   to   2 faults, 2 requests, 2 nodes, 300ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/answers_behind.yaml --seed 0
 about: >-
-  Breaks shows_what_was_seen: a client that changes to another node does not find its own writes
+  Violates shows_what_was_seen: a client that switches to another node may not see its own writes
   there.
 protocol: causal_store
 nodes: [A, B]

@@ -1,11 +1,12 @@
-# overwritten_stays_away does not hold under the flaw brings_back: B has x = 1 again (1/B), which it
-# knew to be overwritten.
+# overwritten_stays_away does not hold under the flaw brings_back: B has x = 1 again (1/B), although
+# it knew that this value was overwritten.
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=brings_back:
 #   from 4 faults, 58 requests, 3 nodes, 3.07s, 352 events
 #   to   0 faults, 3 requests, 2 nodes, 24.0ms, 23 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/brings_back.yaml --seed 0
-about: 'Breaks overwritten_stays_away: a value that another node still has counts as never overwritten.'
+about: >-
+  Violates overwritten_stays_away: an overwritten value is restored if another node still has it.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: brings_back }

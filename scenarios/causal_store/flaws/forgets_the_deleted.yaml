@@ -1,13 +1,13 @@
 # overwritten_stays_away does not hold under the flaw forgets_the_deleted: A has x = 1 again (1/A),
-# which it knew to be overwritten.
+# although it knew that this value was overwritten.
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=forgets_the_deleted:
 #   from 4 faults, 108 requests, 3 nodes, 6.31s, 747 events
 #   to   0 faults, 2 requests, 1 node, 11.0ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/forgets_the_deleted.yaml --seed 0
 about: >-
-  Breaks overwritten_stays_away: a node forgets deleted keys, and an outdated replica brings their
-  values back.
+  Violates overwritten_stays_away: a node keeps no record of deleted keys, so a stale replica brings
+  their values back.
 protocol: causal_store
 nodes: [A]
 config: { flaw: forgets_the_deleted }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/more_wins.yaml --seed 0
 about: >-
-  Breaks nothing_unseen_is_lost: of two nodes that differ, the values of the one that knows more
-  writes win.
+  Violates nothing_unseen_is_lost: when two nodes differ, the one that has seen more writes wins,
+  and the other's values are lost.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: more_wins }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/overwrites_unseen.yaml --seed 0
 about: >-
-  Breaks nothing_unseen_is_lost: a write replaces all values that its node has, also those its
-  client had not seen.
+  Violates nothing_unseen_is_lost: a write replaces all the values on its node, including those that
+  its client had not seen.
 protocol: causal_store
 nodes: [A]
 config: { flaw: overwrites_unseen }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
-  Breaks answered_is_kept: a node loses a sent write in a crash, and gives its dot to the next
-  write.
+  Violates answered_is_kept: a node sends a write before it is durable, loses it in a crash, and
+  reuses its dot for the next write.
 protocol: causal_store
 nodes: [A]
 config: { flaw: tells_before_it_stores }

@@ -1,13 +1,13 @@
-# outcome_is_true does not hold under the flaw confirms_the_unanswered: Caller tells c1#1 that it is
-# paid, and it is not.
+# outcome_is_true does not hold under the flaw confirms_the_unanswered: Caller replies paid to c1#1,
+# which is not what happened.
 # From scenarios/circuit_breaker/five_failures.yaml with config.flaw=confirms_the_unanswered:
 #   from 1 fault, 36 requests, 2 nodes, 5.85s, 266 events
 #   to   1 fault, 1 request, 2 nodes, 210ms, 7 events
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/confirms_the_unanswered.yaml --seed 0
 about: >-
-  Breaks outcome_is_true: after its last attempt a caller confirms the payment, although the service
-  has not answered.
+  Violates outcome_is_true: after its last attempt, a caller confirms the payment even though the
+  service has not answered.
 protocol: circuit_breaker
 nodes: [Service, Caller]
 config: { flaw: confirms_the_unanswered, attempts: 1 }

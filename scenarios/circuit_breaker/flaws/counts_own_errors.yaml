@@ -1,5 +1,5 @@
 # opens_for_a_reason does not hold under the flaw counts_own_errors: Caller opened its circuit after
-# 0 failures, not 1.
+# 0 failures, but the threshold is 1.
 # Shrunk from seed 4 of scenarios/circuit_breaker/invalid_requests.yaml with
 # config.flaw=counts_own_errors:
 #   from 1 fault, 2 requests, 2 nodes, 181ms, 10 events
@@ -7,7 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/counts_own_errors.yaml --seed 0
 about: >-
-  Breaks opens_for_a_reason: a caller's own errors count as failures, so invalid requests open the
+  Violates opens_for_a_reason: a caller's own errors count as failures, so invalid requests open the
   circuit to a healthy service.
 protocol: circuit_breaker
 nodes: [Service, Caller]

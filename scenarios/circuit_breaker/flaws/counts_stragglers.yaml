@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/counts_stragglers.yaml --seed 0
 about: >-
-  Breaks closes_when_answered: the answer to an earlier call closes the circuit, though no call has
-  probed the service.
+  Violates closes_when_answered: a late answer to an earlier call closes the circuit, although no
+  probe has succeeded.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: counts_stragglers, failures: 1 }

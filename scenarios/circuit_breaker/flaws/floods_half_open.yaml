@@ -1,11 +1,13 @@
-# left_alone does not hold under the flaw floods_half_open: Shop called after 1ms, but has to rest
-# for 200ms.
+# left_alone does not hold under the flaw floods_half_open: Shop called the service after 1ms, but
+# the cool-down period is 200ms.
 # Shrunk from seed 0 of scenarios/circuit_breaker/pauses.yaml with config.flaw=floods_half_open:
 #   from 10 faults, 37 requests, 4 nodes, 640ms, 194 events
 #   to   0 faults, 3 requests, 2 nodes, 1 decision, 406ms, 20 events
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/floods_half_open.yaml --seed 0
-about: 'Breaks left_alone: when the rest is over all waiting calls are made at once, not just one.'
+about: >-
+  Violates left_alone: when the cool-down ends, all waiting calls are sent at once instead of a
+  single probe.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: floods_half_open, failures: 1, rest: 200ms }

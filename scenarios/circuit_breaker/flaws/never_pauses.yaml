@@ -1,13 +1,13 @@
-# backs_off does not hold under the flaw never_pauses: c1#1 pauses for 0s after 1 calls, not
-# 0s..100ms.
+# backs_off does not hold under the flaw never_pauses: c1#1 backs off for 0s after 1 calls, instead
+# of 0s..100ms.
 # Shrunk from seed 0 of scenarios/circuit_breaker/lossy.yaml with config.flaw=never_pauses:
 #   from 0 faults, 9 requests, 4 nodes, 307ms, 18 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 201ms, 7 events
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/never_pauses.yaml --seed 0
 about: >-
-  Breaks backs_off: a failed call is repeated at once, so that an overloaded service gets more calls
-  than before.
+  Violates backs_off: a failed call is retried immediately, which puts even more load on an
+  overloaded service.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: never_pauses }

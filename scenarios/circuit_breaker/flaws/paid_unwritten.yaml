@@ -1,13 +1,13 @@
-# paid_once does not hold under the flaw paid_unwritten: c1#1 was paid and confirmed, and is paid
-# again.
+# paid_once does not hold under the flaw paid_unwritten: c1#1 was already paid and confirmed, but is
+# paid again.
 # Shrunk from seed 0 of scenarios/circuit_breaker/crashes.yaml with config.flaw=paid_unwritten:
 #   from 29 faults, 156 requests, 4 nodes, 2.76s, 1,238 events
 #   to   1 fault, 1 request, 2 nodes, 2 decisions, 217ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/paid_unwritten.yaml --seed 0
 about: >-
-  Breaks paid_once: a confirmed payment is not on disk, so the service may make it again after a
-  crash.
+  Violates paid_once: a payment is confirmed without being written to disk, so the service may
+  repeat it after a crash.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: paid_unwritten }

@@ -1,5 +1,5 @@
-# left_alone does not hold under the flaw rests_by_wall_clock: Shop called after 29ms, but has to
-# rest for 500ms.
+# left_alone does not hold under the flaw rests_by_wall_clock: Shop called the service after 29ms,
+# but the cool-down period is 500ms.
 # Shrunk from seed 0 of scenarios/circuit_breaker/wrong_clocks.yaml with
 # config.flaw=rests_by_wall_clock:
 #   from 3 faults, 139 requests, 4 nodes, 2.51s, 972 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/rests_by_wall_clock.yaml --seed 0
 about: >-
-  Breaks left_alone: the rest is measured by the wall clock, and ends early when that is set
-  forward.
+  Violates left_alone: the cool-down is measured with the wall clock, so it ends early when that
+  clock jumps forward.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: rests_by_wall_clock }

@@ -1,13 +1,13 @@
 # hybrid_is_latest_reading does not hold under the flaw counter_never_reset: A#1 has time 0.500ms+1,
-# 0 events after that reading.
+# but is only 0 events after that wall-clock reading.
 # Shrunk from seed 0 of scenarios/clocks/wrong_clocks.yaml with config.flaw=counter_never_reset:
 #   from 3 faults, 1 request, 3 nodes, 1.02s, 6 events
 #   to   0 faults, 1 request, 1 node, 500us, 3 events
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/counter_never_reset.yaml --seed 0
 about: >-
-  Breaks hybrid_is_latest_reading: the hybrid counter goes on when the wall clock has advanced,
-  until it overflows.
+  Violates hybrid_is_latest_reading: the hybrid counter is not reset when the wall clock advances,
+  so it grows until it overflows.
 protocol: clocks
 nodes: [A]
 config: { flaw: counter_never_reset }

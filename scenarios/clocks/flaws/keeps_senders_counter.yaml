@@ -1,13 +1,13 @@
-# hybrid_order does not hold under the flaw keeps_senders_counter: C#2 has time 50.000ms+1, and its
-# cause C#1 has 50.000ms+1.
+# hybrid_order does not hold under the flaw keeps_senders_counter: C#2 has time 50.000ms+1, but its
+# cause C#1 has time 50.000ms+1.
 # Shrunk from seed 0 of scenarios/clocks/wrong_clocks.yaml with config.flaw=keeps_senders_counter:
 #   from 3 faults, 15 requests, 3 nodes, 1.12s, 83 events
 #   to   0 faults, 2 requests, 3 nodes, 2.00ms, 11 events
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/keeps_senders_counter.yaml --seed 0
 about: >-
-  Breaks hybrid_order: the hybrid counter goes on from the sender's one, though the node's time is
-  later.
+  Violates hybrid_order: the hybrid counter continues from the sender's counter, even when the
+  receiver's time is later.
 protocol: clocks
 nodes:
   - name: A

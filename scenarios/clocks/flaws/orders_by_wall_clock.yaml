@@ -1,5 +1,5 @@
-# lamport_order does not hold under the flaw orders_by_wall_clock: B#1 has time 4000000, and its
-# cause A#1 has 10000000.
+# lamport_order does not hold under the flaw orders_by_wall_clock: B#1 has time 4000000, but its
+# cause A#1 has time 10000000.
 # Shrunk from seed 0 of scenarios/clocks/which_came_first.yaml with
 # config.flaw=orders_by_wall_clock:
 #   from 0 faults, 6 requests, 5 nodes, 1.07s, 22 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/orders_by_wall_clock.yaml --seed 0
 about: >-
-  Breaks lamport_order: events are ordered by wall clocks, which puts effects before their causes.
+  Violates lamport_order: events are ordered by wall-clock time, which can put an effect before its
+  cause.
 protocol: clocks
 nodes:
   - name: A

@@ -1,11 +1,13 @@
-# lamport_order does not hold under the flaw receipt_does_not_tick: A#1 has time 1, and its cause
-# B#1 has 1.
+# lamport_order does not hold under the flaw receipt_does_not_tick: A#1 has time 1, but its cause
+# B#1 has time 1.
 # Shrunk from seed 0 of scenarios/clocks/wrong_clocks.yaml with config.flaw=receipt_does_not_tick:
 #   from 3 faults, 7 requests, 3 nodes, 1.05s, 37 events
 #   to   0 faults, 1 request, 2 nodes, 1.00ms, 6 events
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/receipt_does_not_tick.yaml --seed 0
-about: 'Breaks lamport_order: the receipt of a message gets the same Lamport time as its sending.'
+about: >-
+  Violates lamport_order: receiving a message does not advance the Lamport clock, so send and
+  receive get the same time.
 protocol: clocks
 nodes: [A, B]
 config: { flaw: receipt_does_not_tick }

@@ -1,13 +1,13 @@
-# lamport_order does not hold under the flaw tells_before_it_writes: A#1 has time 1, and its cause
-# A#1 has 1.
+# lamport_order does not hold under the flaw tells_before_it_writes: A#1 has time 1, but its cause
+# A#1 has time 1.
 # Shrunk from seed 0 of scenarios/clocks/restarts.yaml with config.flaw=tells_before_it_writes:
 #   from 3 faults, 20 requests, 3 nodes, 170ms, 111 events
 #   to   1 fault, 2 requests, 1 node, 21.0ms, 7 events
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/tells_before_it_writes.yaml --seed 0
 about: >-
-  Breaks lamport_order: a message leaves before its event is on disk; after a crash another one has
-  its time.
+  Violates lamport_order: a message is sent before its event is on disk, so after a crash another
+  event reuses its timestamp.
 protocol: clocks
 nodes: [A]
 config: { flaw: tells_before_it_writes }

@@ -1,14 +1,14 @@
 # replicas_differ does not hold under the flaw counts_virtual_nodes: key_2 is on server1, server1,
-# not on 2 different servers.
-# Shrunk (not to the end) from seed 6 of scenarios/consistent_hashing/churn.yaml with
+# but should be on 2 distinct servers.
+# Shrunk (stopped early) from seed 6 of scenarios/consistent_hashing/churn.yaml with
 # config.flaw=counts_virtual_nodes:
 #   from 0 faults, 3 requests, 1 node, 58.3ms, 11 events
 #   to   0 faults, 2 requests, 1 node, 0ns, 6 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/consistent_hashing/flaws/counts_virtual_nodes.yaml --seed 23
 about: >-
-  Breaks replicas_differ: the replicas of a key are the next virtual nodes, also if one server has
-  two of them.
+  Violates replicas_differ: the replicas of a key are the next virtual nodes, even if two of them
+  belong to the same server.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: counts_virtual_nodes }

@@ -1,14 +1,14 @@
 # moves_little does not hold under the flaw hashes_modulo: key_0 moves from server6 to server5,
-# which both stay.
-# Shrunk (not to the end) from seed 2 of scenarios/consistent_hashing/churn.yaml with
+# although neither was added or removed.
+# Shrunk (stopped early) from seed 2 of scenarios/consistent_hashing/churn.yaml with
 # config.flaw=hashes_modulo:
 #   from 0 faults, 9 requests, 1 node, 174ms, 33 events
 #   to   0 faults, 3 requests, 1 node, 3.99ms, 9 events
 # Some choices are random: other seeds may pass.
 #   sim replay scenarios/consistent_hashing/flaws/hashes_modulo.yaml --seed 8
 about: >-
-  Breaks moves_little: a key goes to its hash modulo the number of virtual nodes, so a change moves
-  most keys.
+  Violates moves_little: keys are placed by hash modulo the number of virtual nodes, so any change
+  moves most keys.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: hashes_modulo, virtual_nodes: 1, replicas: 1 }

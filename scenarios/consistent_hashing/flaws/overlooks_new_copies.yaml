@@ -1,11 +1,13 @@
-# counts_the_affected does not hold under the flaw overlooks_new_copies: c1#1 gives 10 keys other
-# servers, and Ring replies that it affects 0.
+# counts_the_affected does not hold under the flaw overlooks_new_copies: c1#1 changes the servers of
+# 10 keys, but Ring replies that it affects 0.
 # From scenarios/consistent_hashing/swarm.yaml with config.flaw=overlooks_new_copies:
 #   from 5 faults, 2 requests, 2 nodes, 158ms, 9 events
 #   to   0 faults, 1 request, 1 node, 0ns, 3 events
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/overlooks_new_copies.yaml --seed 0
-about: 'Breaks counts_the_affected: a key that only gains a server does not count as affected.'
+about: >-
+  Violates counts_the_affected: a key that gains a server without losing one is not counted as
+  affected.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: overlooks_new_copies, keys: 10 }

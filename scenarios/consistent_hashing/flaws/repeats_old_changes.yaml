@@ -5,7 +5,8 @@
 #   to   0 faults, 2 requests, 1 node, 1 decision, 300ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/repeats_old_changes.yaml --seed 0
-about: 'Breaks changes_once: a delayed copy of a client''s earlier change is executed again.'
+about: >-
+  Violates changes_once: a delayed duplicate of a client's earlier change is executed again.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: repeats_old_changes, keys: 10 }

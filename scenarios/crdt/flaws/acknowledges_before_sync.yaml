@@ -1,13 +1,13 @@
-# nothing_is_forgotten does not hold under the flaw acknowledges_before_sync: A knew 1/B before its
-# crash, and does not know it now.
+# nothing_is_forgotten does not hold under the flaw acknowledges_before_sync: A had update 1/B
+# before its crash, but has lost it.
 # Shrunk from seed 1 of scenarios/crdt/offline.yaml with config.flaw=acknowledges_before_sync:
 #   from 4 faults, 137 requests, 3 nodes, 7.50s, 855 events
 #   to   1 fault, 1 request, 2 nodes, 251ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/acknowledges_before_sync.yaml --seed 0
 about: >-
-  Breaks nothing_is_forgotten: a crash takes a delta that was acknowledged, and its sender does not
-  send it again.
+  Violates nothing_is_forgotten: a delta is acknowledged before it is durable, so a crash loses it
+  and it is never resent.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: acknowledges_before_sync }

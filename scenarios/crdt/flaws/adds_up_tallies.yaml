@@ -1,13 +1,13 @@
-# counts_what_it_knows does not hold under the flaw adds_up_tallies: B counts 2, and the updates
-# that it knows make 1.
+# counts_what_it_knows does not hold under the flaw adds_up_tallies: B has a count of 2, but the
+# updates that it has received sum to 1.
 # Shrunk from seed 0 of scenarios/crdt/lossy.yaml with config.flaw=adds_up_tallies:
 #   from 0 faults, 4 requests, 4 nodes, 162ms, 27 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 70.0ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/adds_up_tallies.yaml --seed 0
 about: >-
-  Breaks counts_what_it_knows: tallies are added up when replicas meet, so what is sent twice counts
-  twice.
+  Violates counts_what_it_knows: a merge adds counts instead of taking their maximum, so anything
+  sent twice is counted twice.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: adds_up_tallies, anti_entropy: 50ms }

@@ -1,11 +1,13 @@
-# nothing_is_forgotten does not hold under the flaw answers_before_sync: A knew 1/A before its
-# crash, and does not know it now.
+# nothing_is_forgotten does not hold under the flaw answers_before_sync: A had update 1/A before its
+# crash, but has lost it.
 # Shrunk from seed 0 of scenarios/crdt/offline.yaml with config.flaw=answers_before_sync:
 #   from 4 faults, 95 requests, 3 nodes, 5.20s, 601 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/answers_before_sync.yaml --seed 0
-about: 'Breaks nothing_is_forgotten: a client is told that an update is done, and a crash takes it.'
+about: >-
+  Violates nothing_is_forgotten: an update is acknowledged before it is durable, so a crash can lose
+  it.
 protocol: crdt
 nodes: [A]
 config: { flaw: answers_before_sync }

@@ -1,12 +1,13 @@
-# same_state does not hold under the flaw counts_sent_as_received: not within 5s of the last fault:
-# A has heard of 0 updates: count 0, elements 0; B has heard of 1 update: count 0, register 1 @0/B,
-# elements 0.
+# same_state does not hold under the flaw counts_sent_as_received: not satisfied within 5s of the
+# last fault: A has received 0 updates: count 0, set size 0; B has received 1 update: count 0,
+# register 1 @0/B, set size 0.
 # Shrunk from seed 0 of scenarios/crdt/away.yaml with config.flaw=counts_sent_as_received:
 #   from 2 faults, 59 requests, 3 nodes, 8.00s, 625 events
 #   to   1 fault, 1 request, 2 nodes, 5.20s, 110 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/counts_sent_as_received.yaml --seed 0
-about: 'Breaks same_state: a delta that is lost on its way is not sent again.'
+about: >-
+  Violates same_state: a delta that is lost in transit is never resent.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: counts_sent_as_received, anti_entropy: 100ms }

@@ -1,13 +1,13 @@
-# counts_what_it_knows does not hold under the flaw decrements_in_place: B counts 0, and the updates
-# that it knows make -1.
+# counts_what_it_knows does not hold under the flaw decrements_in_place: B has a count of 0, but the
+# updates that it has received sum to -1.
 # Shrunk from seed 0 of scenarios/crdt/lossy.yaml with config.flaw=decrements_in_place:
 #   from 0 faults, 1 request, 4 nodes, 104ms, 17 events
 #   to   0 faults, 1 request, 2 nodes, 70.0ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/decrements_in_place.yaml --seed 0
 about: >-
-  Breaks counts_what_it_knows: a decrement lowers the replica's own number, and replicas that know
-  the higher one keep that.
+  Violates counts_what_it_knows: a decrement lowers the replica's own count, so other replicas keep
+  the higher count when they merge.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: decrements_in_place, anti_entropy: 50ms }

@@ -1,13 +1,13 @@
-# additions_win does not hold under the flaw ignores_adding_again: B does not have k3, and knows of
-# no removal that had seen 1/B, which added it.
+# additions_win does not hold under the flaw ignores_adding_again: B does not have k3, although it
+# has received no removal that observed the addition 1/B.
 # Shrunk from seed 0 of scenarios/crdt/offline.yaml with config.flaw=ignores_adding_again:
 #   from 4 faults, 56 requests, 3 nodes, 3.04s, 392 events
 #   to   0 faults, 3 requests, 2 nodes, 411ms, 24 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/ignores_adding_again.yaml --seed 0
 about: >-
-  Breaks additions_win: to add an element that is there does nothing, and a removal elsewhere takes
-  it away.
+  Violates additions_win: adding an element that is already present does nothing, so a concurrent
+  removal wins.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: ignores_adding_again }

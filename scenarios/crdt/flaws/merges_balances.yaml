@@ -1,13 +1,13 @@
-# counts_what_it_knows does not hold under the flaw merges_balances: B counts 0, and the updates
-# that it knows make -1.
+# counts_what_it_knows does not hold under the flaw merges_balances: B has a count of 0, but the
+# updates that it has received sum to -1.
 # Shrunk from seed 0 of scenarios/crdt/lossy.yaml with config.flaw=merges_balances:
 #   from 0 faults, 1 request, 4 nodes, 104ms, 17 events
 #   to   0 faults, 1 request, 2 nodes, 70.0ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/merges_balances.yaml --seed 0
 about: >-
-  Breaks counts_what_it_knows: of two tallies the one with the higher balance is kept, so decrements
-  do not spread.
+  Violates counts_what_it_knows: a merge keeps the entry with the higher net balance, so decrements
+  do not propagate.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: merges_balances, anti_entropy: 50ms }

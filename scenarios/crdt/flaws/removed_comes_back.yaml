@@ -1,13 +1,13 @@
-# additions_win does not hold under the flaw removed_comes_back: C has y, and knows that it was
-# removed.
+# additions_win does not hold under the flaw removed_comes_back: C still has y, although it has
+# received its removal.
 # Shrunk from seed 0 of scenarios/crdt/by_state.yaml with config.flaw=removed_comes_back:
 #   from 0 faults, 46 requests, 4 nodes, 3.97s, 991 events
 #   to   0 faults, 2 requests, 3 nodes, 3 decisions, 120ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/removed_comes_back.yaml --seed 0
 about: >-
-  Breaks additions_win: an element that was removed comes back from a replica that has not heard of
-  the removal.
+  Violates additions_win: a removed element is restored by a replica that has not received the
+  removal.
 protocol: crdt
 nodes: [A, B, C]
 config: { flaw: removed_comes_back, anti_entropy: 50ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/stamps_by_clock.yaml --seed 0
 about: >-
-  Breaks writes_take_effect: a write at a node with a slow clock loses to the value that it was to
-  replace.
+  Violates writes_take_effect: a write on a node with a slow clock loses to the value that it was
+  meant to replace.
 protocol: crdt
 nodes:
   - A

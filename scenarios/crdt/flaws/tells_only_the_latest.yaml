@@ -1,13 +1,14 @@
-# same_state does not hold under the flaw tells_only_the_latest: not within 5s of the last fault: A
-# has heard of 1 update: count 0, elements 0; B has heard of 0 updates: count 0, elements 0.
+# same_state does not hold under the flaw tells_only_the_latest: not satisfied within 5s of the last
+# fault: A has received 1 update: count 0, set size 0; B has received 0 updates: count 0, set size
+# 0.
 # Shrunk from seed 0 of scenarios/crdt/away.yaml with config.flaw=tells_only_the_latest:
 #   from 2 faults, 59 requests, 3 nodes, 8.00s, 638 events
 #   to   1 fault, 1 request, 2 nodes, 5.10s, 57 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/tells_only_the_latest.yaml --seed 0
 about: >-
-  Breaks same_state: a replica that restarts sends only its new changes, and what was changed before
-  is never heard of.
+  Violates same_state: a restarted replica sends only its new changes, so its earlier changes never
+  propagate.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: tells_only_the_latest }

@@ -1,13 +1,13 @@
-# last_write_wins does not hold under the flaw tie_by_arrival: A has 1 @100/A, and has heard of 1
-# @100/B, which is later.
+# last_write_wins does not hold under the flaw tie_by_arrival: A holds 1 @100/A, but has received
+# the later write 1 @100/B.
 # Shrunk from seed 0 of scenarios/crdt/one_instant.yaml with config.flaw=tie_by_arrival:
 #   from 1 fault, 4 requests, 2 nodes, 1.01s, 28 events
 #   to   0 faults, 2 requests, 2 nodes, 210ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/tie_by_arrival.yaml --seed 0
 about: >-
-  Breaks last_write_wins: of two writes of one millisecond each replica keeps the first that it
-  heard of.
+  Violates last_write_wins: when two writes have the same timestamp, each replica keeps the one that
+  it received first.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: tie_by_arrival }

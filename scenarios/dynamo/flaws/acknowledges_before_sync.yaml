@@ -1,6 +1,6 @@
 # acknowledged_is_held does not hold under the flaw acknowledges_before_sync: c1#1 was acknowledged
-# at quorum, and too few replicas have x as of 1/A.
-# Shrunk (not to the end) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
+# at level quorum, but too few replicas have version 1/A of x.
+# Shrunk (stopped early) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
 # network={latency: 1ms} and faults=~ and clients=~ and script=[{at: 0s, through: A, do: put x 1}]
 # and run.for=1s and expect={always: [acknowledged_is_held]} and
 # config.flaw=acknowledges_before_sync:
@@ -8,7 +8,8 @@
 #   to   0 faults, 1 request, 1 node, 0ns, 3 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/acknowledges_before_sync.yaml --seed 0
-about: 'Breaks acknowledged_is_held: a replica acknowledges a write that is not on its disk yet.'
+about: >-
+  Violates acknowledged_is_held: a replica acknowledges a write that is not on its disk yet.
 protocol: dynamo
 nodes: [A]
 config: { flaw: acknowledges_before_sync }

@@ -1,13 +1,13 @@
-# acknowledged_is_held does not hold under the flaw answers_alone: c1#1 was acknowledged at quorum,
-# and too few replicas have y as of 1/A.
+# acknowledged_is_held does not hold under the flaw answers_alone: c1#1 was acknowledged at level
+# quorum, but too few replicas have version 1/A of y.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=answers_alone:
 #   from 2 faults, 4 requests, 5 nodes, 34.1ms, 17 events
 #   to   0 faults, 1 request, 2 nodes, 0ns, 4 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/answers_alone.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_held: a coordinator acknowledges a write at quorum that it alone has, and
-  reads its own copy.
+  Violates acknowledged_is_held: a coordinator acknowledges a quorum write that only it has stored,
+  and serves reads from its own copy.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: answers_alone }

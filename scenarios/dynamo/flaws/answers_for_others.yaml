@@ -1,11 +1,12 @@
-# up_to_date does not hold under the flaw answers_for_others: c1#2 read k3 = nothing, although 1
-# (1/B) was known at a quorum before.
+# up_to_date does not hold under the flaw answers_for_others: c1#2 read k3 = nothing, although an
+# earlier quorum operation had seen 1 (1/B).
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=answers_for_others:
 #   from 2 faults, 127 requests, 5 nodes, 12.0s, 4,525 events
 #   to   0 faults, 2 requests, 4 nodes, 3.20ms, 22 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/answers_for_others.yaml --seed 0
-about: 'Breaks up_to_date: a node that is no replica of a key replies that there is nothing.'
+about: >-
+  Violates up_to_date: a node that is not a replica of a key replies that the key has no value.
 protocol: dynamo
 nodes: [A, B, C, D]
 config: { flaw: answers_for_others }

@@ -1,13 +1,13 @@
-# reply does not hold under the flaw asks_the_next_only: c1#1 get x at all was not answered: outcome
-# unknown.
+# reply does not hold under the flaw asks_the_next_only: c1#1 get x at all was not answered
+# (outcome: unknown).
 # Shrunk from seed 10 of scenarios/dynamo/few_are_up.yaml with config.flaw=asks_the_next_only:
 #   from 1 fault, 7 requests, 8 nodes, 5.21s, 1,552 events
 #   to   1 fault, 1 request, 5 nodes, 3.00s, 440 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/asks_the_next_only.yaml --seed 0
 about: >-
-  Breaks reply: the nodes that stand in for silent replicas may be down too, and no further ones are
-  asked.
+  Violates reply: only the first fallback nodes are tried, so a request gets no reply if they are
+  down too.
 protocol: dynamo
 nodes: [A, B, C, D, E]
 config: { flaw: asks_the_next_only, sloppy: true }

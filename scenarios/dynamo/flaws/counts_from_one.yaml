@@ -1,6 +1,6 @@
-# one_version_per_write does not hold under the flaw counts_from_one: c1#2 writes x as version 1/A,
-# which is that of c1#1.
-# Shrunk (not to the end) from seed 0 of scenarios/dynamo/joins.yaml with nodes=[A, B] and
+# one_version_per_write does not hold under the flaw counts_from_one: c1#2 writes x with version
+# 1/A, which already belongs to c1#1.
+# Shrunk (stopped early) from seed 0 of scenarios/dynamo/joins.yaml with nodes=[A, B] and
 # config={places: 1, replicas: 1} and clients=~ and script=[{at: 0s, through: A, do: put x 1}, {at:
 # 1s, through: A, do: put x 2}] and run.for=2s and measure=~ and expect={always:
 # [one_version_per_write]} and config.flaw=counts_from_one:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/counts_from_one.yaml --seed 0
 about: >-
-  Breaks one_version_per_write: a node that has handed over a key numbers its next writes of it from
-  one again.
+  Violates one_version_per_write: after handing over a key, a node restarts its version counter for
+  that key and reuses versions.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: counts_from_one, replicas: 1 }

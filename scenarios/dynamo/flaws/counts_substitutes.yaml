@@ -1,6 +1,6 @@
 # acknowledged_is_held does not hold under the flaw counts_substitutes: c1#1 was acknowledged at
-# quorum, and too few replicas have x as of 1/A.
-# Shrunk (not to the end) from seed 0 of scenarios/dynamo/half_written.yaml with nodes=[A, B, C] and
+# level quorum, but too few replicas have version 1/A of x.
+# Shrunk (stopped early) from seed 0 of scenarios/dynamo/half_written.yaml with nodes=[A, B, C] and
 # network={latency: 1ms, links: {A -> B: {latency: 1s}}} and config={replicas: 2} and faults=~ and
 # clients=~ and script=[{at: 2ms, through: A, do: put x 1}] and run.for=500ms and expect={always:
 # [acknowledged_is_held]} and config.flaw=counts_substitutes:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/counts_substitutes.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_held: nodes that stand in for replicas count for the quorum, and later
-  reads do not ask them.
+  Violates acknowledged_is_held: fallback nodes count towards the write quorum, although later reads
+  do not query them.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: counts_substitutes, replicas: 1 }

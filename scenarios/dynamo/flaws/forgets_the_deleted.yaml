@@ -1,6 +1,6 @@
-# nothing_is_forgotten does not hold under the flaw forgets_the_deleted: A replaces x = nothing by 2
-# (2/A), which knows less.
-# Shrunk (not to the end) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
+# nothing_is_forgotten does not hold under the flaw forgets_the_deleted: A replaces x = nothing with
+# 2 (2/A), losing writes.
+# Shrunk (stopped early) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
 # network={latency: 1ms} and faults=~ and clients={count: 2} and script=[{at: 0s, by: c1, do: put x
 # 1}, {at: 10ms, by: c1, do: delete x},{at: 20ms, by: c2, do: put x 2}] and run.for=2s and
 # expect={always: [nothing_is_forgotten]} and config.flaw=forgets_the_deleted:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/forgets_the_deleted.yaml --seed 0
 about: >-
-  Breaks nothing_is_forgotten: a replica forgets deleted keys, and an outdated one brings their
-  values back.
+  Violates nothing_is_forgotten: a replica keeps no record of deleted keys, so a stale replica
+  brings their values back.
 protocol: dynamo
 nodes: [A]
 config: { flaw: forgets_the_deleted }

@@ -1,11 +1,13 @@
-# same_ring does not hold under the flaw hashes_by_process: B places keys on other nodes than the
-# others do in epoch 1.
+# same_ring does not hold under the flaw hashes_by_process: B disagrees with the other nodes about
+# the placement of keys in epoch 1.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=hashes_by_process:
 #   from 2 faults, 0 requests, 5 nodes, 5.39ms, 8 events
 #   to   0 faults, 0 requests, 2 nodes, 1.00ms, 3 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/hashes_by_process.yaml --seed 0
-about: 'Breaks same_ring: each process hashes in its own way, so each sends a key to other nodes.'
+about: >-
+  Violates same_ring: each process uses a different hash seed, so nodes disagree about the replicas
+  of a key.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: hashes_by_process }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/last_write_wins.yaml --seed 0
 about: >-
-  Breaks nothing_unseen_is_lost: of two concurrent writes the one with the higher version wins, and
-  the other is lost silently.
+  Violates nothing_unseen_is_lost: of two concurrent writes, the one with the higher version wins
+  and the other is silently lost.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: last_write_wins }

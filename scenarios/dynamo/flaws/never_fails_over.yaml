@@ -1,13 +1,13 @@
-# members_are_up does not hold under the flaw never_fails_over: not within 3s of the last fault: {C}
-# are members and down.
+# members_are_up does not hold under the flaw never_fails_over: not satisfied within 3s of the last
+# fault: {C} are down but still members of the ring.
 # Shrunk from seed 0 of scenarios/dynamo/failover.yaml with config.flaw=never_fails_over:
 #   from 1 fault, 381 requests, 5 nodes, 6.00s, 4,990 events
 #   to   1 fault, 0 requests, 4 nodes, 3.00s, 333 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/never_fails_over.yaml --seed 0
 about: >-
-  Breaks members_are_up: the ring is fixed: a dead node remains a member, and its keys have one
-  replica less for ever.
+  Violates members_are_up: a dead node is never removed from the ring, so its keys are permanently
+  one replica short.
 protocol: dynamo
 nodes: [A, B, C, D]
 config: { flaw: never_fails_over, failover: 1s }

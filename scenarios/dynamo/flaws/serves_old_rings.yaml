@@ -1,14 +1,14 @@
-# up_to_date does not hold under the flaw serves_old_rings: c2#1 read x = nothing, although 1 (1/B)
-# was known at a quorum before.
-# Shrunk (not to the end) from seed 0 of scenarios/dynamo/old_ring.yaml with
+# up_to_date does not hold under the flaw serves_old_rings: c2#1 read x = nothing, although an
+# earlier quorum operation had seen 1 (1/B).
+# Shrunk (stopped early) from seed 0 of scenarios/dynamo/old_ring.yaml with
 # config.flaw=serves_old_rings:
 #   from 3 faults, 4 requests, 5 nodes, 8.00s, 219 events
 #   to   3 faults, 3 requests, 5 nodes, 3.50s, 111 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/serves_old_rings.yaml --seed 0
 about: >-
-  Breaks up_to_date: replicas serve coordinators with an old ring, whose quorums miss those of the
-  new one.
+  Violates up_to_date: replicas serve coordinators that use an old ring, whose quorums may not
+  overlap those of the new ring.
 protocol: dynamo
 nodes:
   - name: Keeper

@@ -1,13 +1,13 @@
-# places_by_weight does not hold under the flaw shares_places: server1 has 149 of its 150 places on
-# the ring.
+# places_by_weight does not hold under the flaw shares_places: server1 has 149 virtual nodes on the
+# ring, but should have 150.
 # Shrunk from seed 1 of scenarios/dynamo/weights.yaml with config.flaw=shares_places:
 #   from 0 faults, 0 requests, 4 nodes, 1.00ms, 5 events
 #   to   0 faults, 0 requests, 1 node, 0ns, 1 event
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/shares_places.yaml --seed 0
 about: >-
-  Breaks places_by_weight: of two nodes with the same place on a ring of 16 bits, the later one
-  takes it from the other.
+  Violates places_by_weight: ring positions have only 16 bits, so when two nodes collide, the later
+  one takes the other's position.
 protocol: dynamo
 nodes: [server1]
 config: { flaw: shares_places }

@@ -1,6 +1,6 @@
-# up_to_date does not hold under the flaw switches_at_once: c1#3 read x = nothing, although 1 (1/A)
-# was known at a quorum before.
-# Shrunk (not to the end) from seed 0 of scenarios/dynamo/joins.yaml with nodes=[A, {name: B,
+# up_to_date does not hold under the flaw switches_at_once: c1#3 read x = nothing, although an
+# earlier quorum operation had seen 1 (1/A).
+# Shrunk (stopped early) from seed 0 of scenarios/dynamo/joins.yaml with nodes=[A, {name: B,
 # config: {member: false}}] and config={places: 1, replicas: 1} and clients=~ and script=[{at: 0s,
 # through: A, do: put x 1}, {at: 1050ms, through: A, do: add B},{at: 1060ms, through: A, do: get x}]
 # and run.for=2s and measure=~ and expect={always: [up_to_date]} and config.flaw=switches_at_once:
@@ -8,7 +8,9 @@
 #   to   0 faults, 3 requests, 2 nodes, 75.0ms, 17 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/switches_at_once.yaml --seed 0
-about: 'Breaks up_to_date: a new ring holds at once: new replicas reply before they have their keys.'
+about: >-
+  Violates up_to_date: a new ring takes effect immediately, so new replicas reply before they have
+  received their keys.
 protocol: dynamo
 nodes:
   - A

@@ -1,6 +1,6 @@
 # one_version_per_write does not hold under the flaw writes_again: c1#1 writes x as 1/A, and again
 # as 2/A.
-# Shrunk (not to the end) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
+# Shrunk (stopped early) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
 # network={latency: 1ms} and faults=~ and clients={count: 1, retry: 100ms} and script=[{at: 0s, by:
 # c1, do: put x 1}] and schedule=[{message: A -> c1 reply#1, drop: true}] and run.for=1s and
 # expect={always: [one_version_per_write]} and config.flaw=writes_again:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/writes_again.yaml --seed 0
 about: >-
-  Breaks one_version_per_write: a retried write is executed again, and brings back a value that was
-  replaced.
+  Violates one_version_per_write: a retried write is executed again, and restores a value that had
+  been overwritten.
 protocol: dynamo
 nodes: [A]
 config: { flaw: writes_again }

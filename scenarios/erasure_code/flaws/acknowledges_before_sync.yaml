@@ -1,11 +1,12 @@
-# restorable does not hold under the flaw acknowledges_before_sync: 0 of the 1 shards are left that
-# restore x version 1/A.
-# Shrunk (not to the end) from seed 0 of scenarios/erasure_code/flaws/acknowledges_before_sync.yaml:
+# restorable does not hold under the flaw acknowledges_before_sync: only 0 of the 1 shards needed to
+# reconstruct x version 1/A are left.
+# Shrunk (stopped early) from seed 0 of scenarios/erasure_code/flaws/acknowledges_before_sync.yaml:
 #   from 1 fault, 1 request, 3 nodes, 30.0ms, 18 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/acknowledges_before_sync.yaml --seed 0
-about: 'Breaks restorable: a disk acknowledges a shard that a crash may undo.'
+about: >-
+  Violates restorable: a disk acknowledges a shard before it is durable, so a crash can lose it.
 protocol: erasure_code
 nodes: [A]
 config: { flaw: acknowledges_before_sync }

@@ -1,15 +1,15 @@
-# linearizable does not hold under the flaw half_quorum_of_even: key x is not linearizable: these 2
-# fit in no order (ms):
-#   c1#1  0.000..0.000  put x 2  told done
-#   c2#1  1.000..1.000  get x    told absent
-# Shrunk (not to the end) from seed 0 of scenarios/erasure_code/flaws/half_quorum_of_even.yaml:
+# linearizable does not hold under the flaw half_quorum_of_even: key x is not linearizable: 2
+# operations conflict (times in ms):
+#   c1#1  0.000..0.000  put x 2  returned done
+#   c2#1  1.000..1.000  get x    returned absent
+# Shrunk (stopped early) from seed 0 of scenarios/erasure_code/flaws/half_quorum_of_even.yaml:
 #   from 1 fault, 2 requests, 2 nodes, 1.27s, 13 events
 #   to   1 fault, 2 requests, 2 nodes, 35.6ms, 9 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Breaks linearizable: with as many parity shards as data shards, half of the disks is enough for a
-  write.
+  Violates linearizable: with equal numbers of data and parity shards, half of the disks count as a
+  write quorum.
 protocol: erasure_code
 nodes: [A, C]
 config: { flaw: half_quorum_of_even }

@@ -1,13 +1,13 @@
-# restorable does not hold under the flaw overwrites_in_place: 2 of the 3 shards are left that
-# restore x version 1/A.
-# Shrunk (not to the end) from seed 0 of scenarios/erasure_code/flaws/overwrites_in_place.yaml:
+# restorable does not hold under the flaw overwrites_in_place: only 2 of the 3 shards needed to
+# reconstruct x version 1/A are left.
+# Shrunk (stopped early) from seed 0 of scenarios/erasure_code/flaws/overwrites_in_place.yaml:
 #   from 1 fault, 2 requests, 4 nodes, 23.0ms, 31 events
 #   to   0 faults, 2 requests, 4 nodes, 23.0ms, 31 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/overwrites_in_place.yaml --seed 0
 about: >-
-  Breaks restorable: a disk drops its old shard when the new one arrives, before the new version is
-  complete.
+  Violates restorable: a disk drops its old shard when the new one arrives, before the new version
+  is complete.
 protocol: erasure_code
 nodes: [A, B, C, D]
 config: { flaw: overwrites_in_place, parity: 1 }

@@ -1,15 +1,15 @@
-# linearizable does not hold under the flaw returns_unfinished: key x is not linearizable: these 2
-# fit in no order (ms):
-#   c2#1  40.000..42.000  get x    told 2
-#   c3#1  60.000..62.000  get x    told 1
-# Shrunk (not to the end) from seed 0 of scenarios/erasure_code/flaws/returns_unfinished.yaml:
+# linearizable does not hold under the flaw returns_unfinished: key x is not linearizable: 2
+# operations conflict (times in ms):
+#   c2#1  40.000..42.000  get x    returned 2
+#   c3#1  60.000..62.000  get x    returned 1
+# Shrunk (stopped early) from seed 0 of scenarios/erasure_code/flaws/returns_unfinished.yaml:
 #   from 1 fault, 4 requests, 4 nodes, 80.0ms, 45 events
 #   to   1 fault, 4 requests, 4 nodes, 65.0ms, 45 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/returns_unfinished.yaml --seed 0
 about: >-
-  Breaks linearizable: a read returns a version that no write quorum has, and the next read an older
-  one.
+  Violates linearizable: a read returns a version that is not yet on a write quorum, so the next
+  read can return an older one.
 protocol: erasure_code
 nodes: [A, B, C, D]
 config: { flaw: returns_unfinished }

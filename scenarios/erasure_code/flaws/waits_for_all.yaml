@@ -1,11 +1,12 @@
-# reply does not hold under the flaw waits_for_all: c1#2 was not answered: it has waited 507343us at
-# the end.
-# Shrunk (not to the end) from seed 0 of scenarios/erasure_code/flaws/waits_for_all.yaml:
+# reply does not hold under the flaw waits_for_all: c1#2 was not answered: it had been waiting for
+# 507343us when the run ended.
+# Shrunk (stopped early) from seed 0 of scenarios/erasure_code/flaws/waits_for_all.yaml:
 #   from 1 fault, 2 requests, 3 nodes, 3.00s, 53 events
 #   to   1 fault, 2 requests, 3 nodes, 527ms, 29 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/waits_for_all.yaml --seed 0
-about: 'Breaks reply: a write needs every disk, so that one dead disk prevents all writes.'
+about: >-
+  Violates reply: a write waits for every disk, so one dead disk blocks all writes.
 protocol: erasure_code
 nodes: [A, B, C]
 config: { flaw: waits_for_all }

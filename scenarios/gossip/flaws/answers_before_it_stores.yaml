@@ -1,11 +1,12 @@
-# answered_is_kept does not hold under the flaw answers_before_it_stores: A has answered that k3 is
-# written as 1/A, and has lost that.
+# answered_is_kept does not hold under the flaw answers_before_it_stores: A acknowledged the write
+# of k3 with version 1/A, but has lost it.
 # Shrunk from seed 0 of scenarios/gossip/crashes.yaml with config.flaw=answers_before_it_stores:
 #   from 2 faults, 18 requests, 4 nodes, 180ms, 71 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/answers_before_it_stores.yaml --seed 0
-about: 'Breaks answered_is_kept: a write is answered before it is durable, and a crash undoes it.'
+about: >-
+  Violates answered_is_kept: a write is acknowledged before it is durable, so a crash can lose it.
 protocol: gossip
 nodes: [A]
 config: { flaw: answers_before_it_stores }

@@ -1,13 +1,13 @@
-# same_copies does not hold under the flaw awaits_answers: not within 2s of the last fault: 1 of 2
-# nodes have the same; the others are B.
+# same_copies does not hold under the flaw awaits_answers: not satisfied within 2s of the last
+# fault: 1 of 2 nodes have the same values; the others are B.
 # Shrunk from seed 0 of scenarios/gossip/one_down.yaml with config.flaw=awaits_answers:
 #   from 2 faults, 2 requests, 3 nodes, 6.00s, 100 events
 #   to   2 faults, 1 request, 3 nodes, 2 decisions, 2.10s, 13 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/awaits_answers.yaml --seed 0
 about: >-
-  Breaks same_copies: the next round waits for an answer to the last, so a node that is down
-  silences others.
+  Violates same_copies: each round waits for a reply to the previous one, so a node that is down
+  stops others from gossiping.
 protocol: gossip
 nodes: [A, B, C]
 config: { flaw: awaits_answers, fanout: 1 }

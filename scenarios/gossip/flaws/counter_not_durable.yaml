@@ -1,12 +1,12 @@
 # versions_never_regress does not hold under the flaw counter_not_durable: A had z = deleted (2/A),
-# and writes deleted (1/A).
+# but goes back to deleted (1/A).
 # Shrunk from seed 0 of scenarios/gossip/crashes.yaml with config.flaw=counter_not_durable:
 #   from 2 faults, 62 requests, 4 nodes, 779ms, 351 events
 #   to   1 fault, 3 requests, 1 node, 17.0ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/counter_not_durable.yaml --seed 0
 about: >-
-  Breaks versions_never_regress: a restarted node counts from one again, and its old value
+  Violates versions_never_regress: a restarted node resets its version counter, so its old value
   overwrites its new one.
 protocol: gossip
 nodes: [A]

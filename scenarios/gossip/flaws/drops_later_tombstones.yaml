@@ -1,14 +1,14 @@
 # versions_never_regress does not hold under the flaw drops_later_tombstones: A had z = deleted
-# (44/A), and writes 3000038 (43/C).
-# Shrunk (not to the end) from seed 0 of scenarios/gossip/deletions.yaml with
+# (44/A), but goes back to 3000038 (43/C).
+# Shrunk (stopped early) from seed 0 of scenarios/gossip/deletions.yaml with
 # config.flaw=drops_later_tombstones:
 #   from 1 fault, 144 requests, 5 nodes, 3.06s, 993 events
 #   to   0 faults, 199 requests, 5 nodes, 2.40s, 1,122 events
 # Some choices are random: other seeds may pass.
 #   sim replay scenarios/gossip/flaws/drops_later_tombstones.yaml --seed 0
 about: >-
-  Breaks versions_never_regress: when the time of a tombstone is over, the one of a later deletion
-  is dropped in its place.
+  Violates versions_never_regress: when a tombstone expires, the tombstone of a later deletion is
+  dropped instead.
 protocol: gossip
 nodes: [A, B, C, D, E]
 config: { flaw: drops_later_tombstones, fanout: 1, grace: 2s }

@@ -1,11 +1,12 @@
-# rumours_end does not hold under the flaw never_stops: not within 3s of the last fault: rumours are
-# still told by A, B.
+# rumours_end does not hold under the flaw never_stops: not satisfied within 3s of the last fault:
+# rumours are still being spread by A and B.
 # Shrunk from seed 0 of scenarios/gossip/lossy.yaml with config.flaw=never_stops:
 #   from 1 fault, 525 requests, 5 nodes, 11.0s, 8,830 events
 #   to   0 faults, 1 request, 2 nodes, 3.00s, 191 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/never_stops.yaml --seed 0
-about: 'Breaks rumours_end: a rumour is told for ever, though all nodes know it.'
+about: >-
+  Violates rumours_end: a rumour is spread forever, even when all nodes know it.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: never_stops, spread: rumours }

@@ -1,13 +1,13 @@
-# versions_never_regress does not hold under the flaw no_tombstone: A had z = deleted (2/A), and
-# writes 1 (1/B).
+# versions_never_regress does not hold under the flaw no_tombstone: A had z = deleted (2/A), but
+# goes back to 1 (1/B).
 # Shrunk from seed 0 of scenarios/gossip/deletions.yaml with config.flaw=no_tombstone:
 #   from 1 fault, 7 requests, 5 nodes, 158ms, 38 events
 #   to   0 faults, 3 requests, 2 nodes, 102ms, 16 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/no_tombstone.yaml --seed 0
 about: >-
-  Breaks versions_never_regress: a deleted key leaves nothing behind, and comes back from a node
-  that has not heard of the deletion.
+  Violates versions_never_regress: a deletion leaves no tombstone, so the key comes back from a node
+  that missed the deletion.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: no_tombstone }

@@ -4,7 +4,8 @@
 #   to   0 faults, 0 requests, 1 node, 100ms, 2 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/picks_itself.yaml --seed 0
-about: 'Breaks gossips_with_others: a node draws from all nodes, and wastes rounds on itself.'
+about: >-
+  Violates gossips_with_others: a node can pick itself as its gossip peer, which wastes the round.
 protocol: gossip
 nodes: [A]
 config: { flaw: picks_itself }

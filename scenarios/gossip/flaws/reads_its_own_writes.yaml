@@ -1,13 +1,13 @@
-# reply_fits does not hold under the flaw reads_its_own_writes: B replies absent to c2#1 get k4, and
-# it has 1.
+# reply_fits does not hold under the flaw reads_its_own_writes: B replied absent to c2#1 get k4, but
+# the node holds 1.
 # Shrunk from seed 0 of scenarios/gossip/partition.yaml with config.flaw=reads_its_own_writes:
 #   from 1 fault, 13 requests, 3 nodes, 222ms, 91 events
 #   to   0 faults, 2 requests, 2 nodes, 102ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/reads_its_own_writes.yaml --seed 0
 about: >-
-  Breaks reply_fits: a node looks only at the keys that it has written itself, and says that all
-  others are absent.
+  Violates reply_fits: a node reads only the keys that it wrote itself, and reports all others as
+  absent.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: reads_its_own_writes }

@@ -1,13 +1,13 @@
-# same_copies does not hold under the flaw same_partner: not within 2s of the last fault: 2 of 3
-# nodes have the same; the others are C.
+# same_copies does not hold under the flaw same_partner: not satisfied within 2s of the last fault:
+# 2 of 3 nodes have the same values; the others are C.
 # Shrunk from seed 0 of scenarios/gossip/exercise.yaml with config.flaw=same_partner:
 #   from 1 fault, 467 requests, 10 nodes, 4.00s, 2,342 events
 #   to   0 faults, 1 request, 3 nodes, 2.00s, 108 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/same_partner.yaml --seed 0
 about: >-
-  Breaks same_copies: a node gossips with the same other node in each round, and no news leaves the
-  pair.
+  Violates same_copies: a node gossips with the same peer in every round, so updates never leave
+  that pair.
 protocol: gossip
 nodes: [A, B, C]
 config: { flaw: same_partner }

@@ -1,14 +1,14 @@
-# versions_never_regress does not hold under the flaw takes_the_latest: A had y = 1 (2/A), and
-# writes 1 (1/B).
-# Shrunk (not to the end) from seed 0 of scenarios/gossip/lossy.yaml with
+# versions_never_regress does not hold under the flaw takes_the_latest: A had y = 1 (2/A), but goes
+# back to 1 (1/B).
+# Shrunk (stopped early) from seed 0 of scenarios/gossip/lossy.yaml with
 # config.flaw=takes_the_latest:
 #   from 1 fault, 8 requests, 5 nodes, 80.6ms, 44 events
 #   to   0 faults, 3 requests, 2 nodes, 53.0ms, 21 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/takes_the_latest.yaml --seed 0
 about: >-
-  Breaks versions_never_regress: what comes last is taken for the newest, so a delayed message
-  brings back an old value.
+  Violates versions_never_regress: the last message to arrive is treated as the newest, so a delayed
+  message restores an old value.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: takes_the_latest, round: 50ms }

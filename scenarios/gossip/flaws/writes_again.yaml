@@ -1,12 +1,12 @@
-# written_once does not hold under the flaw writes_again: c1#1 was written before, and is written
-# again.
+# written_once does not hold under the flaw writes_again: write c1#1 is executed a second time.
 # Shrunk from seed 0 of scenarios/gossip/lossy.yaml with config.flaw=writes_again:
 #   from 1 fault, 17 requests, 5 nodes, 224ms, 151 events
 #   to   0 faults, 1 request, 1 node, 1 decision, 52.0ms, 7 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/writes_again.yaml --seed 0
 about: >-
-  Breaks written_once: a client that asks again gets a second write, over what others wrote since.
+  Violates written_once: a retried write is executed again, overwriting what other clients have
+  written since.
 protocol: gossip
 nodes: [A]
 config: { flaw: writes_again }

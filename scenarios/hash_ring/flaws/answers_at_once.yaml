@@ -4,7 +4,9 @@
 #   to   0 faults, 2 requests, 5 nodes, 1.00ms, 11 events
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/answers_at_once.yaml --seed 0
-about: 'Breaks one_at_a_time: the new owner of a key serves it at once, while the old one still does.'
+about: >-
+  Violates one_at_a_time: the new owner of a key serves it immediately, while the old owner is still
+  serving it.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: answers_at_once }

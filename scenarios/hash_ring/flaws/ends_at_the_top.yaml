@@ -1,11 +1,12 @@
-# reply does not hold under the flaw ends_at_the_top: c1#1 was not answered: it has waited 510ms at
-# the end.
+# reply does not hold under the flaw ends_at_the_top: c1#1 was not answered: it had been waiting for
+# 510ms when the run ended.
 # Shrunk from seed 0 of scenarios/hash_ring/grows_and_shrinks.yaml with config.flaw=ends_at_the_top:
 #   from 0 faults, 80 requests, 5 nodes, 2.04s, 845 events
 #   to   0 faults, 1 request, 2 nodes, 510ms, 122 events
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/ends_at_the_top.yaml --seed 0
-about: 'Breaks reply: the ring does not wrap around: a key after the last position has no owner.'
+about: >-
+  Violates reply: the ring does not wrap around, so a key after the last position has no owner.
 protocol: hash_ring
 nodes: [Keeper, A]
 config: { flaw: ends_at_the_top }

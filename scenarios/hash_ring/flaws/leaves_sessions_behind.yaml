@@ -1,15 +1,15 @@
-# linearizable does not hold under the flaw leaves_sessions_behind: key x is not linearizable: these
-# 2 fit in no order (ms):
-#   c1#1  0.000..2.000    put x 1    told done
-#   c1#2  2.000..254.000  cas x 1 2  told differs
+# linearizable does not hold under the flaw leaves_sessions_behind: key x is not linearizable: 2
+# operations conflict (times in ms):
+#   c1#1  0.000..2.000    put x 1    returned done
+#   c1#2  2.000..254.000  cas x 1 2  returned differs
 # Shrunk from seed 27 of scenarios/hash_ring/busy.yaml with config.flaw=leaves_sessions_behind:
 #   from 0 faults, 214 requests, 5 nodes, 14.0s, 2,974 events
 #   to   0 faults, 3 requests, 5 nodes, 1 decision, 260ms, 50 events
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/leaves_sessions_behind.yaml --seed 0
 about: >-
-  Breaks linearizable: client sessions are not transferred: a retry at the new owner is applied
-  again.
+  Violates linearizable: client sessions are not transferred with their keys, so a retry at the new
+  owner is applied again.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: leaves_sessions_behind }

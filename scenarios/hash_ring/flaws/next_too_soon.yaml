@@ -4,7 +4,9 @@
 #   to   0 faults, 3 requests, 5 nodes, 1 decision, 6.00ms, 44 events
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/next_too_soon.yaml --seed 0
-about: 'Breaks one_at_a_time: the ring changes again during a transfer: keys are lost, or on two nodes.'
+about: >-
+  Violates one_at_a_time: the ring changes again during a transfer, so keys are lost or end up on
+  two nodes.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: next_too_soon }

@@ -4,7 +4,9 @@
 #   to   1 fault, 3 requests, 5 nodes, 10.5ms, 58 events
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/ring_unwritten.yaml --seed 0
-about: 'Breaks one_at_a_time: a node loses the new ring in a crash, and serves keys of other nodes.'
+about: >-
+  Violates one_at_a_time: the new ring is not written to disk, so after a crash a node serves keys
+  that it no longer owns.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: ring_unwritten }

@@ -1,5 +1,5 @@
-# moves_little does not hold under the flaw spreads_by_remainder: ring 2 moves k7 from A to B, which
-# are on both rings.
+# moves_little does not hold under the flaw spreads_by_remainder: ring 2 moves k7 from A to B, but
+# both remain members.
 # Shrunk from seed 0 of scenarios/hash_ring/grows_and_shrinks.yaml with
 # config.flaw=spreads_by_remainder:
 #   from 0 faults, 112 requests, 5 nodes, 2.01s, 567 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/spreads_by_remainder.yaml --seed 0
 about: >-
-  Breaks moves_little: the owner is the hash modulo the number of nodes: a change moves nearly all
-  keys.
+  Violates moves_little: keys are placed by hash modulo the number of nodes, so any change moves
+  nearly all keys.
 protocol: hash_ring
 nodes:
   - Keeper

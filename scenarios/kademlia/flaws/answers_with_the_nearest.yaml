@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/answers_with_the_nearest.yaml --seed 0
 about: >-
-  Breaks returned_was_stored: a node answers with the document whose key is nearest to the one asked
-  for.
+  Violates returned_was_stored: a node returns the document with the nearest key instead of the
+  requested one.
 protocol: kademlia
 nodes: [A]
 config: { flaw: answers_with_the_nearest }

@@ -1,11 +1,12 @@
 # closest_are_asked does not hold under the flaw counts_the_silent: B ended its lookup of cf61…
-# without C.
+# without waiting for C.
 # Shrunk from seed 0 of scenarios/kademlia/dies.yaml with config.flaw=counts_the_silent:
 #   from 3 faults, 157 requests, 12 nodes, 4.23s, 3,220 events
 #   to   1 fault, 0 requests, 3 nodes, 2.20s, 41 events
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/counts_the_silent.yaml --seed 0
-about: 'Breaks closest_are_asked: a node that does not answer counts as one of the closest.'
+about: >-
+  Violates closest_are_asked: a node that does not answer counts as one of the closest.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: counts_the_silent, k: 1, refresh: 1s }

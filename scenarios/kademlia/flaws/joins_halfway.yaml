@@ -1,4 +1,5 @@
-# replicated does not hold under the flaw joins_halfway: not within 1s of the last fault: B lacks 1.
+# replicated does not hold under the flaw joins_halfway: not satisfied within 1s of the last fault:
+# B is missing 1.
 # Shrunk from seed 0 of scenarios/kademlia/joins.yaml with config.flaw=joins_halfway and config.k=1
 # and nodes=[A, B, C, {name: D, start: later}] and faults=[{start: D, at: 1s}] and clients=~ and
 # script=[{at: 500ms, through: A, do: store 5}] and run.for=3s and expect.sometimes=~:
@@ -6,7 +7,9 @@
 #   to   1 fault, 1 request, 3 nodes, 1.10s, 17 events
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/joins_halfway.yaml --seed 0
-about: 'Breaks replicated: a node that joins greets the one that it knows, and does not look up itself.'
+about: >-
+  Violates replicated: a joining node contacts its bootstrap node, but does not look up its own
+  identifier.
 protocol: kademlia
 nodes:
   - A

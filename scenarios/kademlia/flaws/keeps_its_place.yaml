@@ -1,11 +1,12 @@
-# buckets_in_order does not hold under the flaw keeps_its_place: A has a bucket with the contacts B
-# at 2.000ms, D at 1.000ms.
+# buckets_in_order does not hold under the flaw keeps_its_place: A has an invalid bucket, with the
+# contacts B at 2.000ms, D at 1.000ms.
 # Shrunk from seed 1 of scenarios/kademlia/dies.yaml with config.flaw=keeps_its_place:
 #   from 3 faults, 0 requests, 12 nodes, 15.7ms, 64 events
 #   to   0 faults, 0 requests, 4 nodes, 2.00ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/keeps_its_place.yaml --seed 0
-about: 'Breaks buckets_in_order: a contact that is seen again does not move to the end of its bucket.'
+about: >-
+  Violates buckets_in_order: a contact that is seen again does not move to the end of its bucket.
 protocol: kademlia
 nodes: [A, B, C, D]
 config: { flaw: keeps_its_place }

@@ -1,5 +1,5 @@
-# replicated does not hold under the flaw never_republishes: not within 4s of the last fault: B
-# lacks 1.
+# replicated does not hold under the flaw never_republishes: not satisfied within 4s of the last
+# fault: B is missing 1.
 # Shrunk from seed 0 of scenarios/kademlia/dies.yaml with config.flaw=never_republishes and
 # config.k=2 and nodes=[A, B, C, D] and faults=[{crash: A, at: 2s}] and clients=~ and script=[{at:
 # 500ms, through: A, do: store 1}] and run.for=7s and expect.sometimes=~:
@@ -7,7 +7,9 @@
 #   to   1 fault, 1 request, 3 nodes, 4.10s, 68 events
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/never_republishes.yaml --seed 0
-about: 'Breaks replicated: a document is on the nodes where it was stored, and ends with them.'
+about: >-
+  Violates replicated: documents are never republished, so they are lost when their original nodes
+  die.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: never_republishes, k: 2, republish: 1s }

@@ -1,11 +1,12 @@
 # closest_are_asked does not hold under the flaw stops_without_progress: C ended its lookup of 2cd7…
-# without B.
+# without waiting for B.
 # Shrunk from seed 0 of scenarios/kademlia/dies.yaml with config.flaw=stops_without_progress:
 #   from 3 faults, 0 requests, 12 nodes, 5.47ms, 32 events
 #   to   0 faults, 0 requests, 3 nodes, 2.00ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/stops_without_progress.yaml --seed 0
-about: 'Breaks closest_are_asked: a lookup ends with the first answer that names no closer node.'
+about: >-
+  Violates closest_are_asked: a lookup stops at the first reply that contains no closer node.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: stops_without_progress }

@@ -1,5 +1,5 @@
-# replicated does not hold under the flaw waits_for_the_silent: not within 4s of the last fault: B
-# lacks 1.
+# replicated does not hold under the flaw waits_for_the_silent: not satisfied within 4s of the last
+# fault: B is missing 1.
 # Shrunk from seed 0 of scenarios/kademlia/dies.yaml with config.flaw=waits_for_the_silent and
 # config.k=2 and nodes=[A, B, C, D] and faults=[{crash: A, at: 2s}] and clients=~ and script=[{at:
 # 500ms, through: A, do: store 1}] and run.for=7s and expect.sometimes=~:
@@ -7,7 +7,9 @@
 #   to   1 fault, 1 request, 3 nodes, 4.06s, 88 events
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/waits_for_the_silent.yaml --seed 0
-about: 'Breaks replicated: a lookup waits until all nodes that it asked have answered.'
+about: >-
+  Violates replicated: a lookup waits for every node that it queried, including those that never
+  answer.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: waits_for_the_silent, k: 2, republish: 1s }

@@ -1,14 +1,14 @@
-# acknowledged_is_kept does not hold under the flaw announces_uncommitted: B leads in epoch 2
-# without the records up to offset 0, of which c1#1 was told in epoch 1.
-# Shrunk (not to the end) from seed 0 of scenarios/kraft/isolated_controller.yaml with
+# acknowledged_is_kept does not hold under the flaw announces_uncommitted: B is leader in epoch 2
+# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# Shrunk (stopped early) from seed 0 of scenarios/kraft/isolated_controller.yaml with
 # config.flaw=announces_uncommitted:
 #   from 2 faults, 46 requests, 7 nodes, 2.49s, 1,635 events
 #   to   1 fault, 1 request, 6 nodes, 4 decisions, 950ms, 301 events
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/announces_uncommitted.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: a controller that is cut off from the quorum names a leader of its
-  own.
+  Violates acknowledged_is_kept: a controller announces changes before they are committed, so an
+  isolated controller can appoint a second leader.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 config: { flaw: announces_uncommitted }

@@ -1,14 +1,14 @@
-# acknowledged_is_kept does not hold under the flaw stays_eligible: B leads in epoch 3 without the
-# records up to offset 0, of which c1#1 was told in epoch 1.
-# Shrunk (not to the end) from seed 0 of scenarios/kraft/eligible_leader.yaml with
+# acknowledged_is_kept does not hold under the flaw stays_eligible: B is leader in epoch 3 without
+# the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# Shrunk (stopped early) from seed 0 of scenarios/kraft/eligible_leader.yaml with
 # config.flaw=stays_eligible:
 #   from 3 faults, 3 requests, 6 nodes, 8.02s, 2,349 events
 #   to   3 faults, 1 request, 6 nodes, 1 decision, 1.15s, 376 events
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/stays_eligible.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: a replica stays eligible while records are committed without it, and
-  then leads.
+  Violates acknowledged_is_kept: a replica stays eligible for leadership while records are committed
+  without it, and can then be elected.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 config: { flaw: stays_eligible }

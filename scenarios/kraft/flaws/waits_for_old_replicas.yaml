@@ -1,12 +1,13 @@
-# in_sync does not hold under the flaw waits_for_old_replicas: not within 3s of the last fault: the
-# partition moves to {A, B, D}, and {A, B, D} are in sync.
-# Shrunk (not to the end) from seed 1 of scenarios/kraft/dead_replica.yaml with
+# in_sync does not hold under the flaw waits_for_old_replicas: not satisfied within 3s of the last
+# fault: the partition is still moving to {A, B, D}, and {A, B, D} are in sync.
+# Shrunk (stopped early) from seed 1 of scenarios/kraft/dead_replica.yaml with
 # config.flaw=waits_for_old_replicas:
 #   from 1 fault, 27 requests, 7 nodes, 7.00s, 3,296 events
 #   to   1 fault, 1 request, 7 nodes, 1 decision, 3.04s, 1,271 events
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/waits_for_old_replicas.yaml --seed 0
-about: 'Breaks in_sync: a reassignment waits for the dead broker that it is to replace.'
+about: >-
+  Violates in_sync: a reassignment waits for the dead broker that it is meant to replace.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D]
 config: { flaw: waits_for_old_replicas }

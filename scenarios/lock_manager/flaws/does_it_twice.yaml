@@ -1,14 +1,15 @@
-# serializable does not hold under the flaw does_it_twice: these 2 cannot be isolated from each
-# other (ms):
-#   c1#1  0.000..301.000    append z,k3  told z [], k3 []
-#   c1#2  400.000..410.000  append z,k3  told z [c1#1 c1#1], k3 [c1#1 c1#1]
+# serializable does not hold under the flaw does_it_twice: these 2 transactions cannot be isolated
+# from each other (times in ms):
+#   c1#1  0.000..301.000    append z,k3  returned z [], k3 []
+#   c1#2  400.000..410.000  append z,k3  returned z [c1#1 c1#1], k3 [c1#1 c1#…
 # Shrunk from seed 0 of scenarios/lock_manager/sleepers.yaml with config.flaw=does_it_twice:
 #   from 1 fault, 119 requests, 5 nodes, 12.0s, 5,906 events
 #   to   1 fault, 2 requests, 3 nodes, 450ms, 49 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/does_it_twice.yaml --seed 0
 about: >-
-  Breaks serializable: a transaction that a client retries through another worker is executed twice.
+  Violates serializable: a transaction that a client retries through another worker is executed
+  twice.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: does_it_twice }

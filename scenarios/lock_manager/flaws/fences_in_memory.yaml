@@ -1,15 +1,15 @@
-# serializable does not hold under the flaw fences_in_memory: these 2 cannot be isolated from each
-# other (ms):
-#   c2#1  0.000..109.000  append y  told y []
-#   c1#1  0.000..106.000  append y  told y []
+# serializable does not hold under the flaw fences_in_memory: these 2 transactions cannot be
+# isolated from each other (times in ms):
+#   c2#1  0.000..109.000  append y  returned y []
+#   c1#1  0.000..106.000  append y  returned y []
 # Shrunk from seed 8 of scenarios/lock_manager/crashes.yaml with config.flaw=fences_in_memory:
 #   from 49 faults, 70 requests, 5 nodes, 13.0s, 4,520 events
 #   to   2 faults, 2 requests, 4 nodes, 1 decision, 110ms, 35 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/fences_in_memory.yaml --seed 0
 about: >-
-  Breaks serializable: a restarted store does not know the tokens, and accepts writes with stale
-  ones.
+  Violates serializable: the store keeps fencing tokens only in memory, so it accepts stale writes
+  after a restart.
 protocol: lock_manager
 nodes: [A, B, C, D]
 config: { flaw: fences_in_memory, lease: 100ms }

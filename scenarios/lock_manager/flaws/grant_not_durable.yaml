@@ -1,11 +1,12 @@
-# tokens_grow does not hold under the flaw grant_not_durable: c1#2 on C got x with token #1, not
-# above the latest, #2.
+# tokens_grow does not hold under the flaw grant_not_durable: c1#2 on C got x with token #1, which
+# is not higher than the latest token, #2.
 # Shrunk from seed 0 of scenarios/lock_manager/crashes.yaml with config.flaw=grant_not_durable:
 #   from 47 faults, 66 requests, 5 nodes, 5.09s, 2,552 events
 #   to   1 fault, 2 requests, 3 nodes, 12.0ms, 24 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/grant_not_durable.yaml --seed 0
-about: 'Breaks tokens_grow: after a crash the manager uses tokens again.'
+about: >-
+  Violates tokens_grow: grants are not durable, so the manager reuses fencing tokens after a crash.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: grant_not_durable }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/newcomers_first.yaml --seed 0
 about: >-
-  Breaks first_come_first_served: the last request for a lock is served first, and the first may
-  wait for ever.
+  Violates first_come_first_served: the most recent request for a lock is served first, so the
+  oldest may wait forever.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: newcomers_first }

@@ -1,11 +1,13 @@
-# no_circle does not hold under the flaw no_circle_check: deadlock: c2#1 on C waits for itself
-# through others.
+# no_circle does not hold under the flaw no_circle_check: deadlock: c1#1 on C is part of a cycle of
+# waiting workers.
 # Shrunk from seed 0 of scenarios/lock_manager/busy.yaml with config.flaw=no_circle_check:
 #   from 0 faults, 16 requests, 5 nodes, 274ms, 220 events
 #   to   0 faults, 2 requests, 3 nodes, 4.00ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/no_circle_check.yaml --seed 0
-about: 'Breaks no_circle: two workers that want each other''s locks wait for each other for ever.'
+about: >-
+  Violates no_circle: there is no deadlock detection, so two workers that need each other's locks
+  wait forever.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: no_circle_check }

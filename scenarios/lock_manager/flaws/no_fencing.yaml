@@ -1,14 +1,15 @@
-# serializable does not hold under the flaw no_fencing: these 2 cannot be isolated from each other
-# (ms):
-#   c2#1  0.000..208.000   append k3,y  told k3 [], y []
-#   c1#1  20.000..208.000  append z,y   told z [], y []
+# serializable does not hold under the flaw no_fencing: these 2 transactions cannot be isolated from
+# each other (times in ms):
+#   c2#1  0.000..208.000   append k3,y  returned k3 [], y []
+#   c1#1  20.000..208.000  append z,y   returned z [], y []
 # Shrunk from seed 0 of scenarios/lock_manager/sleepers.yaml with config.flaw=no_fencing:
 #   from 1 fault, 146 requests, 5 nodes, 12.0s, 5,087 events
 #   to   1 fault, 2 requests, 4 nodes, 210ms, 38 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/no_fencing.yaml --seed 0
 about: >-
-  Breaks serializable: the store ignores fencing tokens, and accepts writes after a lease is over.
+  Violates serializable: the store ignores fencing tokens, so it accepts writes from a worker whose
+  lease has expired.
 protocol: lock_manager
 nodes: [A, B, C, D]
 config: { flaw: no_fencing }

@@ -1,15 +1,15 @@
-# serializable does not hold under the flaw reads_do_not_fence: these 2 cannot be isolated from each
-# other (ms):
-#   c1#1  0.000..255.000   append k3,z  told k3 [], z []
-#   c2#1  20.000..255.000  append k3,z  told k3 [], z []
+# serializable does not hold under the flaw reads_do_not_fence: these 2 transactions cannot be
+# isolated from each other (times in ms):
+#   c1#1  0.000..255.000   append k3,z  returned k3 [], z []
+#   c2#1  20.000..255.000  append k3,z  returned k3 [], z []
 # Shrunk from seed 19 of scenarios/lock_manager/sleepers.yaml with config.flaw=reads_do_not_fence:
 #   from 1 fault, 103 requests, 5 nodes, 12.0s, 4,218 events
 #   to   1 fault, 2 requests, 3 nodes, 260ms, 58 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/reads_do_not_fence.yaml --seed 0
 about: >-
-  Breaks serializable: the store learns tokens from writes only, and accepts stale writes after a
-  read.
+  Violates serializable: the store records fencing tokens only on writes, so it accepts a stale
+  write after a newer holder's read.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: reads_do_not_fence }

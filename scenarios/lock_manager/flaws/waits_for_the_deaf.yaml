@@ -1,13 +1,13 @@
-# reply does not hold under the flaw waits_for_the_deaf: c1#1 read k13,k9 was not answered: outcome
-# unknown.
+# reply does not hold under the flaw waits_for_the_deaf: c1#1 read k13,k9 was not answered (outcome:
+# unknown).
 # Shrunk from seed 0 of scenarios/lock_manager/deaf_worker.yaml with config.flaw=waits_for_the_deaf:
 #   from 1 fault, 67 requests, 5 nodes, 12.3s, 7,964 events
 #   to   1 fault, 1 request, 4 nodes, 2 decisions, 6.00s, 72 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/waits_for_the_deaf.yaml --seed 0
 about: >-
-  Breaks reply: a repeated request renews the lease, so a worker that receives nothing keeps its
-  locks.
+  Violates reply: a retried request renews the lease, so a worker that can send but not receive
+  keeps its locks forever.
 protocol: lock_manager
 nodes: [A, B, C, D]
 config: { flaw: waits_for_the_deaf }

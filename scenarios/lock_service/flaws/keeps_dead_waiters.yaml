@@ -1,11 +1,12 @@
-# wanted does not hold under the flaw keeps_dead_waiters: a lock passed to c1#1, which does not wait
-# any more.
-# Shrunk (not to the end) from seed 0 of scenarios/lock_service/flaws/keeps_dead_waiters.yaml:
+# wanted does not hold under the flaw keeps_dead_waiters: a lock was passed to c1#1, which is no
+# longer waiting for it.
+# Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/keeps_dead_waiters.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.40s, 44 events
 #   to   0 faults, 4 requests, 2 nodes, 1.40s, 44 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/keeps_dead_waiters.yaml --seed 0
-about: 'Breaks wanted: a client that has given up stays in the queue, and gets the lock.'
+about: >-
+  Violates wanted: a client that has given up stays in the queue and is later granted the lock.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: keeps_dead_waiters }

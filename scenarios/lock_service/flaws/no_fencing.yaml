@@ -1,12 +1,13 @@
-# newest_token does not hold under the flaw no_fencing: c2#2 wrote x with #1, after a holder with
-# #2.
-# Shrunk (not to the end) from seed 0 of scenarios/lock_service/flaws/no_fencing.yaml:
+# newest_token does not hold under the flaw no_fencing: c2#2 wrote x with token #1, after another
+# holder had used #2.
+# Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/no_fencing.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.40s, 48 events
 #   to   0 faults, 4 requests, 2 nodes, 1.40s, 48 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/no_fencing.yaml --seed 0
 about: >-
-  Breaks newest_token: the store ignores fencing tokens, and accepts writes after a lease is over.
+  Violates newest_token: the store ignores fencing tokens, so it accepts writes from a client whose
+  lease has expired.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: no_fencing, lease: 100ms }

@@ -1,14 +1,14 @@
 # by_the_rules does not hold under the flaw overlooks_long_cycles: c1#2 Acquire { key: x, within:
-# None } is told to wait, and not `deadlock`.
-# Shrunk (not to the end) from seed 51 of scenarios/lock_service/busy.yaml with
+# None } got no reply yet, but should have got `deadlock`.
+# Shrunk (stopped early) from seed 51 of scenarios/lock_service/busy.yaml with
 # config.flaw=overlooks_long_cycles:
 #   from 0 faults, 16 requests, 4 nodes, 490ms, 335 events
 #   to   0 faults, 6 requests, 2 nodes, 1 decision, 113ms, 33 events
 # It fails on every seed.
 #   sim replay scenarios/lock_service/flaws/overlooks_long_cycles.yaml --seed 0
 about: >-
-  Breaks by_the_rules: three clients that wait for each other are not noticed: only the holder's own
-  wait is looked at.
+  Violates by_the_rules: deadlock detection finds only cycles of two clients, and misses cycles of
+  three or more.
 protocol: lock_service
 nodes: [A, B]
 config: { flaw: overlooks_long_cycles }

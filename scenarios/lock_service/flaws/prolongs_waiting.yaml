@@ -1,11 +1,12 @@
-# reply does not hold under the flaw prolongs_waiting: c1#1 was not answered: it has waited 587500us
-# at the end.
-# Shrunk (not to the end) from seed 0 of scenarios/lock_service/flaws/prolongs_waiting.yaml:
+# reply does not hold under the flaw prolongs_waiting: c1#1 was not answered: it had been waiting
+# for 587500us when the run ended.
+# Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/prolongs_waiting.yaml:
 #   from 0 faults, 2 requests, 2 nodes, 2.00s, 72 events
 #   to   0 faults, 2 requests, 2 nodes, 1.68s, 54 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/prolongs_waiting.yaml --seed 0
-about: 'Breaks reply: a repeated request begins the time limit of a waiting client anew.'
+about: >-
+  Violates reply: a retried request restarts the timeout of a waiting client.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: prolongs_waiting }

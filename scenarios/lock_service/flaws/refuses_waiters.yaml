@@ -1,12 +1,13 @@
 # by_the_rules does not hold under the flaw refuses_waiters: c3#1 Acquire { key: z, within: None }
-# is told `deadlock`, and not to wait.
+# got `deadlock`, but should have got no reply yet.
 # Shrunk from seed 83 of scenarios/lock_service/busy.yaml with config.flaw=refuses_waiters:
 #   from 0 faults, 10 requests, 4 nodes, 265ms, 241 events
 #   to   0 faults, 4 requests, 2 nodes, 1 decision, 155ms, 34 events
 # It fails on every seed.
 #   sim replay scenarios/lock_service/flaws/refuses_waiters.yaml --seed 0
 about: >-
-  Breaks by_the_rules: a client is refused whenever the holder of its lock waits for another lock.
+  Violates by_the_rules: a request is refused as a deadlock whenever the lock's holder is waiting
+  for any other lock.
 protocol: lock_service
 nodes: [A, B]
 config: { flaw: refuses_waiters }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_service/flaws/serves_the_last.yaml --seed 0
 about: >-
-  Breaks first_come_first_served: a free lock passes to the client that came last, and the first one
-  waits for ever.
+  Violates first_come_first_served: a released lock goes to the most recent waiter, so the oldest
+  may wait forever.
 protocol: lock_service
 nodes: [A, B]
 config: { flaw: serves_the_last }

@@ -1,12 +1,12 @@
 # tokens_grow does not hold under the flaw tokens_restart: B went back from token #1 to #0.
-# Shrunk (not to the end) from seed 0 of scenarios/lock_service/flaws/tokens_restart.yaml:
+# Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/tokens_restart.yaml:
 #   from 1 fault, 1 request, 4 nodes, 2.50s, 143 events
 #   to   1 fault, 1 request, 4 nodes, 2.50s, 143 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/tokens_restart.yaml --seed 0
 about: >-
-  Breaks tokens_grow: a new leader counts tokens from one, and the store rejects the holders of its
-  locks.
+  Violates tokens_grow: a new leader restarts the token counter, so the store rejects writes from
+  valid lock holders.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { flaw: tokens_restart }

@@ -1,10 +1,13 @@
-# right_sum does not hold under the flaw counts_again: counter out of bounds.
+# right_sum does not hold under the flaw counts_again: counter out of bounds: c2#1 read 0, but the
+# counter must have been -1:
+#   c2#1 count finally: 0
 # Shrunk from seed 0 of scenarios/maelstrom/pn-counter.yaml with config.flaw=counts_again:
 #   from 1 fault, 84 requests, 7 nodes, 10.0s, 577 events
 #   to   0 faults, 3 requests, 2 nodes, 1.10ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/counts_again.yaml --seed 0
-about: 'Breaks right_sum: an addition that arrives again counts again.'
+about: >-
+  Violates right_sum: an addition that is delivered twice is counted twice.
 protocol: maelstrom
 nodes: [n0, n1]
 config: { flaw: counts_again, workload: pn-counter }

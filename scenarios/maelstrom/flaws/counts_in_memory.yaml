@@ -1,10 +1,14 @@
-# unique_ids does not hold under the flaw counts_in_memory: duplicate.
+# unique_ids does not hold under the flaw counts_in_memory: duplicate: c1#1 and c1#2 both returned
+# "n0-1":
+#   c1#1 generate: "n0-1"
+#   c1#2 generate: "n0-1"
 # Shrunk from seed 0 of scenarios/maelstrom/unique-ids.yaml with config.flaw=counts_in_memory:
 #   from 8 faults, 66 requests, 3 nodes, 10.0s, 217 events
 #   to   1 fault, 2 requests, 1 node, 2.20ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/counts_in_memory.yaml --seed 0
-about: 'Breaks unique_ids: identifiers are counted in memory, and after a crash from the beginning.'
+about: >-
+  Violates unique_ids: the ID counter is kept only in memory, so it starts again after a crash.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: counts_in_memory }

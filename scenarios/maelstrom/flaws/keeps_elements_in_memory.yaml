@@ -1,11 +1,15 @@
-# all_elements does not hold under the flaw keeps_elements_in_memory: lost element.
+# all_elements does not hold under the flaw keeps_elements_in_memory: lost element: c1#1 added 1,
+# but it is missing from c1#2 and from every later read:
+#   c1#1 insert 1: ok
+#   c1#2 elements: []
 # Shrunk from seed 0 of scenarios/maelstrom/crashes/g-set.yaml with
 # config.flaw=keeps_elements_in_memory:
 #   from 5 faults, 69 requests, 3 nodes, 10.0s, 480 events
 #   to   1 fault, 2 requests, 1 node, 3.10ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/keeps_elements_in_memory.yaml --seed 0
-about: 'Breaks all_elements: an element is acknowledged before it is on the disk.'
+about: >-
+  Violates all_elements: an element is acknowledged before it is written to disk.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: keeps_elements_in_memory }

@@ -1,4 +1,6 @@
-# logs_keep_order does not hold under the flaw keeps_logs_in_memory: unseen message.
+# logs_keep_order does not hold under the flaw keeps_logs_in_memory: unseen message: c1#1 sent 5 to
+# partition "4", but it was never polled:
+#   c1#1 send 4 5: 0
 # Shrunk from seed 7 of scenarios/maelstrom/crashes/kafka.yaml with
 # config.flaw=keeps_logs_in_memory:
 #   from 2 faults, 53 requests, 7 nodes, 10.0s, 236 events
@@ -6,8 +8,7 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/keeps_logs_in_memory.yaml --seed 0
 about: >-
-  Breaks logs_keep_order: a log begins after a crash with the offsets of those messages that it
-  lost.
+  Violates logs_keep_order: after a crash, a log reuses the offsets of the messages that it lost.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: keeps_logs_in_memory }

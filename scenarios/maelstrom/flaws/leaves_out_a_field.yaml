@@ -1,11 +1,12 @@
-# well_formed does not hold under the flaw leaves_out_a_field: c1#1 echo 1: the reply lacks `echo`:
-# {"type":"echo_ok"}.
+# well_formed does not hold under the flaw leaves_out_a_field: c1#1 echo 1: the reply is missing
+# `echo`: {"type":"echo_ok"}.
 # Shrunk from seed 0 of scenarios/maelstrom/echo.yaml with config.flaw=leaves_out_a_field:
 #   from 1 fault, 27 requests, 1 node, 10.0s, 84 events
 #   to   0 faults, 1 request, 1 node, 1ns, 4 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/leaves_out_a_field.yaml --seed 0
-about: 'Breaks well_formed: a reply lacks a field that its workload asks for.'
+about: >-
+  Violates well_formed: a reply omits a field that the workload requires.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: leaves_out_a_field }

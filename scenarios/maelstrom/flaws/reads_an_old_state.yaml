@@ -1,11 +1,15 @@
-# strict_serializable does not hold under the flaw reads_an_old_state: own write missed.
+# strict_serializable does not hold under the flaw reads_an_old_state: own write missed: c1#1 read 4
+# but did not see its own write:
+#   c1#1 txn [["r",0,null],["append",2,30000011],["append",4,30000012],["r",4,null]]: [["r",0,null],["append",2,30000011],["append",4,30000012],["r",4,null]]
 # Shrunk from seed 0 of scenarios/maelstrom/txn-list-append.yaml with
 # config.flaw=reads_an_old_state:
 #   from 1 fault, 66 requests, 7 nodes, 10.0s, 285 events
 #   to   0 faults, 1 request, 1 node, 4ns, 4 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/reads_an_old_state.yaml --seed 0
-about: 'Breaks strict_serializable: a transaction reads what was there before the latest other one.'
+about: >-
+  Violates strict_serializable: a transaction reads the state from before the most recent
+  transaction.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: reads_an_old_state }

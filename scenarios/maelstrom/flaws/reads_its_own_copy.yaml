@@ -1,10 +1,14 @@
-# linearizable does not hold under the flaw reads_its_own_copy: these operations fit in no order.
+# linearizable does not hold under the flaw reads_its_own_copy: these operations fit in no order:
+# `read [1 1]` returned at c2#2, but register 1 could only hold 2 at that point:
+#   c1#1 write 1 2: ok
+#   c2#2 read 1: 1
 # Shrunk from seed 0 of scenarios/maelstrom/lin-kv.yaml with config.flaw=reads_its_own_copy:
 #   from 1 fault, 71 requests, 7 nodes, 10.0s, 274 events
 #   to   0 faults, 3 requests, 2 nodes, 4.10ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/reads_its_own_copy.yaml --seed 0
-about: 'Breaks linearizable: a node replies to a read with the last value that it forwarded.'
+about: >-
+  Violates linearizable: a node answers a read with the last value that it forwarded.
 protocol: maelstrom
 nodes: [n0, n1]
 config: { flaw: reads_its_own_copy }

@@ -1,10 +1,15 @@
-# all_delivered does not hold under the flaw tells_once: lost element.
+# all_delivered does not hold under the flaw tells_once: lost element: c1#1 added 1, but it is
+# missing from c2#1 and from every later read:
+#   c1#1 broadcast 1: ok
+#   c2#1 messages: []
 # Shrunk from seed 0 of scenarios/maelstrom/broadcast.yaml with config.flaw=tells_once:
 #   from 2 faults, 134 requests, 5 nodes, 10.0s, 985 events
 #   to   1 fault, 2 requests, 2 nodes, 110ms, 10 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/tells_once.yaml --seed 0
-about: 'Breaks all_delivered: a message is sent to the other nodes once, and not again if it is lost.'
+about: >-
+  Violates all_delivered: a message is sent to the other nodes only once, and is not resent if it is
+  lost.
 protocol: maelstrom
 nodes: [n0, n3]
 config: { flaw: tells_once }

@@ -1,12 +1,13 @@
-# agreement does not hold under the flaw acceptance_not_durable: in slot 1 c1#1 put k4 1 in ballot
-# 1/A was chosen, and c1#2 put k4 1 in ballot 2/A.
+# agreement does not hold under the flaw acceptance_not_durable: two entries were chosen in slot 1:
+# c1#1 put k4 1 in ballot 1/A and c1#2 put k4 1 in ballot 2/A.
 # Shrunk from seed 34 of scenarios/multi_paxos/hunted_leaders.yaml with
 # config.flaw=acceptance_not_durable:
 #   from 3 faults, 56 requests, 5 nodes, 3.25s, 1,259 events
 #   to   1 fault, 2 requests, 1 node, 351ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/acceptance_not_durable.yaml --seed 0
-about: 'Breaks agreement: a node reports an acceptance before it is durable: a crash may undo it.'
+about: >-
+  Violates agreement: a node reports an acceptance before it is durable, so a crash can lose it.
 protocol: multi_paxos
 nodes: [A]
 config: { flaw: acceptance_not_durable, election_timeout: 100ms }

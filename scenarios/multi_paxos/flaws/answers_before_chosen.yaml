@@ -1,12 +1,13 @@
 # acknowledged_is_chosen does not hold under the flaw answers_before_chosen: B replied to c1#1,
-# which is not chosen.
+# whose command has not been chosen.
 # Shrunk from seed 0 of scenarios/multi_paxos/partition.yaml with config.flaw=answers_before_chosen:
 #   from 2 faults, 3 requests, 3 nodes, 179ms, 61 events
 #   to   0 faults, 1 request, 2 nodes, 106ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/answers_before_chosen.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_chosen: a leader replies when it proposes, before a majority has accepted.
+  Violates acknowledged_is_chosen: a leader replies to the client as soon as it proposes, before a
+  majority has accepted.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: answers_before_chosen, election_timeout: 100ms }

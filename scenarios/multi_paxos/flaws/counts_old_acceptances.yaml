@@ -1,11 +1,12 @@
-# counts_its_own_ballot does not hold under the flaw counts_old_acceptances: A counts an answer of
-# D, which has sent none in ballot 2/A.
+# counts_its_own_ballot does not hold under the flaw counts_old_acceptances: A counts a reply from
+# D, which sent none in ballot 2/A.
 # From scenarios/multi_paxos/swarm.yaml with config.flaw=counts_old_acceptances:
 #   from 38 faults, 95 requests, 7 nodes, 14.6s, 5,070 events
 #   to   3 faults, 1 request, 4 nodes, 561ms, 45 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/counts_old_acceptances.yaml --seed 0
-about: 'Breaks counts_its_own_ballot: a leader counts acceptances from an earlier ballot of its own.'
+about: >-
+  Violates counts_its_own_ballot: a leader counts acceptances from one of its own earlier ballots.
 protocol: multi_paxos
 nodes: [{ name: A, config: { election_timeout: 200ms } }, B, C, D]
 config: { flaw: counts_old_acceptances, election_timeout: 10s }

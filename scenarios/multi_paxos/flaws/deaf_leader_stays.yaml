@@ -1,12 +1,13 @@
-# reply does not hold under the flaw deaf_leader_stays: c1#1 was not answered: it has waited 3100ms
-# at the end.
+# reply does not hold under the flaw deaf_leader_stays: c1#1 was not answered: it had been waiting
+# for 3100ms when the run ended.
 # Shrunk from seed 0 of scenarios/multi_paxos/deaf_leader.yaml with config.flaw=deaf_leader_stays:
 #   from 1 fault, 67 requests, 3 nodes, 7.00s, 1,505 events
 #   to   1 fault, 1 request, 3 nodes, 4.10s, 313 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/deaf_leader_stays.yaml --seed 0
 about: >-
-  Breaks reply: a leader that receives no replies goes on, and its heartbeats prevent an election.
+  Violates reply: a leader that receives no replies does not step down, and its heartbeats prevent
+  an election.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: deaf_leader_stays, election_timeout: 100ms }

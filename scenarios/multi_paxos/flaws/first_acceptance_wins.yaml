@@ -1,14 +1,14 @@
-# agreement does not hold under the flaw first_acceptance_wins: in slot 1 c1#1 delete y in ballot
-# 2/D was chosen, and c2#1 delete y in ballot 2/E.
-# Shrunk (not to the end) from seed 8 of scenarios/multi_paxos/hunted_leaders.yaml with
+# agreement does not hold under the flaw first_acceptance_wins: two entries were chosen in slot 1:
+# c1#1 delete y in ballot 2/D and c2#1 delete y in ballot 2/E.
+# Shrunk (stopped early) from seed 8 of scenarios/multi_paxos/hunted_leaders.yaml with
 # config.flaw=first_acceptance_wins:
 #   from 3 faults, 17 requests, 5 nodes, 663ms, 382 events
 #   to   2 faults, 2 requests, 5 nodes, 6 decisions, 444ms, 71 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/first_acceptance_wins.yaml --seed 0
 about: >-
-  Breaks agreement: a new leader takes up the acceptance it hears of first, and not that of the
-  highest ballot.
+  Violates agreement: a new leader adopts the first accepted entry that is reported, instead of the
+  one with the highest ballot.
 protocol: multi_paxos
 nodes: [A, B, C, D, E]
 config: { flaw: first_acceptance_wins, election_timeout: 100ms }

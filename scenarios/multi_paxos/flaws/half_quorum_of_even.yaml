@@ -1,5 +1,5 @@
-# acknowledged_is_chosen does not hold under the flaw half_quorum_of_even: B replied to c1#1, which
-# is not chosen.
+# acknowledged_is_chosen does not hold under the flaw half_quorum_of_even: B replied to c1#1, whose
+# command has not been chosen.
 # Shrunk from seed 0 of scenarios/multi_paxos/even_cluster.yaml with
 # config.flaw=half_quorum_of_even:
 #   from 1 fault, 3 requests, 4 nodes, 215ms, 73 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_chosen: half of an even number of nodes counts as a majority: two halves
-  choose two logs.
+  Violates acknowledged_is_chosen: exactly half of the nodes count as a majority, so two halves can
+  choose different logs.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: half_quorum_of_even, election_timeout: 100ms }

@@ -1,12 +1,14 @@
-# one_log does not hold under the flaw learns_what_it_accepted: C has applied other entries up to
-# slot 1 than other nodes.
+# one_log does not hold under the flaw learns_what_it_accepted: C and another node have applied
+# different entries up to slot 1.
 # Shrunk from seed 0 of scenarios/multi_paxos/hunted_leaders.yaml with
 # config.flaw=learns_what_it_accepted:
 #   from 3 faults, 25 requests, 5 nodes, 1.17s, 624 events
 #   to   1 fault, 2 requests, 3 nodes, 306ms, 56 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/learns_what_it_accepted.yaml --seed 0
-about: 'Breaks one_log: a node takes an entry that it accepted in an earlier ballot for the chosen one.'
+about: >-
+  Violates one_log: a node assumes that the entry it accepted in an earlier ballot is the one that
+  was chosen.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: learns_what_it_accepted, election_timeout: 100ms }

@@ -1,4 +1,5 @@
-# reply does not hold under the flaw outbids_itself: c2#1 get k4 was not answered: outcome unknown.
+# reply does not hold under the flaw outbids_itself: c2#1 get k4 was not answered (outcome:
+# unknown).
 # Shrunk from seed 2 of scenarios/multi_paxos/deaf_follower.yaml with config.flaw=outbids_itself and
 # clients.timeout=3s:
 #   from 1 fault, 71 requests, 3 nodes, 7.00s, 2,532 events
@@ -6,7 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/outbids_itself.yaml --seed 0
 about: >-
-  Breaks reply: a candidate that hears nothing begins one ballot after the other, and deposes each
+  Violates reply: a candidate that receives nothing keeps starting higher ballots, and deposes every
   leader.
 protocol: multi_paxos
 nodes: [A, B, C]

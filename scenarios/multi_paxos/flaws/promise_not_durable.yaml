@@ -1,11 +1,12 @@
-# promises_are_kept does not hold under the flaw promise_not_durable: A has promised ballot 1/B, and
-# is no longer bound by it.
+# promises_are_kept does not hold under the flaw promise_not_durable: A promised ballot 1/B, but has
+# forgotten that promise.
 # Shrunk from seed 0 of scenarios/multi_paxos/swarm.yaml with config.flaw=promise_not_durable:
 #   from 30 faults, 21 requests, 4 nodes, 8.42s, 870 events
 #   to   1 fault, 0 requests, 2 nodes, 111ms, 11 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/promise_not_durable.yaml --seed 0
-about: 'Breaks promises_are_kept: a node sends its promise before that is durable: a crash may undo it.'
+about: >-
+  Violates promises_are_kept: a node sends its promise before it is durable, so a crash can lose it.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: promise_not_durable, election_timeout: 100ms }

@@ -1,11 +1,12 @@
-# agreement does not hold under the flaw starts_afresh: in slot 1 c2#1 get k3 in ballot 1/B was
-# chosen, and c1#1 get k3 in ballot 2/A.
+# agreement does not hold under the flaw starts_afresh: two entries were chosen in slot 1: c2#1 get
+# k3 in ballot 1/B and c1#1 get k3 in ballot 2/A.
 # Shrunk from seed 0 of scenarios/multi_paxos/hunted_leaders.yaml with config.flaw=starts_afresh:
 #   from 3 faults, 10 requests, 5 nodes, 446ms, 230 events
 #   to   1 fault, 2 requests, 2 nodes, 2 decisions, 280ms, 78 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/starts_afresh.yaml --seed 0
-about: 'Breaks agreement: a new leader ignores the entries that the promises report as accepted.'
+about: >-
+  Violates agreement: a new leader ignores the accepted entries that are reported in the promises.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: starts_afresh, election_timeout: 100ms }

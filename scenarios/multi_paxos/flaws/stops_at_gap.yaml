@@ -1,11 +1,12 @@
-# agreement does not hold under the flaw stops_at_gap: in slot 2 c2#1 put x 1 in ballot 1/A was
-# chosen, and c3#1 put x 1 in ballot 2/C.
+# agreement does not hold under the flaw stops_at_gap: two entries were chosen in slot 2: c2#1 put x
+# 1 in ballot 1/A and c3#1 put x 1 in ballot 2/C.
 # Shrunk from seed 0 of scenarios/multi_paxos/gap.yaml with config.flaw=stops_at_gap:
 #   from 1 fault, 3 requests, 3 nodes, 3 decisions, 902ms, 78 events
 #   to   1 fault, 3 requests, 3 nodes, 3 decisions, 565ms, 64 events
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/stops_at_gap.yaml --seed 0
-about: 'Breaks agreement: a new leader proposes accepted entries again only up to the first gap.'
+about: >-
+  Violates agreement: a new leader re-proposes accepted entries only up to the first gap in the log.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: stops_at_gap, election_timeout: 200ms }

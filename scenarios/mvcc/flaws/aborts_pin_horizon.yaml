@@ -1,13 +1,13 @@
-# collected does not hold under the flaw aborts_pin_horizon: not within 500ms of the last fault: old
-# versions are still kept by A, B.
-# Shrunk (not to the end) from seed 0 of scenarios/mvcc/flaws/aborts_pin_horizon.yaml:
+# collected does not hold under the flaw aborts_pin_horizon: not satisfied within 500ms of the last
+# fault: old versions are still kept by A, B.
+# Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/aborts_pin_horizon.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.00s, 77 events
 #   to   0 faults, 3 requests, 2 nodes, 500ms, 44 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/aborts_pin_horizon.yaml --seed 0
 about: >-
-  Breaks collected: an aborted transaction counts as open for ever, and old versions are never
-  collected.
+  Violates collected: an aborted transaction is treated as open forever, so old versions are never
+  garbage collected.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: aborts_pin_horizon }

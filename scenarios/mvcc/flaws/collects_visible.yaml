@@ -1,13 +1,12 @@
 # snapshot_reads does not hold under the flaw collects_visible: c1#10 read None from x at @1 on A,
-# and not Some(1).
-# Shrunk (not to the end) from seed 0 of scenarios/mvcc/flaws/collects_visible.yaml:
+# but should have read Some(1).
+# Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/collects_visible.yaml:
 #   from 0 faults, 5 requests, 1 node, 40.0ms, 15 events
 #   to   0 faults, 5 requests, 1 node, 20.0ms, 15 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/collects_visible.yaml --seed 0
 about: >-
-  Breaks snapshot_reads: the garbage collection drops the version that the oldest snapshot in use
-  sees.
+  Violates snapshot_reads: garbage collection drops the version that the oldest open snapshot reads.
 protocol: mvcc
 nodes: [A]
 config: { flaw: collects_visible, retain: 1 }

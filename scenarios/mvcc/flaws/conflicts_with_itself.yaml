@@ -1,13 +1,13 @@
-# no_false_conflict does not hold under the flaw conflicts_with_itself: c1#4 was refused, and no
-# other transaction wrote x since @0.
-# Shrunk (not to the end) from seed 0 of scenarios/mvcc/flaws/conflicts_with_itself.yaml:
+# no_false_conflict does not hold under the flaw conflicts_with_itself: c1#4 was refused, but no
+# other transaction has written x since @0.
+# Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/conflicts_with_itself.yaml:
 #   from 0 faults, 2 requests, 2 nodes, 115ms, 26 events
 #   to   0 faults, 2 requests, 2 nodes, 115ms, 26 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/conflicts_with_itself.yaml --seed 0
 about: >-
-  Breaks no_false_conflict: a commit whose answer was lost is refused when the client repeats it,
-  although it took effect.
+  Violates no_false_conflict: a commit that is retried because its reply was lost is refused as a
+  conflict, although it succeeded.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: conflicts_with_itself }

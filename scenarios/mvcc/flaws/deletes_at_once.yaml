@@ -1,12 +1,12 @@
 # snapshot_reads does not hold under the flaw deletes_at_once: c1#10 read None from x at @1 on A,
-# and not Some(1).
-# Shrunk (not to the end) from seed 0 of scenarios/mvcc/flaws/deletes_at_once.yaml:
+# but should have read Some(1).
+# Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/deletes_at_once.yaml:
 #   from 0 faults, 5 requests, 1 node, 40.0ms, 15 events
 #   to   0 faults, 5 requests, 1 node, 40.0ms, 15 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/deletes_at_once.yaml --seed 0
 about: >-
-  Breaks snapshot_reads: a deletion removes all versions of a key, and older snapshots lose its
+  Violates snapshot_reads: a deletion removes all versions of a key, so older snapshots lose its
   value.
 protocol: mvcc
 nodes: [A]

@@ -1,13 +1,13 @@
 # snapshot_reads does not hold under the flaw installs_one_by_one: c2#3 read None from y at @1 on B,
-# and not Some(2).
-# Shrunk (not to the end) from seed 0 of scenarios/mvcc/flaws/installs_one_by_one.yaml:
+# but should have read Some(2).
+# Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/installs_one_by_one.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 22.0ms, 16 events
 #   to   0 faults, 4 requests, 2 nodes, 22.0ms, 16 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/installs_one_by_one.yaml --seed 0
 about: >-
-  Breaks snapshot_reads: a replica shows one write of a transaction, and the others with the next
-  message.
+  Violates snapshot_reads: a replica installs the writes of a transaction one at a time, so readers
+  can see only some of them.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: installs_one_by_one }

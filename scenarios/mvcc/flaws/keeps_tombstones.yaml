@@ -1,11 +1,13 @@
-# collected does not hold under the flaw keeps_tombstones: not within 500ms of the last fault: old
-# versions are still kept by A.
-# Shrunk (not to the end) from seed 0 of scenarios/mvcc/flaws/keeps_tombstones.yaml:
+# collected does not hold under the flaw keeps_tombstones: not satisfied within 500ms of the last
+# fault: old versions are still kept by A.
+# Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/keeps_tombstones.yaml:
 #   from 0 faults, 2 requests, 1 node, 1.00s, 7 events
 #   to   0 faults, 2 requests, 1 node, 500ms, 7 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/keeps_tombstones.yaml --seed 0
-about: 'Breaks collected: a deleted key takes up space for ever.'
+about: >-
+  Violates collected: tombstones are never garbage collected, so a deleted key takes up space
+  forever.
 protocol: mvcc
 nodes: [A]
 config: { flaw: keeps_tombstones }

@@ -1,13 +1,12 @@
-# snapshot_reads does not hold under the flaw reads_ahead: c2#3 read None from x at @1 on B, and not
-# Some(1).
-# Shrunk (not to the end) from seed 0 of scenarios/mvcc/flaws/reads_ahead.yaml:
+# snapshot_reads does not hold under the flaw reads_ahead: c2#3 read None from x at @1 on B, but
+# should have read Some(1).
+# Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/reads_ahead.yaml:
 #   from 0 faults, 3 requests, 2 nodes, 1 decision, 22.0ms, 14 events
 #   to   0 faults, 3 requests, 2 nodes, 1 decision, 22.0ms, 14 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/reads_ahead.yaml --seed 0
 about: >-
-  Breaks snapshot_reads: a replica that lags behind answers from an older snapshot than it was asked
-  for.
+  Violates snapshot_reads: a lagging replica answers from an older snapshot than the one requested.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: reads_ahead }

@@ -1,11 +1,12 @@
-# one_chain does not hold under the flaw never_asks: not within 4h of the last fault: A and B work
-# on different chains, of 2.
+# one_chain does not hold under the flaw never_asks: not satisfied within 4h of the last fault: A
+# and B are mining on different chains (2 chains in total).
 # Shrunk from seed 0 of scenarios/nakamoto/partition.yaml with config.flaw=never_asks:
 #   from 1 fault, 106 requests, 4 nodes, 108,159s, 2,129 events
 #   to   1 fault, 0 requests, 2 nodes, 3 decisions, 14,712s, 10 events
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/never_asks.yaml --seed 0
-about: 'Breaks one_chain: a node that receives an orphan block does not request its missing parent.'
+about: >-
+  Violates one_chain: a node that receives an orphan block does not request its missing parent.
 protocol: nakamoto
 nodes: [A, B]
 config: { flaw: never_asks }

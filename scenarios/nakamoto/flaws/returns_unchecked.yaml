@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/returns_unchecked.yaml --seed 0
 about: >-
-  Breaks spent_once: payments of abandoned blocks are made again, even if the new chain includes
-  them.
+  Violates spent_once: payments from abandoned blocks are mined again, even if the new chain already
+  includes them.
 protocol: nakamoto
 nodes: [A, B, C]
 config: { flaw: returns_unchecked }

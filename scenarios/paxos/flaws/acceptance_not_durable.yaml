@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/acceptance_not_durable.yaml --seed 0
 about: >-
-  Breaks chosen_stays: acceptances are not on disk: an acceptor that restarts forgets a chosen
-  value.
+  Violates chosen_stays: accepted values are not written to disk, so an acceptor that restarts
+  forgets a chosen value.
 protocol: paxos
 nodes:
   - name: A

@@ -5,7 +5,8 @@
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 350ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/accepts_against_promise.yaml --seed 0
-about: 'Breaks promises_kept: an acceptor accepts in any ballot, whatever it promised.'
+about: >-
+  Violates promises_kept: an acceptor accepts any ballot, regardless of its promise.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: accepts_against_promise, patience: 200ms, back_off: 40ms }

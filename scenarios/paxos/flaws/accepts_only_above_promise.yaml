@@ -1,11 +1,13 @@
-# learned does not hold under the flaw accepts_only_above_promise: not within 3s of the last fault:
-# A does not know the chosen value.
+# learned does not hold under the flaw accepts_only_above_promise: not satisfied within 3s of the
+# last fault: A does not know the chosen value.
 # Shrunk from seed 0 of scenarios/paxos/duel.yaml with config.flaw=accepts_only_above_promise:
 #   from 0 faults, 5 requests, 5 nodes, 4.00s, 1,653 events
 #   to   0 faults, 1 request, 1 node, 3.00s, 15 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/accepts_only_above_promise.yaml --seed 0
-about: 'Breaks learned: an acceptor accepts only above the ballot that it promised: no value is chosen.'
+about: >-
+  Violates learned: an acceptor accepts only ballots higher than the one it promised, so no value is
+  chosen.
 protocol: paxos
 nodes: [A]
 config: { flaw: accepts_only_above_promise }

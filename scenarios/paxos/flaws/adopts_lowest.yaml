@@ -1,12 +1,13 @@
 # chosen_stays does not hold under the flaw adopts_lowest: 1 was chosen in ballot 2/A, and 2 is
 # proposed in 2/B.
-# Shrunk (not to the end) from seed 1 of scenarios/paxos/lost_proposals.yaml with
+# Shrunk (stopped early) from seed 1 of scenarios/paxos/lost_proposals.yaml with
 # config.flaw=adopts_lowest:
 #   from 1 fault, 11 requests, 3 nodes, 814ms, 246 events
 #   to   0 faults, 2 requests, 3 nodes, 8 decisions, 71.0ms, 28 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/adopts_lowest.yaml --seed 0
-about: 'Breaks chosen_stays: of two accepted values a proposer adopts that of the lower ballot.'
+about: >-
+  Violates chosen_stays: given two accepted values, a proposer adopts the one with the lower ballot.
 protocol: paxos
 nodes: [A, B, C]
 config: { flaw: adopts_lowest, roles: [proposer, acceptor], patience: 50ms, back_off: 10ms }

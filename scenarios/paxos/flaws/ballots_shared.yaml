@@ -1,11 +1,12 @@
-# agreement does not hold under the flaw ballots_shared: 1 was chosen in ballot 1/A, and 2 in 1/A.
+# agreement does not hold under the flaw ballots_shared: 1 was chosen in ballot 1/A, but 2 was
+# chosen in 1/A.
 # Shrunk from seed 0 of scenarios/paxos/duel.yaml with config.flaw=ballots_shared:
 #   from 0 faults, 5 requests, 5 nodes, 99.1ms, 131 events
 #   to   0 faults, 2 requests, 2 nodes, 12.0ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/ballots_shared.yaml --seed 0
 about: >-
-  Breaks agreement: ballots are plain numbers, so acceptors may promise the same one to two
+  Violates agreement: ballots are plain numbers, so acceptors may promise the same ballot to two
   proposers.
 protocol: paxos
 nodes: [A, B]

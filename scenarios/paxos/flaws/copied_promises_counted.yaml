@@ -1,12 +1,13 @@
 # chosen_stays does not hold under the flaw copied_promises_counted: 1 was chosen in ballot 1/Q, and
 # 2 is proposed in 2/P.
-# Shrunk (not to the end) from seed 19 of scenarios/paxos/lossy.yaml with
+# Shrunk (stopped early) from seed 19 of scenarios/paxos/lossy.yaml with
 # config.flaw=copied_promises_counted:
 #   from 0 faults, 11 requests, 7 nodes, 1.01s, 167 events
 #   to   0 faults, 2 requests, 5 nodes, 4 decisions, 33.0ms, 34 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/copied_promises_counted.yaml --seed 0
-about: 'Breaks chosen_stays: a duplicated promise counts as that of another acceptor.'
+about: >-
+  Violates chosen_stays: a duplicated promise is counted as coming from another acceptor.
 protocol: paxos
 nodes:
   - A

@@ -1,13 +1,13 @@
-# answered_is_chosen does not hold under the flaw exercise_as_written: A told c2#1 that 2 is chosen,
-# and it is not.
+# answered_is_chosen does not hold under the flaw exercise_as_written: A replied to c2#1 that 2 was
+# chosen, but it was not.
 # Shrunk from seed 0 of scenarios/paxos/two_proposers.yaml with config.flaw=exercise_as_written:
 #   from 0 faults, 3 requests, 5 nodes, 519ms, 54 events
 #   to   0 faults, 2 requests, 2 nodes, 256ms, 18 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/exercise_as_written.yaml --seed 0
 about: >-
-  Breaks answered_is_chosen: Paxos as in a student exercise: replies are counted without checking
-  their senders.
+  Violates answered_is_chosen: a student exercise's version of Paxos: replies are counted without
+  checking their senders.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: exercise_as_written }

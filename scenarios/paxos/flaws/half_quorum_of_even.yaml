@@ -1,13 +1,13 @@
-# answered_is_chosen does not hold under the flaw half_quorum_of_even: A told c1#1 that 1 is chosen,
-# and it is not.
+# answered_is_chosen does not hold under the flaw half_quorum_of_even: A replied to c1#1 that 1 was
+# chosen, but it was not.
 # Shrunk from seed 0 of scenarios/paxos/even_cluster.yaml with config.flaw=half_quorum_of_even:
 #   from 1 fault, 2 requests, 4 nodes, 24.1ms, 27 events
 #   to   0 faults, 1 request, 2 nodes, 0ns, 4 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Breaks answered_is_chosen: two of four acceptors count as a majority: two halves have no acceptor
-  in common.
+  Violates answered_is_chosen: two of four acceptors count as a majority, so two majorities may not
+  overlap.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: half_quorum_of_even }

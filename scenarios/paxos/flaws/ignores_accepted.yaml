@@ -5,7 +5,8 @@
 #   to   0 faults, 2 requests, 2 nodes, 2 decisions, 52.0ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/ignores_accepted.yaml --seed 0
-about: 'Breaks chosen_stays: a proposer proposes its own value although another was accepted.'
+about: >-
+  Violates chosen_stays: a proposer proposes its own value even though another has been accepted.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: ignores_accepted, patience: 50ms, back_off: 1ms }

@@ -1,11 +1,13 @@
-# agreement does not hold under the flaw lecture_as_written: 1 was chosen in ballot 0/A, and 2 in
-# 1/A.
+# agreement does not hold under the flaw lecture_as_written: 1 was chosen in ballot 0/A, but 2 was
+# chosen in 1/A.
 # Shrunk from seed 0 of scenarios/paxos/two_proposers.yaml with config.flaw=lecture_as_written:
 #   from 0 faults, 3 requests, 5 nodes, 514ms, 48 events
 #   to   0 faults, 2 requests, 2 nodes, 255ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/lecture_as_written.yaml --seed 0
-about: 'Breaks agreement: Paxos as in a lecture: an acceptance in ballot 0 counts as none.'
+about: >-
+  Violates agreement: a lecture's version of Paxos: a value accepted in ballot 0 is treated as not
+  accepted.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: lecture_as_written }

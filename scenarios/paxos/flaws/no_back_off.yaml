@@ -1,12 +1,13 @@
-# learned does not hold under the flaw no_back_off: not within 3s of the last fault: A does not know
-# the chosen value.
+# learned does not hold under the flaw no_back_off: not satisfied within 3s of the last fault: A
+# does not know the chosen value.
 # Shrunk from seed 0 of scenarios/paxos/duel.yaml with config.flaw=no_back_off:
 #   from 0 faults, 5 requests, 5 nodes, 4.00s, 13,407 events
 #   to   0 faults, 2 requests, 2 nodes, 3.00s, 661 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/no_back_off.yaml --seed 0
 about: >-
-  Breaks learned: a proposer that is outbid begins a higher ballot at once: proposers duel for ever.
+  Violates learned: a preempted proposer starts a higher ballot immediately, so proposers duel
+  forever.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: no_back_off }

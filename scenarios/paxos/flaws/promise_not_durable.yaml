@@ -5,7 +5,9 @@
 #   to   1 fault, 0 requests, 3 nodes, 220ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/promise_not_durable.yaml --seed 0
-about: 'Breaks promises_kept: a promise is not written to disk: an acceptor that restarts may break it.'
+about: >-
+  Violates promises_kept: promises are not written to disk, so an acceptor that restarts may break
+  one.
 protocol: paxos
 nodes:
   - A

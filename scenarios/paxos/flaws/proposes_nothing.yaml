@@ -1,10 +1,12 @@
-# validity does not hold under the flaw proposes_nothing: c1#1 was told 0, which no client proposed.
+# validity does not hold under the flaw proposes_nothing: c1#1 returned 0, which no client proposed.
 # Shrunk from seed 0 of scenarios/paxos/crashes.yaml with config.flaw=proposes_nothing:
 #   from 33 faults, 92 requests, 5 nodes, 5.00s, 727 events
 #   to   0 faults, 1 request, 1 node, 51.0ms, 5 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/proposes_nothing.yaml --seed 0
-about: 'Breaks validity: a proposer without a client proposes a default value when a learner asks it.'
+about: >-
+  Violates validity: a proposer with no client request proposes a default value when a learner
+  queries it.
 protocol: paxos
 nodes: [A]
 config: { flaw: proposes_nothing, patience: 50ms, back_off: 1ms, ask: 50ms }

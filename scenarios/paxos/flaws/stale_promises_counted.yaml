@@ -6,7 +6,8 @@
 #   to   0 faults, 2 requests, 3 nodes, 150ms, 30 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/stale_promises_counted.yaml --seed 0
-about: 'Breaks chosen_stays: a promise for a proposer''s earlier ballot counts for its present one.'
+about: >-
+  Violates chosen_stays: a promise for a proposer's earlier ballot counts towards its current one.
 protocol: paxos
 nodes: [A, B, C]
 config: { flaw: stale_promises_counted, patience: 50ms, back_off: 10ms }

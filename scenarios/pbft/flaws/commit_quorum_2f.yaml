@@ -1,11 +1,12 @@
 # agreement does not hold under the flaw commit_quorum_2f: sequence number 1: A executed batch fec8,
-# B 6932.
+# but B executed 6932.
 # Shrunk from seed 0 of scenarios/pbft/lone_commit.yaml with config.flaw=commit_quorum_2f:
 #   from 3 faults, 2 requests, 4 nodes, 2 decisions, 106ms, 59 events
 #   to   3 faults, 2 requests, 4 nodes, 2 decisions, 106ms, 62 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/commit_quorum_2f.yaml --seed 0
-about: 'Breaks agreement: a batch is committed by one vote less than a quorum.'
+about: >-
+  Violates agreement: a batch is committed with one vote fewer than a quorum.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: commit_quorum_2f, patience: 100ms }

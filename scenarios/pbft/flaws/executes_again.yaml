@@ -1,16 +1,16 @@
-# linearizable does not hold under the flaw executes_again: key x is not linearizable: these 3 fit
-# in no order (ms):
-#   c2#1  1.000..1.000      get x    told 1
-#   c2#2  1.000..1.000      put x 2  told done
-#   c1#2  102.000..104.000  get x    told 1
-# Shrunk (not to the end) from seed 5 of scenarios/pbft/retried.yaml with
+# linearizable does not hold under the flaw executes_again: key x is not linearizable: 3 operations
+# conflict (times in ms):
+#   c2#1  1.000..1.000      get x    returned 1
+#   c2#2  1.000..1.000      put x 2  returned done
+#   c1#2  102.000..104.000  get x    returned 1
+# Shrunk (stopped early) from seed 5 of scenarios/pbft/retried.yaml with
 # config.flaw=executes_again:
 #   from 0 faults, 36 requests, 4 nodes, 3.00s, 2,194 events
 #   to   0 faults, 4 requests, 1 node, 1 decision, 210ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/executes_again.yaml --seed 0
 about: >-
-  Breaks linearizable: a request that its client sends again is executed again, and undoes later
+  Violates linearizable: a request that its client retries is executed again, and overwrites later
   writes.
 protocol: pbft
 nodes: [A]

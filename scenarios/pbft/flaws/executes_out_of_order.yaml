@@ -5,7 +5,8 @@
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 4.00ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/executes_out_of_order.yaml --seed 0
-about: 'Breaks in_order: a committed batch is executed before those of earlier sequence numbers.'
+about: >-
+  Violates in_order: a committed batch is executed before those of earlier sequence numbers.
 protocol: pbft
 nodes: [A, B]
 config: { flaw: executes_out_of_order }

@@ -1,11 +1,12 @@
-# reply does not hold under the flaw never_suspects: c1#1 was not answered: it has waited 2100ms at
-# the end.
+# reply does not hold under the flaw never_suspects: c1#1 was not answered: it had been waiting for
+# 2100ms when the run ended.
 # Shrunk from seed 20 of scenarios/pbft/dead_primary.yaml with config.flaw=never_suspects:
 #   from 1 fault, 16 requests, 4 nodes, 8.00s, 2,289 events
 #   to   1 fault, 1 request, 3 nodes, 2.10s, 176 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/never_suspects.yaml --seed 0
-about: 'Breaks reply: a backup has no timer for a request, and waits for a crashed primary for ever.'
+about: >-
+  Violates reply: a backup sets no timer for a request, so it waits forever for a crashed primary.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: never_suspects }

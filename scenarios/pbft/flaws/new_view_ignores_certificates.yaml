@@ -1,12 +1,13 @@
 # agreement does not hold under the flaw new_view_ignores_certificates: sequence number 2: C
-# executed batch 4ee2, B f03a.
+# executed batch 4ee2, but B executed f03a.
 # Shrunk from seed 0 of scenarios/pbft/hunted_primaries.yaml with
 # config.flaw=new_view_ignores_certificates:
 #   from 2 faults, 59 requests, 4 nodes, 2.96s, 2,826 events
 #   to   1 fault, 3 requests, 4 nodes, 507ms, 163 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/new_view_ignores_certificates.yaml --seed 0
-about: 'Breaks agreement: a new view drops the batches that were prepared in earlier views.'
+about: >-
+  Violates agreement: a new view drops the batches that were prepared in earlier views.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: new_view_ignores_certificates, patience: 200ms }

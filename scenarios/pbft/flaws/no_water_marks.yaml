@@ -5,7 +5,8 @@
 #   to   1 fault, 1 request, 4 nodes, 1.00ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/no_water_marks.yaml --seed 0
-about: 'Breaks water_marks: sequence numbers beyond the water marks are accepted.'
+about: >-
+  Violates water_marks: sequence numbers beyond the water marks are accepted.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: no_water_marks }

@@ -1,4 +1,5 @@
-# agreement does not hold under the flaw oldest_certificate_wins: sequence number 1: A executed batch 6f33, D 2179.
+# agreement does not hold under the flaw oldest_certificate_wins: sequence number 1: A executed
+# batch 6f33, but D executed 2179.
 # Shrunk from seed 0 of scenarios/pbft/two_certificates.yaml with
 # config.flaw=oldest_certificate_wins:
 #   from 7 faults, 3 requests, 4 nodes, 1.30s, 147 events
@@ -6,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/oldest_certificate_wins.yaml --seed 0
 about: >-
-  Breaks agreement: a new view carries over the batch that was prepared first at a number, not last.
+  Violates agreement: a new view carries over the oldest prepared batch for a sequence number
+  instead of the newest.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: oldest_certificate_wins, patience: 200ms, status: 1s }

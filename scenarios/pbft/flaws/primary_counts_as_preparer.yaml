@@ -1,12 +1,14 @@
 # one_certificate does not hold under the flaw primary_counts_as_preparer: view 0, sequence number
-# 1: B has batch 5a31 prepared, C has 6f33.
+# 1: B prepared batch 5a31, but C prepared 6f33.
 # Shrunk from seed 0 of scenarios/pbft/equivocating_primary.yaml with
 # config.flaw=primary_counts_as_preparer and faults.0.towards=C:
 #   from 1 fault, 1 request, 4 nodes, 70.1ms, 15 events
 #   to   1 fault, 1 request, 4 nodes, 1.00ms, 10 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/primary_counts_as_preparer.yaml --seed 0
-about: 'Breaks one_certificate: the primary''s proposal counts as a second vote, as if it were a backup.'
+about: >-
+  Violates one_certificate: the primary's proposal also counts as a prepare vote, as if the primary
+  were a backup.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: primary_counts_as_preparer }

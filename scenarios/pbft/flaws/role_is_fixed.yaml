@@ -1,11 +1,12 @@
-# reply does not hold under the flaw role_is_fixed: c1#1 was not answered: it has waited 2100ms at
-# the end.
+# reply does not hold under the flaw role_is_fixed: c1#1 was not answered: it had been waiting for
+# 2100ms when the run ended.
 # Shrunk from seed 41 of scenarios/pbft/dead_primary.yaml with config.flaw=role_is_fixed:
 #   from 1 fault, 24 requests, 4 nodes, 8.00s, 2,679 events
 #   to   1 fault, 1 request, 3 nodes, 2.10s, 192 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/role_is_fixed.yaml --seed 0
-about: 'Breaks reply: a node learns at its start whether it is the primary, and no other takes over.'
+about: >-
+  Violates reply: the primary is fixed at startup, so no other node ever takes over.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: role_is_fixed }

@@ -5,7 +5,8 @@
 #   to   1 fault, 2 requests, 1 node, 2.00ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/sequence_reuse.yaml --seed 0
-about: 'Breaks one_proposal: a primary reuses sequence numbers that it assigned before a crash.'
+about: >-
+  Violates one_proposal: a primary reuses sequence numbers that it assigned before a crash.
 protocol: pbft
 nodes: [A]
 config: { flaw: sequence_reuse }

@@ -1,11 +1,13 @@
-# reply does not hold under the flaw sign_of_life_suffices: c1#1 put k4 1 was not answered: outcome
-# unknown.
+# reply does not hold under the flaw sign_of_life_suffices: c1#1 put k4 1 was not answered (outcome:
+# unknown).
 # Shrunk from seed 0 of scenarios/pbft/deaf_primary.yaml with config.flaw=sign_of_life_suffices:
 #   from 1 fault, 71 requests, 4 nodes, 10.4s, 4,201 events
 #   to   1 fault, 1 request, 3 nodes, 7.50s, 535 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/sign_of_life_suffices.yaml --seed 0
-about: 'Breaks reply: a backup waits as long as the primary says anything, though it serves no request.'
+about: >-
+  Violates reply: a backup keeps waiting as long as the primary sends any message, even if it serves
+  no requests.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: sign_of_life_suffices }

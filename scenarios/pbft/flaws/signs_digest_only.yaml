@@ -1,12 +1,12 @@
 # agreement does not hold under the flaw signs_digest_only: sequence number 2: B executed batch
-# 5a31, C 974b.
+# 5a31, but C executed 974b.
 # Shrunk from seed 0 of scenarios/pbft/relabelled_votes.yaml with config.flaw=signs_digest_only:
 #   from 2 faults, 20 requests, 4 nodes, 935ms, 1,031 events
 #   to   1 fault, 2 requests, 4 nodes, 3 decisions, 202ms, 84 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/signs_digest_only.yaml --seed 0
 about: >-
-  Breaks agreement: a signature covers only the digest, and is valid for any sequence number and
+  Violates agreement: a signature covers only the digest, so it is valid for any sequence number and
   phase.
 protocol: pbft
 nodes: [A, B, C, D]

@@ -1,13 +1,12 @@
-# patience_returns does not hold under the flaw stays_patient: c1#1 is executed, and C waits 800ms
-# for the next request, not 400ms.
+# patience_returns does not hold under the flaw stays_patient: c1#1 has been executed, but C waits
+# 800ms for the next request instead of 400ms.
 # Shrunk from seed 0 of scenarios/pbft/dead_primary.yaml with config.flaw=stays_patient:
 #   from 1 fault, 43 requests, 4 nodes, 1.83s, 1,571 events
 #   to   1 fault, 2 requests, 3 nodes, 655ms, 77 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/stays_patient.yaml --seed 0
 about: >-
-  Breaks patience_returns: a backup waits twice as long after each timeout, and never as briefly as
-  before again.
+  Violates patience_returns: a backup doubles its timeout each time it expires, and never resets it.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: stays_patient }

@@ -1,12 +1,14 @@
 # one_certificate does not hold under the flaw votes_not_per_digest: view 0, sequence number 1: C
-# has batch 6f33 prepared, D has 5a31.
+# prepared batch 6f33, but D prepared 5a31.
 # Shrunk from seed 0 of scenarios/pbft/equivocating_primary.yaml with
 # config.flaw=votes_not_per_digest and faults.0.towards=C:
 #   from 1 fault, 1 request, 4 nodes, 73.5ms, 19 events
 #   to   1 fault, 1 request, 4 nodes, 2.00ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/votes_not_per_digest.yaml --seed 0
-about: 'Breaks one_certificate: votes are counted for a sequence number, whichever batch they are for.'
+about: >-
+  Violates one_certificate: votes are counted per sequence number, regardless of which batch they
+  are for.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: votes_not_per_digest }

@@ -5,7 +5,8 @@
 #   to   0 faults, 1 request, 2 nodes, 3 decisions, 60.0ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/commits_without_lock.yaml --seed 0
-about: 'Breaks one_fate: a client that commits too late is told that its aborted transaction committed.'
+about: >-
+  Violates one_fate: a client that commits too late is told that its aborted transaction committed.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: commits_without_lock, patience: 40ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/compares_starts.yaml --seed 0
 about: >-
-  Breaks first_committer_wins: a write conflicts with later starts, not with commits since its own:
-  one is lost.
+  Violates first_committer_wins: a write checks for transactions that started later instead of those
+  that committed since it started, so an update is lost.
 protocol: percolator
 nodes: [A]
 config: { flaw: compares_starts }

@@ -5,7 +5,8 @@
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 66.0ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/forgets_what_it_undid.yaml --seed 0
-about: 'Breaks one_fate: a node reports a transaction as aborted, and later lets it lock and commit.'
+about: >-
+  Violates one_fate: a node reports a transaction as aborted, and later lets it lock and commit.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: forgets_what_it_undid, patience: 40ms }

@@ -1,13 +1,15 @@
-# snapshot_isolation does not hold under the flaw forgotten_is_nothing: these 2 cannot be isolated
-# from each other (ms):
-#   c1#1  0.000..17.000   append x,z          told x [], z []
-#   c2#1  10.000..40.000  append z reading x  told x [], z [c1#1]
+# snapshot_isolation does not hold under the flaw forgotten_is_nothing: these 2 transactions cannot
+# be isolated from each other (times in ms):
+#   c1#1  0.000..17.000   append x,z          returned x [], z []
+#   c2#1  10.000..40.000  append z reading x  returned x [], z [c1#1]
 # Shrunk from seed 4 of scenarios/percolator/late.yaml with config.flaw=forgotten_is_nothing:
 #   from 0 faults, 141 requests, 3 nodes, 12.0s, 5,709 events
 #   to   0 faults, 3 requests, 3 nodes, 2 decisions, 43.0ms, 53 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/forgotten_is_nothing.yaml --seed 0
-about: 'Breaks snapshot_isolation: a read from before the oldest kept version finds an empty list.'
+about: >-
+  Violates snapshot_isolation: a read at a timestamp before the oldest retained version returns an
+  empty list.
 protocol: percolator
 nodes: [A, B, C]
 config: { flaw: forgotten_is_nothing, versions: 1 }

@@ -1,13 +1,13 @@
 # locks_last does not hold under the flaw lock_not_durable: A confirmed the locks of transaction @1,
-# and lost them in a crash.
+# but lost them in a crash.
 # Shrunk from seed 0 of scenarios/percolator/crashes.yaml with config.flaw=lock_not_durable:
 #   from 16 faults, 47 requests, 3 nodes, 1.38s, 767 events
 #   to   1 fault, 1 request, 1 node, 7.00ms, 10 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/lock_not_durable.yaml --seed 0
 about: >-
-  Breaks locks_last: a node confirms locks that a crash loses, and a part of the transaction is
-  lost.
+  Violates locks_last: a node confirms locks before they are durable, so a crash loses part of a
+  transaction.
 protocol: percolator
 nodes: [A]
 config: { flaw: lock_not_durable }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/locks_twice.yaml --seed 0
 about: >-
-  Breaks first_committer_wins: two transactions may lock the same key, and one overwrites the other.
+  Violates first_committer_wins: two transactions may lock the same key, and one overwrites the
+  other.
 protocol: percolator
 nodes: [A]
 config: { flaw: locks_twice }

@@ -1,14 +1,15 @@
-# snapshot_isolation does not hold under the flaw reads_past_locks: these 2 cannot be isolated from
-# each other (ms):
-#   c1#1  0.000..10.000   append y,z  told y [], z []
-#   c2#1  10.000..12.000  read y,z    told y [c1#1], z []
+# snapshot_isolation does not hold under the flaw reads_past_locks: these 2 transactions cannot be
+# isolated from each other (times in ms):
+#   c1#1  0.000..10.000   append y,z  returned y [], z []
+#   c2#1  10.000..12.000  read y,z    returned y [c1#1], z []
 # Shrunk from seed 0 of scenarios/percolator/busy.yaml with config.flaw=reads_past_locks:
 #   from 0 faults, 418 requests, 3 nodes, 10.0s, 6,478 events
 #   to   0 faults, 2 requests, 2 nodes, 13.0ms, 26 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/reads_past_locks.yaml --seed 0
 about: >-
-  Breaks snapshot_isolation: a read does not wait for locks, and sees a part of another transaction.
+  Violates snapshot_isolation: a read does not wait for locks, so it sees part of another
+  transaction.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: reads_past_locks }

@@ -1,11 +1,12 @@
 # timestamps_grow does not hold under the flaw reuses_timestamps: c1#1 got timestamp @1, which is
-# not above the latest, @1.
+# not greater than the latest one, @1.
 # Shrunk from seed 0 of scenarios/percolator/crashes.yaml with config.flaw=reuses_timestamps:
 #   from 16 faults, 18 requests, 3 nodes, 392ms, 218 events
 #   to   1 fault, 2 requests, 1 node, 2.00ms, 10 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/reuses_timestamps.yaml --seed 0
-about: 'Breaks timestamps_grow: after a crash the oracle hands out the same timestamps again.'
+about: >-
+  Violates timestamps_grow: after a crash, the oracle hands out the same timestamps again.
 protocol: percolator
 nodes: [A]
 config: { flaw: reuses_timestamps }

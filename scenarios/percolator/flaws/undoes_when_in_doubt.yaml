@@ -5,7 +5,9 @@
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 102ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/undoes_when_in_doubt.yaml --seed 0
-about: 'Breaks one_fate: a node aborts what a silent client may have committed elsewhere.'
+about: >-
+  Violates one_fate: a node aborts a silent client's transaction, although it may have committed on
+  another node.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: undoes_when_in_doubt, patience: 100ms }

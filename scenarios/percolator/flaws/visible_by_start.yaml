@@ -1,15 +1,15 @@
-# snapshot_isolation does not hold under the flaw visible_by_start: these 2 cannot be isolated from
-# each other (ms):
-#   c1#1  0.000..60.000  append k4,z  told z [], k4 []
-#   c2#1  1.000..80.000  read k4,z    told z [c1#1], k4 []
+# snapshot_isolation does not hold under the flaw visible_by_start: these 2 transactions cannot be
+# isolated from each other (times in ms):
+#   c1#1  0.000..60.000  append k4,z  returned z [], k4 []
+#   c2#1  1.000..80.000  read k4,z    returned z [c1#1], k4 []
 # Shrunk from seed 4 of scenarios/percolator/busy.yaml with config.flaw=visible_by_start:
 #   from 0 faults, 407 requests, 3 nodes, 10.0s, 6,544 events
 #   to   0 faults, 2 requests, 3 nodes, 81.0ms, 27 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/visible_by_start.yaml --seed 0
 about: >-
-  Breaks snapshot_isolation: a snapshot includes all that began before it, and changes when that
-  commits.
+  Violates snapshot_isolation: a snapshot includes every transaction that started before it, so it
+  changes when one of them commits.
 protocol: percolator
 nodes: [A, B, C]
 config: { flaw: visible_by_start }

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw acknowledges_before_sync: C is primary of view 2
-# without c1#1, which was answered.
+# answered_is_kept does not hold under the flaw acknowledges_before_sync: C is primary of view 2 but
+# lacks c1#1, which was already acknowledged.
 # Shrunk from seed 0 of scenarios/primary_backup/reborn_backup.yaml with
 # config.flaw=acknowledges_before_sync:
 #   from 3 faults, 15 requests, 4 nodes, 2.18s, 545 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/acknowledges_before_sync.yaml --seed 0
 about: >-
-  Breaks answered_is_kept: the backup acknowledges an operation that a crash takes, and then becomes
-  the primary.
+  Violates answered_is_kept: the backup acknowledges an operation before syncing it, loses it in a
+  crash, and then becomes primary.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: acknowledges_before_sync }

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw answers_alone: C is primary of view 2 without c1#1,
-# which was answered.
+# answered_is_kept does not hold under the flaw answers_alone: C is primary of view 2 but lacks
+# c1#1, which was already acknowledged.
 # Shrunk from seed 3 of scenarios/primary_backup/deposed_unawares.yaml with
 # config.flaw=answers_alone:
 #   from 1 fault, 108 requests, 4 nodes, 2.18s, 1,035 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/answers_alone.yaml --seed 0
 about: >-
-  Breaks answered_is_kept: a primary replies without its backup: split brain after it was deposed.
+  Violates answered_is_kept: a primary replies without waiting for its backup, which causes split
+  brain once it is deposed.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: answers_alone }

@@ -1,5 +1,5 @@
-# reply does not hold under the flaw deaf_server_stays: c1#1 was not answered: it has waited 3100ms
-# at the end.
+# reply does not hold under the flaw deaf_server_stays: c1#1 was not answered: it had been waiting
+# for 3100ms when the run ended.
 # Shrunk from seed 0 of scenarios/primary_backup/deaf_primary.yaml with
 # config.flaw=deaf_server_stays:
 #   from 1 fault, 67 requests, 4 nodes, 7.00s, 1,911 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/deaf_server_stays.yaml --seed 0
 about: >-
-  Breaks reply: a server that receives nothing pings on, and the view service keeps it in its place.
+  Violates reply: a server that receives no messages keeps sending pings, so the view service never
+  replaces it.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: deaf_server_stays }

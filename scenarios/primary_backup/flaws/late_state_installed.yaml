@@ -1,12 +1,13 @@
-# in_step does not hold under the flaw late_state_installed: not within 3s of the last fault: B and
-# C do not have the same state yet.
+# in_step does not hold under the flaw late_state_installed: not satisfied within 3s of the last
+# fault: B and C do not have the same state yet.
 # Shrunk from seed 29 of scenarios/primary_backup/hunted_primaries.yaml with
 # config.flaw=late_state_installed:
 #   from 1 fault, 28 requests, 4 nodes, 10.0s, 4,555 events
 #   to   1 fault, 1 request, 3 nodes, 1 decision, 3.11s, 268 events
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/late_state_installed.yaml --seed 0
-about: 'Breaks in_step: a delayed copy of the state replaces newer operations of the backup.'
+about: >-
+  Violates in_step: a delayed state transfer overwrites newer operations on the backup.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: late_state_installed }

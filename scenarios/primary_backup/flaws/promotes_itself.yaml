@@ -7,7 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/promotes_itself.yaml --seed 0
 about: >-
-  Breaks one_primary_per_view: a backup that does not hear from the primary takes over without the
+  Violates one_primary_per_view: a backup that does not hear from the primary takes over without the
   view service.
 protocol: primary_backup
 nodes: [A, B, C]

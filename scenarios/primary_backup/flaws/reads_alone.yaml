@@ -1,7 +1,7 @@
-# linearizable does not hold under the flaw reads_alone: key z is not linearizable: these 2 fit in
-# no order (ms):
-#   c1#1  240.000..260.000  put z 1  told done
-#   c2#1  265.000..265.000  get z    told absent
+# linearizable does not hold under the flaw reads_alone: key z is not linearizable: 2 operations
+# conflict (times in ms):
+#   c1#1  240.000..260.000  put z 1  returned done
+#   c2#1  265.000..265.000  get z    returned absent
 # Shrunk from seed 66 of scenarios/primary_backup/deposed_unawares.yaml with
 # config.flaw=reads_alone:
 #   from 1 fault, 369 requests, 4 nodes, 10.0s, 3,087 events
@@ -9,7 +9,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/reads_alone.yaml --seed 0
 about: >-
-  Breaks linearizable: a primary serves reads from its own state, although it may have been deposed.
+  Violates linearizable: a primary serves reads from its own state, although it may have been
+  deposed.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: reads_alone }

@@ -1,12 +1,13 @@
-# answered_is_kept does not hold under the flaw ready_at_once: D is primary of view 3 without c1#1,
-# which was answered.
+# answered_is_kept does not hold under the flaw ready_at_once: D is primary of view 3 but lacks
+# c1#1, which was already acknowledged.
 # Shrunk from seed 22 of scenarios/primary_backup/hunted_primaries.yaml with
 # config.flaw=ready_at_once:
 #   from 1 fault, 24 requests, 4 nodes, 5.33s, 1,654 events
 #   to   2 faults, 1 request, 4 nodes, 1 decision, 507ms, 67 events
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/ready_at_once.yaml --seed 0
-about: 'Breaks answered_is_kept: the primary acknowledges a view before the backup has the state.'
+about: >-
+  Violates answered_is_kept: the primary acknowledges a view before the backup has the state.
 protocol: primary_backup
 nodes: [A, B, C, D]
 config: { flaw: ready_at_once, patience: 250ms }

@@ -1,12 +1,13 @@
-# reply does not hold under the flaw asks_the_same: c1#1 was not answered: it has waited 1021ms at
-# the end.
-# Shrunk (not to the end) from seed 0 of scenarios/query_tasks/dies.yaml with
+# reply does not hold under the flaw asks_the_same: c1#1 was not answered: it had been waiting for
+# 1021ms when the run ended.
+# Shrunk (stopped early) from seed 0 of scenarios/query_tasks/dies.yaml with
 # config.flaw=asks_the_same:
 #   from 1 fault, 2 requests, 5 nodes, 4.10s, 209 events
 #   to   1 fault, 1 request, 4 nodes, 1.02s, 71 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/query_tasks/flaws/asks_the_same.yaml --seed 0
-about: 'Breaks reply: a task is given to its dead worker again and again.'
+about: >-
+  Violates reply: a task is repeatedly reassigned to the same dead worker.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]
 config: { flaw: asks_the_same }

@@ -1,5 +1,5 @@
 # counted_once does not hold under the flaw begins_at_one: c1#2 asked for sum 2 and got 1 instead of
-# 3: some rows count not at all.
+# 3: some rows were not counted.
 # Shrunk from seed 89 of scenarios/query_tasks/coordinator_restarts.yaml with
 # config.flaw=begins_at_one:
 #   from 1 fault, 89 requests, 5 nodes, 12.0s, 4,865 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/begins_at_one.yaml --seed 0
 about: >-
-  Breaks counted_once: a restarted coordinator gives a query the name of an earlier one, and gets
-  its outputs.
+  Violates counted_once: a restarted coordinator reuses the ID of an earlier query, and gets that
+  query's outputs.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: begins_at_one }

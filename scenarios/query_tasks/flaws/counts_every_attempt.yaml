@@ -1,12 +1,13 @@
 # counted_once does not hold under the flaw counts_every_attempt: c1#1 asked for sum 808 and got
-# 393193 instead of 326836: some rows count more than once.
+# 393193 instead of 326836: some rows were counted more than once.
 # Shrunk from seed 40 of scenarios/query_tasks/slow_worker.yaml with
 # config.flaw=counts_every_attempt:
 #   from 1 fault, 46 requests, 5 nodes, 12.0s, 3,761 events
 #   to   1 fault, 1 request, 4 nodes, 420ms, 69 events
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/counts_every_attempt.yaml --seed 0
-about: 'Breaks counted_once: a task that was executed twice counts twice.'
+about: >-
+  Violates counted_once: a task that was executed twice is counted twice.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]
 config: { flaw: counts_every_attempt }

@@ -1,11 +1,13 @@
 # outputs_exist does not hold under the flaw finishes_before_storing: c1:1/0.1 counts as finished,
-# and its output is not stored.
+# but its output is not stored.
 # Shrunk from seed 95 of scenarios/query_tasks/lossy.yaml with config.flaw=finishes_before_storing:
 #   from 1 fault, 3 requests, 5 nodes, 159ms, 45 events
 #   to   0 faults, 1 request, 3 nodes, 102ms, 37 events
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/finishes_before_storing.yaml --seed 0
-about: 'Breaks outputs_exist: a worker says that it has finished, and its output never arrives.'
+about: >-
+  Violates outputs_exist: a worker reports a task as finished before its output is stored, and the
+  output never arrives.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: finishes_before_storing }

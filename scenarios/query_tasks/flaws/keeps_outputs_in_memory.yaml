@@ -1,12 +1,13 @@
-# reply does not hold under the flaw keeps_outputs_in_memory: c1#1 was not answered: it has waited
-# 3200ms at the end.
+# reply does not hold under the flaw keeps_outputs_in_memory: c1#1 was not answered: it had been
+# waiting for 3200ms when the run ended.
 # Shrunk from seed 55 of scenarios/query_tasks/exchange_restarts.yaml with
 # config.flaw=keeps_outputs_in_memory:
 #   from 1 fault, 16 requests, 5 nodes, 12.0s, 1,178 events
 #   to   1 fault, 1 request, 3 nodes, 3.20s, 116 events
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/keeps_outputs_in_memory.yaml --seed 0
-about: 'Breaks reply: the exchange loses outputs in a crash, and their queries wait for ever.'
+about: >-
+  Violates reply: the exchange loses outputs in a crash, so their queries wait forever.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: keeps_outputs_in_memory }

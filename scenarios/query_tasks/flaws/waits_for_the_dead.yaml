@@ -1,12 +1,13 @@
-# reply does not hold under the flaw waits_for_the_dead: c1#1 was not answered: it has waited 1021ms
-# at the end.
-# Shrunk (not to the end) from seed 0 of scenarios/query_tasks/dies.yaml with
+# reply does not hold under the flaw waits_for_the_dead: c1#1 was not answered: it had been waiting
+# for 1021ms when the run ended.
+# Shrunk (stopped early) from seed 0 of scenarios/query_tasks/dies.yaml with
 # config.flaw=waits_for_the_dead:
 #   from 1 fault, 2 requests, 5 nodes, 4.10s, 140 events
 #   to   1 fault, 1 request, 4 nodes, 1.02s, 51 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/query_tasks/flaws/waits_for_the_dead.yaml --seed 0
-about: 'Breaks reply: a task whose worker has crashed is not executed again.'
+about: >-
+  Violates reply: a task whose worker has crashed is not executed again.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]
 config: { flaw: waits_for_the_dead }

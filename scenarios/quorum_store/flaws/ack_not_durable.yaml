@@ -1,11 +1,12 @@
-# answered_is_held does not hold under the flaw ack_not_durable: c1#1 was acknowledged with x on 1
-# of 2 disks.
+# answered_is_held does not hold under the flaw ack_not_durable: c1#1 was acknowledged while x was
+# on only 1 of the required 2 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=ack_not_durable:
 #   from 0 faults, 4 requests, 5 nodes, 49.7ms, 36 events
 #   to   0 faults, 1 request, 2 nodes, 17.0ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/ack_not_durable.yaml --seed 0
-about: 'Breaks answered_is_held: a replica acknowledges a write that is not on its disk yet.'
+about: >-
+  Violates answered_is_held: a replica acknowledges a write that is not on its disk yet.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: ack_not_durable }

@@ -1,11 +1,12 @@
-# answered_is_held does not hold under the flaw copied_acks_counted: c1#1 was acknowledged with z on
-# 2 of 3 disks.
+# answered_is_held does not hold under the flaw copied_acks_counted: c1#1 was acknowledged while z
+# was on only 2 of the required 3 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=copied_acks_counted:
 #   from 0 faults, 70 requests, 5 nodes, 1.36s, 1,388 events
 #   to   0 faults, 3 requests, 4 nodes, 2 decisions, 66.0ms, 62 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/copied_acks_counted.yaml --seed 0
-about: 'Breaks answered_is_held: a duplicated acknowledgement counts as that of another node.'
+about: >-
+  Violates answered_is_held: a duplicated acknowledgement is counted as coming from another node.
 protocol: quorum_store
 nodes: [A, B, C, D]
 config: { flaw: copied_acks_counted }

@@ -1,14 +1,14 @@
-# linearizable does not hold under the flaw doubt_is_failure: key x is not linearizable: this fits
-# in no order (ms):
-#   c1#1  20.000..36.000  get x  told 1
+# linearizable does not hold under the flaw doubt_is_failure: key x is not linearizable: impossible
+# result (times in ms):
+#   c1#1  20.000..36.000  get x  returned 1
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=doubt_is_failure:
 #   from 0 faults, 885 requests, 5 nodes, 20.0s, 18,317 events
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 52.0ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/doubt_is_failure.yaml --seed 0
 about: >-
-  Breaks linearizable: a write without a quorum is reported as failed, and later reads may return
-  it.
+  Violates linearizable: a write that misses its quorum is reported as failed, although later reads
+  may return it.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: doubt_is_failure }

@@ -1,5 +1,5 @@
-# answered_is_held does not hold under the flaw half_quorum_of_even: c1#1 was acknowledged with x on
-# 1 of 2 disks.
+# answered_is_held does not hold under the flaw half_quorum_of_even: c1#1 was acknowledged while x
+# was on only 1 of the required 2 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/even_cluster.yaml with
 # config.flaw=half_quorum_of_even:
 #   from 1 fault, 4 requests, 4 nodes, 92.7ms, 32 events
@@ -7,7 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Breaks answered_is_held: two of four nodes count as a quorum: two halves have no node in common.
+  Violates answered_is_held: two of four nodes count as a quorum, so two quorums may not overlap.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: half_quorum_of_even }

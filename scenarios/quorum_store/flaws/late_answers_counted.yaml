@@ -1,12 +1,14 @@
-# answers_never_regress does not hold under the flaw late_answers_counted: c1#2 got x in version 0/A
-# after a client got 1/B.
+# answers_never_regress does not hold under the flaw late_answers_counted: c1#2 returned version 0/A
+# of x after a client had already seen 1/B.
 # Shrunk from seed 19 of scenarios/quorum_store/half_written.yaml with
 # config.flaw=late_answers_counted:
 #   from 2 faults, 46 requests, 3 nodes, 481ms, 369 events
 #   to   0 faults, 3 requests, 3 nodes, 2 decisions, 71.0ms, 21 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/late_answers_counted.yaml --seed 0
-about: 'Breaks answers_never_regress: a delayed reply to an earlier request counts for the present one.'
+about: >-
+  Violates answers_never_regress: a delayed reply to an earlier request counts towards the current
+  one.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: late_answers_counted }

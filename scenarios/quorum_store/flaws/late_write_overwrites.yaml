@@ -1,13 +1,13 @@
-# versions_never_regress does not hold under the flaw late_write_overwrites: B replaces version 1/B
-# of y by the older 1/A.
+# versions_never_regress does not hold under the flaw late_write_overwrites: B replaced version 1/B
+# of y with the older 1/A.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=late_write_overwrites:
 #   from 0 faults, 4 requests, 5 nodes, 58.7ms, 46 events
 #   to   0 faults, 2 requests, 2 nodes, 14.0ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/late_write_overwrites.yaml --seed 0
 about: >-
-  Breaks versions_never_regress: a replica overwrites a newer version by an older one that arrives
-  later.
+  Violates versions_never_regress: a replica overwrites a newer version with an older one that
+  arrives later.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: late_write_overwrites }

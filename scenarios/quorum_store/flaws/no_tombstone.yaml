@@ -1,4 +1,4 @@
-# versions_never_regress does not hold under the flaw no_tombstone: B replaces version 1/B of y by
+# versions_never_regress does not hold under the flaw no_tombstone: B replaced version 1/B of y with
 # the older 1/A.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=no_tombstone:
 #   from 0 faults, 29 requests, 5 nodes, 531ms, 547 events
@@ -6,7 +6,7 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/no_tombstone.yaml --seed 0
 about: >-
-  Breaks versions_never_regress: a replica forgets a deleted key, and a delayed message brings its
+  Violates versions_never_regress: a replica forgets a deleted key, and a delayed message brings its
   value back.
 protocol: quorum_store
 nodes: [A, B]

@@ -1,13 +1,13 @@
-# answers_never_regress does not hold under the flaw no_write_back: c7#1 got x in version 0/A after
-# a client got 1/C.
+# answers_never_regress does not hold under the flaw no_write_back: c7#1 returned version 0/A of x
+# after a client had already seen 1/C.
 # Shrunk from seed 0 of scenarios/quorum_store/half_written.yaml with config.flaw=no_write_back:
 #   from 2 faults, 18 requests, 3 nodes, 156ms, 123 events
 #   to   0 faults, 3 requests, 3 nodes, 2 decisions, 7.00ms, 21 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/no_write_back.yaml --seed 0
 about: >-
-  Breaks answers_never_regress: a read returns a version that few nodes have; the next one may find
-  an older one.
+  Violates answers_never_regress: a read returns a version without writing it back to a quorum, so
+  the next read may return an older one.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: no_write_back }

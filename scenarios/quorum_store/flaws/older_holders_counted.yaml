@@ -1,4 +1,5 @@
-# answers_never_regress does not hold under the flaw older_holders_counted: c3#1 got x in version 0/A after a client got 1/C.
+# answers_never_regress does not hold under the flaw older_holders_counted: c3#1 returned version
+# 0/A of x after a client had already seen 1/C.
 # Shrunk from seed 25 of scenarios/quorum_store/half_written_of_five.yaml with
 # config.flaw=older_holders_counted:
 #   from 2 faults, 38 requests, 5 nodes, 388ms, 476 events
@@ -6,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/older_holders_counted.yaml --seed 0
 about: >-
-  Breaks answers_never_regress: a read that meets a newer version takes the nodes with the older one
-  for its holders.
+  Violates answers_never_regress: a read that finds a newer version counts the nodes with the older
+  version as having the new one.
 protocol: quorum_store
 nodes: [A, B, C, D, E]
 config: { flaw: older_holders_counted, anti_entropy: 1min }

@@ -1,14 +1,14 @@
-# linearizable does not hold under the flaw retry_writes_again: key y is not linearizable: these 2
-# fit in no order (ms):
-#   c3#1  100.000..118.000  put y 1   told done
-#   c2#1  140.000..148.000  get y     told absent
+# linearizable does not hold under the flaw retry_writes_again: key y is not linearizable: 2
+# operations conflict (times in ms):
+#   c3#1  100.000..118.000  put y 1   returned done
+#   c2#1  140.000..148.000  get y     returned absent
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=retry_writes_again:
 #   from 0 faults, 814 requests, 5 nodes, 20.0s, 21,989 events
 #   to   0 faults, 3 requests, 2 nodes, 3 decisions, 150ms, 38 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/retry_writes_again.yaml --seed 0
 about: >-
-  Breaks linearizable: a retried write gets a new version, and overwrites later writes of other
+  Violates linearizable: a retried write gets a new version, and overwrites later writes of other
   clients.
 protocol: quorum_store
 nodes: [A, B]

@@ -1,4 +1,4 @@
-# one_value_per_version does not hold under the flaw tells_before_it_stores: A has y = 2 (1/A), and
+# one_value_per_version does not hold under the flaw tells_before_it_stores: A has y = 2 (1/A), but
 # another node has 1 (1/A).
 # Shrunk from seed 4 of scenarios/quorum_store/reborn.yaml with config.flaw=tells_before_it_stores:
 #   from 1 fault, 86 requests, 3 nodes, 4.29s, 1,996 events
@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
-  Breaks one_value_per_version: a coordinator loses a sent version in a crash, and gives it to
-  another value.
+  Violates one_value_per_version: a coordinator sends a version before storing it, loses it in a
+  crash, and reuses it for another value.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: tells_before_it_stores }

@@ -1,12 +1,13 @@
-# reply does not hold under the flaw waits_for_all: c1#1 put z 1 was not answered: outcome unknown.
+# reply does not hold under the flaw waits_for_all: c1#1 put z 1 was not answered (outcome:
+# unknown).
 # Shrunk from seed 0 of scenarios/quorum_store/deaf_node.yaml with config.flaw=waits_for_all:
 #   from 1 fault, 27 requests, 3 nodes, 3.09s, 545 events
 #   to   1 fault, 1 request, 3 nodes, 2.00s, 114 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/waits_for_all.yaml --seed 0
 about: >-
-  Breaks reply: a request waits for all nodes, so one that is down or receives nothing stops the
-  store.
+  Violates reply: a request waits for all nodes, so a single node that is down or unreachable blocks
+  the store.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: waits_for_all }

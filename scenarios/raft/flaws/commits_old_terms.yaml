@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/commits_old_terms.yaml --seed 0
 about: >-
-  Breaks leader_completeness: a leader commits an entry of an earlier term by counting (Raft
-  §5.4.2, Figure 8).
+  Violates leader_completeness: a leader commits an entry from an earlier term by counting replicas
+  (Raft §5.4.2, Figure 8).
 protocol: raft
 nodes:
   - name: A

@@ -1,11 +1,13 @@
-# reply does not hold under the flaw deaf_leader_stays: c1#2 get x was not answered: outcome unknown.
+# reply does not hold under the flaw deaf_leader_stays: c1#2 get x was not answered (outcome:
+# unknown).
 # Shrunk from seed 0 of scenarios/raft/deaf_leader.yaml with config.flaw=deaf_leader_stays:
 #   from 1 fault, 186 requests, 3 nodes, 9.01s, 3,313 events
 #   to   1 fault, 2 requests, 3 nodes, 1 decision, 7.00s, 601 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/deaf_leader_stays.yaml --seed 0
 about: >-
-  Breaks reply: a leader that receives no replies goes on, and its heartbeats prevent an election.
+  Violates reply: a leader that receives no replies does not step down, and its heartbeats prevent
+  an election.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: deaf_leader_stays, election_timeout: 100ms..200ms, pre_vote: true }

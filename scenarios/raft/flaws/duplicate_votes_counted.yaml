@@ -5,7 +5,8 @@
 #   to   0 faults, 0 requests, 4 nodes, 5 decisions, 151ms, 20 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/duplicate_votes_counted.yaml --seed 0
-about: 'Breaks one_leader_per_term: a candidate counts a duplicated vote twice.'
+about: >-
+  Violates one_leader_per_term: a candidate counts a duplicated vote twice.
 protocol: raft
 nodes: [A, B, C, D]
 config: { flaw: duplicate_votes_counted, election_timeout: 100ms }

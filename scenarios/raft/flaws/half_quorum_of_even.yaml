@@ -5,7 +5,8 @@
 #   to   0 faults, 0 requests, 2 nodes, 100ms, 4 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/half_quorum_of_even.yaml --seed 0
-about: 'Breaks one_leader_per_term: half of an even number of voters counts as a majority.'
+about: >-
+  Violates one_leader_per_term: half of an even number of voters counts as a majority.
 protocol: raft
 nodes: [A, B]
 config: { flaw: half_quorum_of_even, election_timeout: 100ms }

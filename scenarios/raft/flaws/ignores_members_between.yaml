@@ -1,5 +1,5 @@
-# stable_leader does not hold under the flaw ignores_members_between: not within 2s of the last
-# fault: there is no leader.
+# stable_leader does not hold under the flaw ignores_members_between: not satisfied within 2s of the
+# last fault: there is no leader among [A].
 # Shrunk from seed 0 of scenarios/raft/leader_removes_itself.yaml with
 # config.flaw=ignores_members_between:
 #   from 2 faults, 185 requests, 2 nodes, 8.00s, 3,249 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/ignores_members_between.yaml --seed 0
 about: >-
-  Breaks stable_leader: a node that was added and removed starts no elections: it may still have a
-  vote.
+  Violates stable_leader: a node that was added and then removed never starts an election, although
+  it may still be a voter.
 protocol: raft
 nodes:
   - A

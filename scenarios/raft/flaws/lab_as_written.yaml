@@ -5,7 +5,9 @@
 #   to   0 faults, 0 requests, 2 nodes, 2 decisions, 100ms, 4 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lab_as_written.yaml --seed 0
-about: 'Breaks one_leader_per_term: Raft as in a lab: votes are random, and leaders send no messages.'
+about: >-
+  Violates one_leader_per_term: a lab's version of Raft: votes are random, and leaders send no
+  messages.
 protocol: raft
 nodes: [A, B]
 config: { flaw: lab_as_written, election_timeout: 100ms }

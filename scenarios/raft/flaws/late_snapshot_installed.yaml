@@ -6,7 +6,8 @@
 #   to   0 faults, 2 requests, 3 nodes, 4 decisions, 160ms, 62 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/late_snapshot_installed.yaml --seed 0
-about: 'Breaks commit_monotone: an outdated snapshot is installed, and undoes later commits.'
+about: >-
+  Violates commit_monotone: an outdated snapshot is installed, and undoes later commits.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: late_snapshot_installed, election_timeout: 100ms, snapshot_after: 1 }

@@ -5,7 +5,9 @@
 #   to   1 fault, 1 request, 1 node, 302ms, 11 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/leader_counts_unsynced.yaml --seed 0
-about: 'Breaks leader_completeness: a leader counts itself for an entry before its disk has synced it.'
+about: >-
+  Violates leader_completeness: a leader counts itself towards a majority before it has synced the
+  entry to disk.
 protocol: raft
 nodes: [A]
 config: { flaw: leader_counts_unsynced, election_timeout: 100ms, disk: parallel }

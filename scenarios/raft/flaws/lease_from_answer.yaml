@@ -1,13 +1,15 @@
-# linearizable does not hold under the flaw lease_from_answer: key x is not linearizable: these 2
-# fit in no order (ms):
-#   c2#1  420.000..422.000  put x 1  told done
-#   c1#1  423.000..423.000  get x    told absent
+# linearizable does not hold under the flaw lease_from_answer: key x is not linearizable: 2
+# operations conflict (times in ms):
+#   c2#1  420.000..422.000  put x 1  returned done
+#   c1#1  423.000..423.000  get x    returned absent
 # Shrunk from seed 3 of scenarios/raft/lease_reads.yaml with config.flaw=lease_from_answer:
 #   from 8 faults, 3,181 requests, 3 nodes, 16.0s, 22,168 events
 #   to   1 fault, 2 requests, 3 nodes, 2 decisions, 430ms, 41 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lease_from_answer.yaml --seed 0
-about: 'Breaks linearizable: a lease starts when it is confirmed, not when it was requested.'
+about: >-
+  Violates linearizable: a lease is timed from when it was confirmed, not from when it was
+  requested.
 protocol: raft
 nodes: [A, B, C]
 config: { election_timeout: 150ms, reads: lease, flaw: lease_from_answer }

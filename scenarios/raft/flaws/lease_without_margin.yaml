@@ -1,11 +1,12 @@
-# lease_is_exclusive does not hold under the flaw lease_without_margin: A reads by the lease of term
-# 1, but B leads term 2.
+# lease_is_exclusive does not hold under the flaw lease_without_margin: A serves reads under its
+# lease from term 1, but B is leader of term 2.
 # Shrunk from seed 24 of scenarios/raft/fast_clocks.yaml with config.flaw=lease_without_margin:
 #   from 5 faults, 499 requests, 3 nodes, 2.11s, 3,089 events
 #   to   1 fault, 1 request, 3 nodes, 5 decisions, 435ms, 35 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lease_without_margin.yaml --seed 0
-about: 'Breaks lease_is_exclusive: a lease ignores the drift of clocks (dissertation §6.4.1).'
+about: >-
+  Violates lease_is_exclusive: a lease has no margin for clock drift (dissertation §6.4.1).
 protocol: raft
 nodes:
   - name: A

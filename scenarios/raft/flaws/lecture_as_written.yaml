@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lecture_as_written.yaml --seed 0
 about: >-
-  Breaks one_leader_per_term: Raft as in a lecture: half of an even number of nodes counts as a
-  majority.
+  Violates one_leader_per_term: a lecture's version of Raft: half of an even number of nodes counts
+  as a majority.
 protocol: raft
 nodes: [A, B]
 config: { flaw: lecture_as_written, election_timeout: 100ms }

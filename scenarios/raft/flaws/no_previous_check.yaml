@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/no_previous_check.yaml --seed 0
 about: >-
-  Breaks state_machine_safety: a follower does not check that it has the entry before the new ones
-  (Raft §5.3).
+  Violates state_machine_safety: a follower does not check that it has the entry preceding the new
+  ones (Raft §5.3).
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: no_previous_check, election_timeout: 100ms }

@@ -6,7 +6,7 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/no_up_to_date_check.yaml --seed 0
 about: >-
-  Breaks leader_completeness: a voter does not compare the candidate's log with its own (Raft
+  Violates leader_completeness: a voter does not compare the candidate's log with its own (Raft
   §5.4.1).
 protocol: raft
 nodes: [A, B, C]

@@ -6,7 +6,7 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/reply_with_log_length.yaml --seed 0
 about: >-
-  Breaks leader_completeness: a follower acknowledges its whole log, not only the part known to
+  Violates leader_completeness: a follower acknowledges its whole log, not only the part known to
   match.
 protocol: raft
 nodes: [A, B, C]

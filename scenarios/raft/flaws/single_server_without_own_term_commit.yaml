@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/single_server_without_own_term_commit.yaml --seed 0
 about: >-
-  Breaks leader_completeness: a leader changes the members before it has committed an entry of its
-  term (2015).
+  Violates leader_completeness: a leader changes the membership before committing an entry in its
+  own term (a bug in the dissertation, corrected in 2015).
 protocol: raft
 nodes:
   - name: A

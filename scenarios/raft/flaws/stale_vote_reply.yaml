@@ -5,7 +5,8 @@
 #   to   0 faults, 0 requests, 3 nodes, 5 decisions, 311ms, 23 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/stale_vote_reply.yaml --seed 0
-about: 'Breaks one_leader_per_term: a candidate counts votes of earlier terms.'
+about: >-
+  Violates one_leader_per_term: a candidate counts votes from earlier terms.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: stale_vote_reply, election_timeout: 150ms }

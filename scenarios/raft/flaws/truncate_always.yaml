@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/truncate_always.yaml --seed 0
 about: >-
-  Breaks commit_monotone: a follower truncates its log at every append: a delayed one removes
-  entries.
+  Violates commit_monotone: a follower truncates its log on every append, so a delayed append
+  removes newer entries.
 protocol: raft
 nodes: [A, B]
 config: { flaw: truncate_always, election_timeout: 100ms }

@@ -5,7 +5,8 @@
 #   to   3 faults, 0 requests, 3 nodes, 1 decision, 494ms, 47 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/unsynced_tail.yaml --seed 0
-about: 'Breaks leader_completeness: a follower acknowledges entries before they are on its disk.'
+about: >-
+  Violates leader_completeness: a follower acknowledges entries before they are on its disk.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: unsynced_tail, election_timeout: 150ms }

@@ -5,7 +5,8 @@
 #   to   2 faults, 1 request, 3 nodes, 3 decisions, 464ms, 38 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/up_to_date_by_length_only.yaml --seed 0
-about: 'Breaks leader_completeness: a voter compares the lengths of logs, but not their last terms.'
+about: >-
+  Violates leader_completeness: a voter compares the lengths of logs, but not their last terms.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: up_to_date_by_length_only, election_timeout: 150ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/vote_not_durable.yaml --seed 0
 about: >-
-  Breaks one_vote_per_term: a vote is not written to disk: after a restart a node may vote twice in
-  a term.
+  Violates one_vote_per_term: votes are not written to disk, so a node that restarts may vote twice
+  in one term.
 protocol: raft
 nodes: [A, B]
 config: { flaw: vote_not_durable, election_timeout: 100ms }

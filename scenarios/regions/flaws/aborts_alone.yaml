@@ -1,12 +1,12 @@
-# atomic does not hold under the flaw aborts_alone: one row of c1#2 x,y = 1 is written, and not the
-# other.
+# atomic does not hold under the flaw aborts_alone: only one of the two rows of c1#2 x,y = 1 was
+# written.
 # Shrunk from seed 3 of scenarios/regions/swarm.yaml with config.flaw=aborts_alone:
 #   from 17 faults, 80 requests, 4 nodes, 9.80s, 2,501 events
 #   to   0 faults, 3 requests, 2 nodes, 706ms, 89 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/aborts_alone.yaml --seed 0
 about: >-
-  Breaks atomic: a transaction is aborted in one region when the region of its coordinator is lost.
+  Violates atomic: one region aborts a transaction on its own when the coordinator's region is lost.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: aborts_alone }

@@ -1,11 +1,12 @@
-# survives does not hold under the flaw acknowledges_early: us acknowledges version 1.2 of shard 2,
-# which one region has.
+# survives does not hold under the flaw acknowledges_early: us acknowledged version 1.2 of shard 2,
+# which only one region has.
 # Shrunk from seed 0 of scenarios/regions/region_lost.yaml with config.flaw=acknowledges_early:
 #   from 1 fault, 3 requests, 3 nodes, 146ms, 34 events
 #   to   0 faults, 1 request, 3 nodes, 100ms, 18 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/acknowledges_early.yaml --seed 0
-about: 'Breaks survives: a write is acknowledged when its home region has it, and no other one.'
+about: >-
+  Violates survives: a write is acknowledged when only the leaseholder's region has it.
 protocol: regions
 nodes:
   - name: eu

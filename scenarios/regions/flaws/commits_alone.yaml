@@ -1,12 +1,12 @@
-# atomic does not hold under the flaw commits_alone: one row of c1#2 x,k3 = 1 is written, and not
-# the other.
+# atomic does not hold under the flaw commits_alone: only one of the two rows of c1#2 x,k3 = 1 was
+# written.
 # Shrunk from seed 1 of scenarios/regions/swarm.yaml with config.flaw=commits_alone:
 #   from 19 faults, 53 requests, 3 nodes, 6.47s, 1,273 events
 #   to   0 faults, 3 requests, 2 nodes, 328ms, 61 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/commits_alone.yaml --seed 0
 about: >-
-  Breaks atomic: a transaction is committed in one region when the region of its coordinator is
+  Violates atomic: one region commits a transaction on its own when the coordinator's region is
   lost.
 protocol: regions
 nodes: [eu, us]

@@ -1,15 +1,15 @@
-# linearizable does not hold under the flaw forgets_locks: key k7 is not linearizable: these 2 fit
-# in no order (ms):
-#   c4#1  50.000..320.000   put k7 1  told done
-#   c3#1  330.000..430.000  get k7    told absent
+# linearizable does not hold under the flaw forgets_locks: key k7 is not linearizable: 2 operations
+# conflict (times in ms):
+#   c4#1  50.000..320.000   put k7 1  returned done
+#   c3#1  330.000..430.000  get k7    returned absent
 # Shrunk from seed 0 of scenarios/regions/split_locked.yaml with config.flaw=forgets_locks:
 #   from 0 faults, 4 requests, 3 nodes, 4.00s, 771 events
 #   to   0 faults, 3 requests, 3 nodes, 440ms, 106 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_locks.yaml --seed 0
 about: >-
-  Breaks linearizable: a row that a transaction has locked leaves its shard, and the transaction
-  does not write it.
+  Violates linearizable: a row loses its lock when it is split off, so the transaction that locked
+  it does not write it.
 protocol: regions
 nodes:
   - name: eu

@@ -1,16 +1,16 @@
-# linearizable does not hold under the flaw forgets_retries: key k3 is not linearizable: these 3 fit
-# in no order (ms):
-#   c3#1  10.000..10.000      get k3    told 1
-#   c2#1  400.000..420.000    put k3 2  told done
-#   c3#3  1010.000..1010.000  get k3    told 1
-# Shrunk (not to the end) from seed 0 of scenarios/regions/split_retried.yaml with
+# linearizable does not hold under the flaw forgets_retries: key k3 is not linearizable: 3
+# operations conflict (times in ms):
+#   c3#1  10.000..10.000      get k3    returned 1
+#   c2#1  400.000..420.000    put k3 2  returned done
+#   c3#3  1010.000..1010.000  get k3    returned 1
+# Shrunk (stopped early) from seed 0 of scenarios/regions/split_retried.yaml with
 # config.flaw=forgets_retries:
 #   from 1 fault, 5 requests, 3 nodes, 4.00s, 789 events
 #   to   1 fault, 5 requests, 1 node, 1.10s, 31 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_retries.yaml --seed 0
 about: >-
-  Breaks linearizable: a new shard does not know which writes were executed, and executes a retry
+  Violates linearizable: a new shard does not know which writes were executed, and executes a retry
   again.
 protocol: regions
 nodes: [eu]

@@ -1,11 +1,13 @@
-# committed_is_final does not hold under the flaw longest_log_wins: eu commits Put(c1#1, x, 1) in
-# shard 1, and another replica Home(asia, None) in its place.
+# committed_is_final does not hold under the flaw longest_log_wins: eu committed c1#1 x = 1 in shard
+# 1, but another replica committed home asia at the same position.
 # Shrunk from seed 0 of scenarios/regions/both_write.yaml with config.flaw=longest_log_wins:
 #   from 2 faults, 270 requests, 3 nodes, 6.69s, 3,079 events
 #   to   2 faults, 1 request, 3 nodes, 2.58s, 227 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/longest_log_wins.yaml --seed 0
-about: 'Breaks committed_is_final: where the regions differ, the longest log wins and not the latest.'
+about: >-
+  Violates committed_is_final: when the logs of regions differ, the longest log wins instead of the
+  most recent.
 protocol: regions
 nodes:
   - name: eu

@@ -1,11 +1,12 @@
-# committed_is_final does not hold under the flaw obeys_old_homes: eu commits Home(eu, None) in
-# shard 1, and another replica Home(asia, None) in its place.
+# committed_is_final does not hold under the flaw obeys_old_homes: eu committed home eu in shard 1,
+# but another replica committed home asia at the same position.
 # Shrunk from seed 301 of scenarios/regions/swarm.yaml with config.flaw=obeys_old_homes:
 #   from 7 faults, 22 requests, 5 nodes, 1.21s, 600 events
 #   to   1 fault, 0 requests, 3 nodes, 1 decision, 402ms, 50 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/obeys_old_homes.yaml --seed 0
-about: 'Breaks committed_is_final: a replica accepts the writes of an older epoch.'
+about: >-
+  Violates committed_is_final: a replica accepts writes from an older epoch.
 protocol: regions
 nodes: [eu, us, asia]
 config: { lease: 300ms, flaw: obeys_old_homes }

@@ -1,13 +1,15 @@
-# linearizable does not hold under the flaw reads_at_once: key y is not linearizable: these 2 fit in
-# no order (ms):
-#   c1#1  50.000..95.000    put y 1  told done
-#   c2#1  140.000..140.000  get y    told absent
+# linearizable does not hold under the flaw reads_at_once: key y is not linearizable: 2 operations
+# conflict (times in ms):
+#   c1#1  50.000..95.000    put y 1  returned done
+#   c2#1  140.000..140.000  get y    returned absent
 # Shrunk from seed 4 of scenarios/regions/swarm.yaml with config.flaw=reads_at_once:
 #   from 26 faults, 530 requests, 3 nodes, 22.0s, 6,135 events
 #   to   0 faults, 3 requests, 3 nodes, 150ms, 63 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/reads_at_once.yaml --seed 0
-about: 'Breaks linearizable: a new home serves reads before it has taken in all writes of the old one.'
+about: >-
+  Violates linearizable: a new leaseholder serves reads before it has applied all of its
+  predecessor's writes.
 protocol: regions
 nodes: [eu, us, asia]
 config: { flaw: reads_at_once }

@@ -1,12 +1,13 @@
-# lease_is_exclusive does not hold under the flaw reads_without_lease: eu reads as the home of shard
-# 1 in Epoch(1), and asia is its home in Epoch(2).
+# lease_is_exclusive does not hold under the flaw reads_without_lease: eu serves reads as the
+# leaseholder of shard 1 in Epoch(1), but asia is its leaseholder in Epoch(2).
 # Shrunk from seed 0 of scenarios/regions/cut_off.yaml with config.flaw=reads_without_lease:
 #   from 3 faults, 108 requests, 3 nodes, 3.32s, 931 events
 #   to   1 fault, 1 request, 3 nodes, 1.10s, 91 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/reads_without_lease.yaml --seed 0
 about: >-
-  Breaks lease_is_exclusive: a home that is cut off serves reads, while another one accepts writes.
+  Violates lease_is_exclusive: a partitioned leaseholder keeps serving reads while its successor
+  accepts writes.
 protocol: regions
 nodes:
   - name: eu

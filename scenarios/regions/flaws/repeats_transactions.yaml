@@ -1,13 +1,14 @@
-# linearizable does not hold under the flaw repeats_transactions: key y is not linearizable: these 2
-# fit in no order (ms):
-#   c1#2  9.000..13.000   put y 2  told done
-#   c1#3  13.000..18.000  get y    told 1
+# linearizable does not hold under the flaw repeats_transactions: key y is not linearizable: 2
+# operations conflict (times in ms):
+#   c1#2  9.000..13.000   put y 2  returned done
+#   c1#3  13.000..18.000  get y    returned 1
 # Shrunk from seed 0 of scenarios/regions/duplicates.yaml with config.flaw=repeats_transactions:
 #   from 0 faults, 281 requests, 3 nodes, 20.0s, 11,085 events
 #   to   0 faults, 3 requests, 2 nodes, 2 decisions, 19.0ms, 36 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/repeats_transactions.yaml --seed 0
-about: 'Breaks linearizable: a duplicate of a message writes a row again, over later values.'
+about: >-
+  Violates linearizable: a duplicated message writes a row again, overwriting later values.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: repeats_transactions }

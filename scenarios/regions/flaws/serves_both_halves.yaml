@@ -1,12 +1,13 @@
-# one_shard does not hold under the flaw serves_both_halves: shard 1 takes in Prepare(c1#3 x,k6 =
-# 2), and k6 has left it.
-# Shrunk (not to the end) from seed 0 of scenarios/regions/split.yaml with
+# one_shard does not hold under the flaw serves_both_halves: shard 1 applied prepare c1#3 x,k6 = 2,
+# but k6 has moved to another shard.
+# Shrunk (stopped early) from seed 0 of scenarios/regions/split.yaml with
 # config.flaw=serves_both_halves:
 #   from 0 faults, 76 requests, 3 nodes, 2.04s, 1,942 events
 #   to   0 faults, 3 requests, 2 nodes, 4 decisions, 1.00s, 99 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/serves_both_halves.yaml --seed 0
-about: 'Breaks one_shard: a home goes on serving rows that have left its shard.'
+about: >-
+  Violates one_shard: a leaseholder keeps serving rows that have been split off into another shard.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: serves_both_halves, hot: 40% }

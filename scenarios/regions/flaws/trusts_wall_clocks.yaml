@@ -1,12 +1,13 @@
 # within_bound does not hold under the flaw trusts_wall_clocks: c1#1 read version 0.0 of x, although
-# 1.2 was acknowledged 1002ms before.
+# 1.2 had been acknowledged 1002ms earlier.
 # Shrunk from seed 65 of scenarios/regions/swarm.yaml with config.flaw=trusts_wall_clocks:
 #   from 18 faults, 564 requests, 6 nodes, 22.0s, 12,036 events
 #   to   1 fault, 2 requests, 1 node, 1.10s, 10 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/trusts_wall_clocks.yaml --seed 0
 about: >-
-  Breaks within_bound: the age of a copy is the difference between the wall clocks of two regions.
+  Violates within_bound: a replica's staleness is computed by comparing the wall clocks of two
+  regions.
 protocol: regions
 nodes:
   - name: eu

@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/appends_again.yaml --seed 0
 about: >-
-  Breaks appended_once: a retried request appends a second record: a producer without idempotence
-  (KIP-98).
+  Violates appended_once: a retried request appends a second record, as with a non-idempotent
+  producer (KIP-98).
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: appends_again }

@@ -1,4 +1,4 @@
-# no_gaps does not hold under the flaw appends_late_records: C has 2 records, and the last one has
+# no_gaps does not hold under the flaw appends_late_records: C has 2 records, but the last one has
 # offset 0.
 # Shrunk from seed 0 of scenarios/replicated_log/lossy.yaml with config.flaw=appends_late_records:
 #   from 0 faults, 13 requests, 4 nodes, 368ms, 188 events
@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/appends_late_records.yaml --seed 0
 about: >-
-  Breaks no_gaps: a follower appends records again that arrive twice, so that offsets no longer
-  match.
+  Violates no_gaps: a follower appends duplicated records a second time, so its offsets no longer
+  match the leader's.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: appends_late_records }

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw counts_diverged: B leads in epoch 3 without the
-# records up to offset 0, of which c2#1 was told in epoch 2.
+# acknowledged_is_kept does not hold under the flaw counts_diverged: B is leader in epoch 3 without
+# the records up to offset 0, which were confirmed to c2#1 in epoch 2.
 # Found by a search through all runs of scenarios/replicated_log/every_failover.yaml with a request at
 # each broker and two Silence timers, then shrunk (not to the end):
 #   from 0 faults, 2 requests, 3 nodes, 5 decisions, 11.0ms, 24 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/counts_diverged.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: a leader counts records of a follower that are not its own, and are
-  removed next (KAFKA-13141).
+  Violates acknowledged_is_kept: a leader counts a follower's divergent records, which are about to
+  be truncated, as replicated (KAFKA-13141).
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: counts_diverged }

@@ -1,11 +1,14 @@
-# one_leader_per_epoch does not hold under the flaw epoch_not_durable: C and B both lead in epoch 2.
+# one_leader_per_epoch does not hold under the flaw epoch_not_durable: C and B are both leader in
+# epoch 2.
 # Shrunk from seed 0 of scenarios/replicated_log/controller_crashes.yaml with
 # config.flaw=epoch_not_durable:
 #   from 2 faults, 89 requests, 4 nodes, 1.71s, 825 events
 #   to   2 faults, 0 requests, 3 nodes, 205ms, 34 events
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/epoch_not_durable.yaml --seed 0
-about: 'Breaks one_leader_per_epoch: after a crash the controller gives an epoch to a second leader.'
+about: >-
+  Violates one_leader_per_epoch: after a crash, the controller assigns the same epoch to a second
+  leader.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: epoch_not_durable }

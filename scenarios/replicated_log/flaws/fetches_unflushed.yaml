@@ -1,13 +1,13 @@
-# acknowledged_is_kept does not hold under the flaw fetches_unflushed: B leads in epoch 3 without
-# the records up to offset 0, of which c1#1 was told in epoch 2.
+# acknowledged_is_kept does not hold under the flaw fetches_unflushed: B is leader in epoch 3
+# without the records up to offset 0, which were confirmed to c1#1 in epoch 2.
 # Shrunk from seed 0 of scenarios/replicated_log/power_cut.yaml with config.flaw=fetches_unflushed:
 #   from 2 faults, 210 requests, 4 nodes, 4.11s, 1,898 events
 #   to   2 faults, 1 request, 3 nodes, 210ms, 47 events
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/fetches_unflushed.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: an in-sync replica lacks acknowledged records after a crash, and
-  leads (KIP-966).
+  Violates acknowledged_is_kept: an in-sync replica loses acknowledged records in a crash, and then
+  becomes leader (KIP-966).
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: fetches_unflushed }

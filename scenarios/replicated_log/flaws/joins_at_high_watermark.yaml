@@ -1,14 +1,14 @@
-# acknowledged_is_kept does not hold under the flaw joins_at_high_watermark: C leads in epoch 3
-# without the records up to offset 0, of which c1#1 was told in epoch 1.
-# Shrunk (not to the end) from seed 0 of scenarios/replicated_log/lagging_high_watermark.yaml with
+# acknowledged_is_kept does not hold under the flaw joins_at_high_watermark: C is leader in epoch 3
+# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# Shrunk (stopped early) from seed 0 of scenarios/replicated_log/lagging_high_watermark.yaml with
 # config.flaw=joins_at_high_watermark:
 #   from 3 faults, 1 request, 5 nodes, 2.15s, 570 events
 #   to   3 faults, 1 request, 5 nodes, 1.00s, 265 events
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/joins_at_high_watermark.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: a follower counts as in sync at the high watermark of a new leader,
-  which lags behind (KAFKA-7128).
+  Violates acknowledged_is_kept: a follower counts as in sync once it reaches a new leader's high
+  watermark, which may be stale (KAFKA-7128).
 protocol: replicated_log
 nodes: [A, B, C, D, E]
 config: { flaw: joins_at_high_watermark }

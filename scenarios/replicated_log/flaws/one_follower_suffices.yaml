@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw one_follower_suffices: D leads in epoch 3
-# without the records up to offset 0, of which c1#1 was told in epoch 1.
+# acknowledged_is_kept does not hold under the flaw one_follower_suffices: D is leader in epoch 3
+# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/last_one_left.yaml with
 # config.flaw=one_follower_suffices:
 #   from 2 faults, 3 requests, 4 nodes, 1.20s, 250 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/one_follower_suffices.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: the high watermark rises before all in-sync replicas have the record.
+  Violates acknowledged_is_kept: the high watermark advances before all in-sync replicas have the
+  record.
 protocol: replicated_log
 nodes: [A, B, C, D]
 config: { flaw: one_follower_suffices }

@@ -1,12 +1,13 @@
-# read_is_kept does not hold under the flaw reads_uncommitted: D leads in epoch 3 without the
-# records up to offset 0, of which c2#1 was told in epoch 1.
+# read_is_kept does not hold under the flaw reads_uncommitted: D is leader in epoch 3 without the
+# records up to offset 0, which were confirmed to c2#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/last_one_left.yaml with
 # config.flaw=reads_uncommitted:
 #   from 2 faults, 3 requests, 4 nodes, 1.20s, 249 events
 #   to   2 faults, 2 requests, 4 nodes, 202ms, 50 events
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/reads_uncommitted.yaml --seed 0
-about: 'Breaks read_is_kept: consumers read records that the next leader may lack.'
+about: >-
+  Violates read_is_kept: consumers read records that the next leader may lack.
 protocol: replicated_log
 nodes: [A, B, C, D]
 config: { flaw: reads_uncommitted }

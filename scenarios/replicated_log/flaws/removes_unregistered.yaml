@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw removes_unregistered: C leads in epoch 2 without
-# the records up to offset 0, of which c1#1 was told in epoch 1.
+# acknowledged_is_kept does not hold under the flaw removes_unregistered: C is leader in epoch 2
+# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/isolated_leader.yaml with
 # config.flaw=removes_unregistered:
 #   from 1 fault, 3 requests, 3 nodes, 1.70s, 188 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/removes_unregistered.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: a leader commits without a slow follower before the controller has
-  made it ineligible.
+  Violates acknowledged_is_kept: a leader commits without a slow follower before the controller has
+  removed it from the in-sync replicas.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: removes_unregistered }

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw truncates_to_high_watermark: C leads in epoch 2
-# without the records up to offset 0, of which c1#1 was told in epoch 1.
+# acknowledged_is_kept does not hold under the flaw truncates_to_high_watermark: C is leader in
+# epoch 2 without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/lost_message.yaml with
 # config.flaw=truncates_to_high_watermark:
 #   from 2 faults, 2 requests, 3 nodes, 1.20s, 160 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/truncates_to_high_watermark.yaml --seed 0
 about: >-
-  Breaks acknowledged_is_kept: a new follower removes committed records above its high watermark,
-  and then leads (KIP-101).
+  Violates acknowledged_is_kept: a new follower truncates its log to its high watermark, loses
+  committed records, and then becomes leader (KIP-101).
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: truncates_to_high_watermark }

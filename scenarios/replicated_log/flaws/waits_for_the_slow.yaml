@@ -1,5 +1,5 @@
-# reply does not hold under the flaw waits_for_the_slow: c1#1 was not answered: it has waited 2100ms
-# at the end.
+# reply does not hold under the flaw waits_for_the_slow: c1#1 was not answered: it had been waiting
+# for 2100ms when the run ended.
 # Shrunk from seed 0 of scenarios/replicated_log/deaf_follower.yaml with
 # config.flaw=waits_for_the_slow:
 #   from 1 fault, 39 requests, 4 nodes, 5.00s, 1,397 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/replicated_log/flaws/waits_for_the_slow.yaml --seed 0
 about: >-
-  Breaks reply: a follower that fetches nothing stays in sync, and no record is committed without
-  it.
+  Violates reply: a follower that stops fetching stays in the in-sync replicas, so no record can be
+  committed.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: waits_for_the_slow }

@@ -5,7 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/retries/flaws/counts_retries.yaml --seed 0
 about: >-
-  Breaks tries_enough: the number of attempts counts retries, so that a caller makes one call more.
+  Violates tries_enough: the first call is not counted as an attempt, so a caller makes one call too
+  many.
 protocol: retries
 nodes: [Service, Caller]
 config: { flaw: counts_retries, attempts: 1 }

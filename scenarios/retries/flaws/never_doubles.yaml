@@ -1,12 +1,13 @@
-# backs_off does not hold under the flaw never_doubles: Caller called again after 1200ms, not after
-# 2200ms.
+# backs_off does not hold under the flaw never_doubles: Caller retried after 1200ms, but should have
+# waited at least 2200ms.
 # Shrunk from seed 0 of scenarios/retries/three_attempts.yaml with config.flaw=never_doubles and
 # config.jitter=0ms:
 #   from 1 fault, 1 request, 2 nodes, 3.40s, 11 events
 #   to   1 fault, 1 request, 2 nodes, 2.40s, 18 events
 # It fails on every seed.
 #   sim replay scenarios/retries/flaws/never_doubles.yaml --seed 0
-about: 'Breaks backs_off: the pause before each further call is as long as the first one.'
+about: >-
+  Violates backs_off: the pause between retries never grows.
 protocol: retries
 nodes: [Service, Caller]
 config: { flaw: never_doubles, jitter: 0ms }

@@ -1,5 +1,5 @@
-# backs_off does not hold under the flaw pauses_from_the_call: Caller called again after 1s, not
-# after 1200ms.
+# backs_off does not hold under the flaw pauses_from_the_call: Caller retried after 1s, but should
+# have waited at least 1200ms.
 # Shrunk from seed 0 of scenarios/retries/three_attempts.yaml with config.flaw=pauses_from_the_call
 # and config.jitter=0ms:
 #   from 1 fault, 1 request, 2 nodes, 2.00s, 8 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/retries/flaws/pauses_from_the_call.yaml --seed 0
 about: >-
-  Breaks backs_off: the pause counts from the call and not from its timeout, so a slow service gets
-  no rest.
+  Violates backs_off: the pause is timed from the call instead of from its timeout, so a slow
+  service gets no time to recover.
 protocol: retries
 nodes: [Service, Caller]
 config: { flaw: pauses_from_the_call, jitter: 0ms }

@@ -1,4 +1,4 @@
-# all_or_nothing does not hold under the flaw done_unwritten: c1#1 is booked, and Car has no seat
+# all_or_nothing does not hold under the flaw done_unwritten: c1#1 is booked, but Car has no seat
 # for it.
 # Shrunk from seed 0 of scenarios/saga/crashes.yaml with config.flaw=done_unwritten:
 #   from 27 faults, 27 requests, 4 nodes, 2.31s, 867 events
@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/done_unwritten.yaml --seed 0
 about: >-
-  Breaks all_or_nothing: a service confirms its step before it is on disk, and loses it in a crash.
+  Violates all_or_nothing: a service confirms its step before it is on disk, and loses it in a
+  crash.
 protocol: saga
 nodes: [Agency, Car]
 config: { flaw: done_unwritten }

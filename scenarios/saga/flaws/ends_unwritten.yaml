@@ -1,4 +1,4 @@
-# all_or_nothing does not hold under the flaw ends_unwritten: c1#1 is booked, and Car has no seat
+# all_or_nothing does not hold under the flaw ends_unwritten: c1#1 is booked, but Car has no seat
 # for it.
 # Shrunk from seed 3 of scenarios/saga/crashes.yaml with config.flaw=ends_unwritten:
 #   from 29 faults, 26 requests, 4 nodes, 2.53s, 733 events
@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/ends_unwritten.yaml --seed 0
 about: >-
-  Breaks all_or_nothing: a client is told that its trip is booked, but after a crash the trip starts
-  again and fails.
+  Violates all_or_nothing: a client is told that its trip is booked, but after a crash the trip
+  starts again and fails.
 protocol: saga
 nodes: [Agency, Car]
 config: { flaw: ends_unwritten, retry: 20ms, attempts: 1 }

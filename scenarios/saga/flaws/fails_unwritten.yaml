@@ -1,4 +1,4 @@
-# all_or_nothing does not hold under the flaw fails_unwritten: c1#1 is booked, and Flight has no
+# all_or_nothing does not hold under the flaw fails_unwritten: c1#1 is booked, but Flight has no
 # seat for it.
 # Shrunk from seed 9 of scenarios/saga/crashes.yaml with config.flaw=fails_unwritten:
 #   from 24 faults, 36 requests, 4 nodes, 3.03s, 911 events
@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/fails_unwritten.yaml --seed 0
 about: >-
-  Breaks all_or_nothing: a restarted coordinator resumes a trip that it was undoing, while a service
-  still undoes its step.
+  Violates all_or_nothing: a restarted coordinator resumes a trip that it was compensating, while a
+  service is still undoing its step.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: fails_unwritten, retry: 30ms, attempts: 1 }

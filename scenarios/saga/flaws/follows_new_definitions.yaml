@@ -1,4 +1,4 @@
-# all_or_nothing does not hold under the flaw follows_new_definitions: c3#1 is booked, and Hotel has
+# all_or_nothing does not hold under the flaw follows_new_definitions: c3#1 is booked, but Hotel has
 # no seat for it.
 # Shrunk from seed 0 of scenarios/saga/redefined.yaml with config.flaw=follows_new_definitions:
 #   from 2 faults, 8 requests, 4 nodes, 72.1ms, 43 events
@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/follows_new_definitions.yaml --seed 0
 about: >-
-  Breaks all_or_nothing: a trip under way goes on with the steps of a new definition, and not with
-  those that it began with.
+  Violates all_or_nothing: a trip in progress switches to the steps of a new definition instead of
+  keeping those it started with.
 protocol: saga
 nodes: [Agency, Flight, Hotel]
 config: { flaw: follows_new_definitions }

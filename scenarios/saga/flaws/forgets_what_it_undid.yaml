@@ -1,12 +1,13 @@
-# all_or_nothing does not hold under the flaw forgets_what_it_undid: c1#1 is undone, and Flight has
-# a seat for it.
+# all_or_nothing does not hold under the flaw forgets_what_it_undid: c1#1 was compensated, but
+# Flight still holds a seat for it.
 # Shrunk from seed 0 of scenarios/saga/lossy.yaml with config.flaw=forgets_what_it_undid:
 #   from 0 faults, 4 requests, 4 nodes, 326ms, 43 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 200ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/forgets_what_it_undid.yaml --seed 0
 about: >-
-  Breaks all_or_nothing: a delayed request makes a service perform a step that was already undone.
+  Violates all_or_nothing: a delayed request makes a service perform a step that was already
+  compensated.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: forgets_what_it_undid, attempts: 1 }

@@ -1,4 +1,4 @@
-# last_first does not hold under the flaw undoes_all_at_once: Flight gave up its seat for c1#2
+# last_first does not hold under the flaw undoes_all_at_once: Flight released its seat for c1#2
 # before Hotel did.
 # Shrunk from seed 0 of scenarios/saga/busy.yaml with config.flaw=undoes_all_at_once:
 #   from 0 faults, 20 requests, 4 nodes, 599ms, 264 events
@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/undoes_all_at_once.yaml --seed 0
 about: >-
-  Breaks last_first: all steps are undone at once, so an earlier one may be undone before a later
-  one.
+  Violates last_first: all steps are compensated at once, so an earlier one may be undone before a
+  later one.
 protocol: saga
 nodes:
   - Agency

@@ -1,12 +1,13 @@
-# keeps_its_place does not hold under the flaw forgets_erased: A has b in another place than it was
-# typed at.
+# keeps_its_place does not hold under the flaw forgets_erased: A has b in a different place from
+# where it was typed.
 # Shrunk from seed 0 of scenarios/shared_text/offline.yaml with config.flaw=forgets_erased:
 #   from 4 faults, 16 requests, 3 nodes, 914ms, 126 events
 #   to   0 faults, 3 requests, 1 node, 3.00ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/forgets_erased.yaml --seed 0
 about: >-
-  Breaks keeps_its_place: an erased letter loses its place, while others may still type beside it.
+  Violates keeps_its_place: an erased letter leaves no tombstone, although other users may still
+  type next to it.
 protocol: shared_text
 nodes: [A]
 config: { flaw: forgets_erased }

@@ -1,11 +1,12 @@
-# words_stay_whole does not hold under the flaw interleaves_words: B has a word torn apart:
+# words_stay_whole does not hold under the flaw interleaves_words: B has interleaved words:
 # "HHeelllloo".
 # Shrunk from seed 0 of scenarios/shared_text/two_words.yaml with config.flaw=interleaves_words:
 #   from 1 fault, 4 requests, 2 nodes, 2.04s, 41 events
 #   to   0 faults, 2 requests, 2 nodes, 10.0ms, 11 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/interleaves_words.yaml --seed 0
-about: 'Breaks words_stay_whole: concurrent insertions at the end of the text interleave.'
+about: >-
+  Violates words_stay_whole: concurrent insertions at the end of the text interleave.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: interleaves_words }

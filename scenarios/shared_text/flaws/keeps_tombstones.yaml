@@ -1,13 +1,13 @@
-# few_tombstones does not hold under the flaw keeps_tombstones: not within 9s of the last fault: A
-# keeps 2 erased letters, and shows 1.
+# few_tombstones does not hold under the flaw keeps_tombstones: not satisfied within 9s of the last
+# fault: A keeps 2 erased letters, but shows only 1.
 # Shrunk from seed 1 of scenarios/shared_text/tombstones.yaml with config.flaw=keeps_tombstones:
 #   from 2 faults, 133 requests, 3 nodes, 13.5s, 2,719 events
 #   to   1 fault, 2 requests, 1 node, 9.10s, 56 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/keeps_tombstones.yaml --seed 0
 about: >-
-  Breaks few_tombstones: erased letters are kept for ever, so a text of constant length takes more
-  and more room.
+  Violates few_tombstones: erased letters are kept forever, so a text of constant length uses more
+  and more memory.
 protocol: shared_text
 nodes: [A]
 config: { flaw: keeps_tombstones, collect_tombstones: true }

@@ -1,13 +1,13 @@
-# keeps_its_place does not hold under the flaw no_site_in_path: A has X in another place than it was
-# typed at.
-# Shrunk (not to the end) from seed 0 of scenarios/shared_text/between.yaml with
+# keeps_its_place does not hold under the flaw no_site_in_path: A has X in a different place from
+# where it was typed.
+# Shrunk (stopped early) from seed 0 of scenarios/shared_text/between.yaml with
 # config.flaw=no_site_in_path:
 #   from 0 faults, 3 requests, 2 nodes, 2.00s, 57 events
 #   to   0 faults, 3 requests, 2 nodes, 10.0ms, 14 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/shared_text/flaws/no_site_in_path.yaml --seed 0
 about: >-
-  Breaks keeps_its_place: two letters can get the same path, and no letter can be typed between
+  Violates keeps_its_place: two letters can get the same path, and no letter can be typed between
   them.
 protocol: shared_text
 nodes: [A, B]

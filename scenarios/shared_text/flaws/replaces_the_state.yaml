@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/replaces_the_state.yaml --seed 0
 about: >-
-  Breaks answered_is_kept: a received state takes the place of the receiver's, whose own edits are
-  lost.
+  Violates answered_is_kept: a received state replaces the receiver's state instead of being merged,
+  so local edits are lost.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: replaces_the_state, spread: state }

@@ -1,12 +1,12 @@
-# same_text does not hold under the flaw tells_once: not within 2500ms of the last fault: A has "";
-# B has "b60".
+# same_text does not hold under the flaw tells_once: not satisfied within 2500ms of the last fault:
+# A has ""; B has "b60".
 # Shrunk from seed 0 of scenarios/shared_text/offline.yaml with config.flaw=tells_once:
 #   from 4 faults, 157 requests, 3 nodes, 10.0s, 1,069 events
 #   to   1 fault, 1 request, 2 nodes, 2.60s, 61 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/tells_once.yaml --seed 0
 about: >-
-  Breaks same_text: lost edits are not sent again, so a node that was disconnected never receives
+  Violates same_text: lost edits are not sent again, so a node that was disconnected never receives
   them.
 protocol: shared_text
 nodes: [A, B]

@@ -1,13 +1,13 @@
-# same_edits_same_text does not hold under the flaw tie_by_arrival: A and B know the same edits, and
-# have "HelloWorld" and "WorldHello".
+# same_edits_same_text does not hold under the flaw tie_by_arrival: A and B know the same edits, but
+# their texts are "HelloWorld" and "WorldHello".
 # Shrunk from seed 0 of scenarios/shared_text/two_words.yaml with config.flaw=tie_by_arrival:
 #   from 1 fault, 4 requests, 2 nodes, 2.04s, 42 events
 #   to   0 faults, 2 requests, 2 nodes, 10.0ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/tie_by_arrival.yaml --seed 0
 about: >-
-  Breaks same_edits_same_text: letters typed at one place are ordered by arrival, which differs
-  between nodes.
+  Violates same_edits_same_text: letters typed at the same position are ordered by arrival, which
+  differs between nodes.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: tie_by_arrival }

@@ -1,14 +1,14 @@
-# helpers_are_alive does not hold under the flaw asks_the_dead: A asks P to ping R, and believes
-# that P is dead.
-# Shrunk (not to the end) from seed 10 of scenarios/swim/three_left.yaml with
+# helpers_are_alive does not hold under the flaw asks_the_dead: A asked P to ping R, although it
+# believes that P is dead.
+# Shrunk (stopped early) from seed 10 of scenarios/swim/three_left.yaml with
 # config.flaw=asks_the_dead:
 #   from 3 faults, 0 requests, 20 nodes, 650ms, 55 events
 #   to   1 fault, 0 requests, 18 nodes, 3 decisions, 650ms, 34 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/asks_the_dead.yaml --seed 0
 about: >-
-  Breaks helpers_are_alive: dead members are asked to ping another one, and without help it is
-  declared dead too.
+  Violates helpers_are_alive: dead members are asked to send indirect pings, so the target is
+  wrongly declared dead too.
 protocol: swim
 nodes: [A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P, Q, R]
 groups: { dead: 'B,C,D,E,F,G,H,I,J,K,L,M,N,O,P,Q,R' }

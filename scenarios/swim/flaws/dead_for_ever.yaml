@@ -1,12 +1,12 @@
-# accuracy does not hold under the flaw dead_for_ever: not within 5s of the last fault: A believes
-# that B is dead.
+# accuracy does not hold under the flaw dead_for_ever: not satisfied within 5s of the last fault: A
+# believes that B is dead.
 # Shrunk from seed 0 of scenarios/swim/paused.yaml with config.flaw=dead_for_ever:
 #   from 1 fault, 0 requests, 5 nodes, 9.00s, 977 events
 #   to   1 fault, 0 requests, 2 nodes, 6.50s, 235 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/dead_for_ever.yaml --seed 0
 about: >-
-  Breaks accuracy: a declaration of death is final, and a member that was only slow never comes
+  Violates accuracy: a declaration of death is final, and a member that was only slow never comes
   back.
 protocol: swim
 nodes: [A, B]

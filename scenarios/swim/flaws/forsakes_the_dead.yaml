@@ -1,12 +1,12 @@
-# accuracy does not hold under the flaw forsakes_the_dead: not within 8s of the last fault: B
-# believes that A is dead; A believes that B is dead.
+# accuracy does not hold under the flaw forsakes_the_dead: not satisfied within 8s of the last
+# fault: B believes that A is dead; A believes that B is dead.
 # Shrunk from seed 0 of scenarios/swim/partition.yaml with config.flaw=forsakes_the_dead:
 #   from 1 fault, 0 requests, 6 nodes, 14.0s, 1,041 events
 #   to   1 fault, 0 requests, 2 nodes, 9.30s, 110 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/forsakes_the_dead.yaml --seed 0
 about: >-
-  Breaks accuracy: dead members are not pinged, so the sides of a partition never find each other
+  Violates accuracy: dead members are not pinged, so the sides of a partition never find each other
   again.
 protocol: swim
 nodes: [A, B]

@@ -1,12 +1,13 @@
-# accuracy does not hold under the flaw never_refutes: not within 5s of the last fault: A believes
-# that B is dead.
+# accuracy does not hold under the flaw never_refutes: not satisfied within 5s of the last fault: A
+# believes that B is dead.
 # Shrunk from seed 0 of scenarios/swim/paused.yaml with config.flaw=never_refutes:
 #   from 1 fault, 0 requests, 5 nodes, 9.00s, 977 events
 #   to   1 fault, 0 requests, 2 nodes, 6.50s, 235 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/never_refutes.yaml --seed 0
 about: >-
-  Breaks accuracy: a member that hears that it is suspected says nothing, and stays dead for others.
+  Violates accuracy: a member that learns it is suspected does not refute it, so the others keep
+  treating it as dead.
 protocol: swim
 nodes: [A, B]
 config: { flaw: never_refutes }

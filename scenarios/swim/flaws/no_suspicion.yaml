@@ -1,13 +1,13 @@
-# time_to_refute does not hold under the flaw no_suspicion: B says that A is Dead 0, and it had 0s
-# to refute that.
+# time_to_refute does not hold under the flaw no_suspicion: B reports A as Dead 0, but that member
+# had only 0s to refute it.
 # Shrunk from seed 0 of scenarios/swim/lossy.yaml with config.flaw=no_suspicion:
 #   from 1 fault, 0 requests, 10 nodes, 800ms, 249 events
 #   to   0 faults, 0 requests, 2 nodes, 1 decision, 400ms, 10 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/no_suspicion.yaml --seed 0
 about: >-
-  Breaks time_to_refute: a member that does not answer once is declared dead, and has no time to
-  refute that.
+  Violates time_to_refute: a member that misses a single probe is declared dead, with no time to
+  refute it.
 protocol: swim
 nodes: [A, B]
 config: { flaw: no_suspicion }

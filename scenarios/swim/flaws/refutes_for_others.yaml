@@ -1,14 +1,14 @@
-# own_incarnation does not hold under the flaw refutes_for_others: A says that B is Alive 1, and its
-# latest incarnation is 0.
-# Shrunk (not to the end) from seed 0 of scenarios/swim/lossy.yaml with
+# own_incarnation does not hold under the flaw refutes_for_others: A reports B as Alive 1, but that
+# member's latest incarnation is 0.
+# Shrunk (stopped early) from seed 0 of scenarios/swim/lossy.yaml with
 # config.flaw=refutes_for_others:
 #   from 1 fault, 0 requests, 10 nodes, 8.65s, 3,002 events
 #   to   0 faults, 0 requests, 3 nodes, 7 decisions, 451ms, 29 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/refutes_for_others.yaml --seed 0
 about: >-
-  Breaks own_incarnation: a member that was answered begins a new incarnation for the other, as if
-  it were that one.
+  Violates own_incarnation: a member that gets a reply increments the other member's incarnation,
+  which only that member may do.
 protocol: swim
 nodes: [A, B, C]
 config: { flaw: refutes_for_others }

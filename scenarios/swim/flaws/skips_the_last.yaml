@@ -1,11 +1,12 @@
-# completeness does not hold under the flaw skips_the_last: not within 12s of the last fault: A and
-# B believe that C is alive.
+# completeness does not hold under the flaw skips_the_last: not satisfied within 12s of the last
+# fault: A and B believe that C is alive.
 # Shrunk from seed 0 of scenarios/swim/crashes.yaml with config.flaw=skips_the_last:
 #   from 2 faults, 0 requests, 20 nodes, 20.0s, 7,669 events
 #   to   1 fault, 0 requests, 3 nodes, 12.0s, 478 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/skips_the_last.yaml --seed 0
-about: 'Breaks completeness: the last member of the list is never pinged, and its crash not noticed.'
+about: >-
+  Violates completeness: the last member in the list is never pinged, so its crash goes unnoticed.
 protocol: swim
 nodes: [A, B, C]
 config: { flaw: skips_the_last }

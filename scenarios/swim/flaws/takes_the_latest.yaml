@@ -1,13 +1,13 @@
-# views_never_regress does not hold under the flaw takes_the_latest: C said that A is Alive 1, and
-# says Suspect 0.
+# views_never_regress does not hold under the flaw takes_the_latest: C reported A as Alive 1, but
+# now reports Suspect 0.
 # Shrunk from seed 15 of scenarios/swim/lossy.yaml with config.flaw=takes_the_latest:
 #   from 1 fault, 0 requests, 10 nodes, 473ms, 128 events
 #   to   0 faults, 0 requests, 4 nodes, 14 decisions, 451ms, 37 events
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/takes_the_latest.yaml --seed 0
 about: >-
-  Breaks views_never_regress: what comes last is taken for the newest, and old news overrides a
-  refutation.
+  Violates views_never_regress: the last message to arrive is treated as the newest, so a stale
+  update overrides a refutation.
 protocol: swim
 nodes: [A, B, C, D]
 config: { flaw: takes_the_latest }

@@ -1,13 +1,13 @@
-# files_exist does not hold under the flaw deletes_in_doubt: the current snapshot has the file A.2
+# files_exist does not hold under the flaw deletes_in_doubt: the current snapshot refers to file A.2
 # for x, which was removed.
-# Shrunk (not to the end) from seed 0 of scenarios/table_commits/flaws/deletes_in_doubt.yaml:
+# Shrunk (stopped early) from seed 0 of scenarios/table_commits/flaws/deletes_in_doubt.yaml:
 #   from 0 faults, 1 request, 3 nodes, 1 decision, 253ms, 19 events
 #   to   0 faults, 1 request, 3 nodes, 1 decision, 253ms, 19 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/deletes_in_doubt.yaml --seed 0
 about: >-
-  Breaks files_exist: a writer deletes its files when the reply to its commit is lost, though it may
-  have succeeded.
+  Violates files_exist: a writer deletes its files when the reply to its commit is lost, although
+  the commit may have succeeded.
 protocol: table_commits
 nodes: [catalogue, store, A]
 config: { flaw: deletes_in_doubt }

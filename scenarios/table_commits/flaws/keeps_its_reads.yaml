@@ -1,14 +1,14 @@
-# serializable does not hold under the flaw keeps_its_reads: these 2 cannot be isolated from each
-# other (ms):
-#   c1#1  0.000..8.000   append x reading y  told x [], y []
-#   c2#1  0.000..16.000  append y reading x  told x [], y []
-# Shrunk (not to the end) from seed 0 of scenarios/table_commits/flaws/keeps_its_reads.yaml:
+# serializable does not hold under the flaw keeps_its_reads: these 2 transactions cannot be isolated
+# from each other (times in ms):
+#   c1#1  0.000..8.000   append x reading y  returned x [], y []
+#   c2#1  0.000..16.000  append y reading x  returned x [], y []
+# Shrunk (stopped early) from seed 0 of scenarios/table_commits/flaws/keeps_its_reads.yaml:
 #   from 0 faults, 2 requests, 4 nodes, 40.0ms, 37 events
 #   to   0 faults, 2 requests, 4 nodes, 17.5ms, 37 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/keeps_its_reads.yaml --seed 0
 about: >-
-  Breaks serializable: after a conflict a writer reads only the partitions again that it changes
+  Violates serializable: after a conflict, a writer rereads only the partitions that it changes
   (write skew).
 protocol: table_commits
 nodes: [catalogue, store, A, B]

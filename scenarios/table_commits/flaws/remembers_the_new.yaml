@@ -1,12 +1,12 @@
-# files_exist does not hold under the flaw remembers_the_new: the current snapshot has the file B.2
-# for x, which was removed.
+# files_exist does not hold under the flaw remembers_the_new: the current snapshot refers to file
+# B.2 for x, which was removed.
 # Shrunk from seed 5 of scenarios/table_commits/swarm.yaml with config.flaw=remembers_the_new:
 #   from 19 faults, 16 requests, 7 nodes, 5.03s, 410 events
 #   to   0 faults, 1 request, 4 nodes, 3 decisions, 2.00s, 33 events
 # It fails on every seed.
 #   sim replay scenarios/table_commits/flaws/remembers_the_new.yaml --seed 0
 about: >-
-  Breaks files_exist: a file that was found before its commit counts as unused since then, and is
+  Violates files_exist: a file that the cleanup saw before its commit stays marked as unused, and is
   removed from the table.
 protocol: table_commits
 nodes: [catalogue, store, A, B]

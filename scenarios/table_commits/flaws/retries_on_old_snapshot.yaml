@@ -1,15 +1,15 @@
-# serializable does not hold under the flaw retries_on_old_snapshot: these 2 cannot be isolated from
-# each other (ms):
-#   c1#1  0.000..8.000   append x  told x []
-#   c2#1  0.000..16.000  append x  told x []
-# Shrunk (not to the end) from seed 0 of scenarios/table_commits/flaws/retries_on_old_snapshot.yaml:
+# serializable does not hold under the flaw retries_on_old_snapshot: these 2 transactions cannot be
+# isolated from each other (times in ms):
+#   c1#1  0.000..8.000   append x  returned x []
+#   c2#1  0.000..16.000  append x  returned x []
+# Shrunk (stopped early) from seed 0 of scenarios/table_commits/flaws/retries_on_old_snapshot.yaml:
 #   from 0 faults, 2 requests, 4 nodes, 40.0ms, 37 events
 #   to   0 faults, 2 requests, 4 nodes, 17.5ms, 37 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/retries_on_old_snapshot.yaml --seed 0
 about: >-
-  Breaks serializable: after a conflict a writer commits the files of its old snapshot again, with
-  the new number.
+  Violates serializable: after a conflict, a writer commits the files from its old snapshot again
+  under the new snapshot number.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 config: { flaw: retries_on_old_snapshot }

@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/transfers/flaws/compares_before_locking.yaml --seed 0
 about: >-
-  Breaks never_overdrawn: a transfer checks the balance before it has the lock, so that two spend
-  the same money.
+  Violates never_overdrawn: a transfer checks the balance before it holds the lock, so two transfers
+  spend the same money.
 protocol: transfers
 nodes: [A]
 config: { flaw: compares_before_locking }

@@ -1,12 +1,14 @@
-# settled does not hold under the flaw decides_again: not within 13s of the last fault: the sum of
-# all balances has changed by 49: y has 51, z has 198.
-# Shrunk (not to the end) from seed 0 of scenarios/transfers/lossy.yaml with
+# settled does not hold under the flaw decides_again: not satisfied within 13s of the last fault:
+# the sum of all balances has changed by 49: y has 51, z has 198.
+# Shrunk (stopped early) from seed 0 of scenarios/transfers/lossy.yaml with
 # config.flaw=decides_again:
 #   from 0 faults, 35 requests, 3 nodes, 14.0s, 3,053 events
 #   to   0 faults, 1 request, 2 nodes, 13.1s, 1,259 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/transfers/flaws/decides_again.yaml --seed 90
-about: 'Breaks settled: a transfer whose outcome was lost is booked again on its second account.'
+about: >-
+  Violates settled: a transfer whose outcome message was lost is applied to its second account
+  again.
 protocol: transfers
 nodes: [A, B]
 config: { flaw: decides_again }

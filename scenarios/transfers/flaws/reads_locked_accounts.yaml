@@ -1,7 +1,7 @@
 # strictly_serializable does not hold under the flaw reads_locked_accounts: key "accounts" is not
-# linearizable: these 2 fit in no order (ms):
-#   c2#1  750.000..752.000  balance y               told 101
-#   c3#1  753.000..757.000  balance x               told 100
+# linearizable: 2 operations conflict (times in ms):
+#   c2#1  750.000..752.000  balance y               returned 101
+#   c3#1  753.000..757.000  balance x               returned 100
 # Shrunk from seed 2 of scenarios/transfers/slow_outcome.yaml with
 # config.flaw=reads_locked_accounts:
 #   from 0 faults, 51 requests, 3 nodes, 7.00s, 2,033 events
@@ -9,7 +9,7 @@
 # It fails on every seed.
 #   sim replay scenarios/transfers/flaws/reads_locked_accounts.yaml --seed 0
 about: >-
-  Breaks strictly_serializable: a read ignores the lock, and misses a transfer that the other
+  Violates strictly_serializable: a read ignores the lock, and misses a transfer that the other
   account already shows.
 protocol: transfers
 nodes: [A, B, C]

@@ -1,14 +1,14 @@
-# true_answers does not hold under the flaw abort_not_durable: the client of c1#1 was told
-# committed, and it was aborted.
-# Shrunk (not to the end) from seed 16 of scenarios/two_phase_commit/hunted.yaml with
+# true_answers does not hold under the flaw abort_not_durable: c1#1 returned committed to its
+# client, but was actually aborted.
+# Shrunk (stopped early) from seed 16 of scenarios/two_phase_commit/hunted.yaml with
 # config.flaw=abort_not_durable:
 #   from 2 faults, 34 requests, 4 nodes, 1.95s, 947 events
 #   to   3 faults, 1 request, 3 nodes, 190ms, 22 events
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/abort_not_durable.yaml --seed 1
 about: >-
-  Breaks true_answers: the coordinator logs no aborts, so a retried request can start an aborted
-  transaction again.
+  Violates true_answers: the coordinator does not log aborts, so a retried request can restart an
+  aborted transaction.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: abort_not_durable }

@@ -1,5 +1,5 @@
-# no_lone_decision does not hold under the flaw aborts_when_blocked: B had agreed to c1#1, and
-# aborted it by itself.
+# no_lone_decision does not hold under the flaw aborts_when_blocked: B voted yes on c1#1, and then
+# aborted it without the coordinator.
 # Shrunk from seed 0 of scenarios/two_phase_commit/coordinator_away.yaml with
 # config.flaw=aborts_when_blocked:
 #   from 1 fault, 2 requests, 3 nodes, 2.21s, 29 events
@@ -7,8 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/aborts_when_blocked.yaml --seed 0
 about: >-
-  Breaks no_lone_decision: a participant that voted yes aborts when it has heard nothing for a
-  while.
+  Violates no_lone_decision: a participant that voted yes aborts on its own after a timeout.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: aborts_when_blocked }

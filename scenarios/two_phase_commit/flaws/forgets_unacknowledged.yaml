@@ -1,10 +1,11 @@
-# atomic does not hold under the flaw forgets_unacknowledged: B committed c1#1, and C aborted it.
+# atomic does not hold under the flaw forgets_unacknowledged: B committed c1#1, but C aborted it.
 # Shrunk from seed 3 of scenarios/two_phase_commit/lossy.yaml with config.flaw=forgets_unacknowledged:
 #   from 0 faults, 4 requests, 4 nodes, 168ms, 43 events
 #   to   0 faults, 1 request, 3 nodes, 1 decision, 203ms, 15 events
 # The choices that this left to chance are fixed here by hand: it fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/forgets_unacknowledged.yaml --seed 0
-about: 'Breaks atomic: the coordinator forgets a commit before all participants have acknowledged it.'
+about: >-
+  Violates atomic: the coordinator forgets a commit before all participants have acknowledged it.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: forgets_unacknowledged }

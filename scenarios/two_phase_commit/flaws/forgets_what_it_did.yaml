@@ -1,12 +1,12 @@
-# atomic does not hold under the flaw forgets_what_it_did: B committed c1#1, and B aborted it.
+# atomic does not hold under the flaw forgets_what_it_did: B committed c1#1, but B aborted it.
 # Shrunk from seed 0 of scenarios/two_phase_commit/lossy.yaml with config.flaw=forgets_what_it_did:
 #   from 0 faults, 10 requests, 4 nodes, 461ms, 106 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 12.0ms, 12 events
 # The choices that this left to chance are fixed here by hand: it fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/forgets_what_it_did.yaml --seed 0
 about: >-
-  Breaks atomic: a participant forgets finished transactions, and takes a delayed Prepare for a new
-  one.
+  Violates atomic: a participant forgets finished transactions, and treats a delayed Prepare as a
+  new one.
 protocol: two_phase_commit
 nodes: [A, B]
 config: { flaw: forgets_what_it_did }

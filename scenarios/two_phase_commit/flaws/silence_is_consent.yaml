@@ -1,11 +1,12 @@
-# unanimous does not hold under the flaw silence_is_consent: c1#1 is committed, and B has not agreed
-# to it.
+# unanimous does not hold under the flaw silence_is_consent: c1#1 was committed, but B did not vote
+# yes.
 # Shrunk from seed 0 of scenarios/two_phase_commit/lossy.yaml with config.flaw=silence_is_consent:
 #   from 0 faults, 7 requests, 4 nodes, 269ms, 62 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 100ms, 5 events
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/silence_is_consent.yaml --seed 0
-about: 'Breaks unanimous: the coordinator counts a missing vote as a yes.'
+about: >-
+  Violates unanimous: the coordinator counts a missing vote as a yes.
 protocol: two_phase_commit
 nodes: [A, B]
 config: { flaw: silence_is_consent, vote_timeout: 100ms }

@@ -1,12 +1,13 @@
-# votes_last does not hold under the flaw vote_not_durable: B agreed to c1#1 before it crashed, and
-# forgot it.
-# Shrunk (not to the end) from seed 0 of scenarios/two_phase_commit/hunted.yaml with
+# votes_last does not hold under the flaw vote_not_durable: B voted yes on c1#1, but forgot it in a
+# crash.
+# Shrunk (stopped early) from seed 0 of scenarios/two_phase_commit/hunted.yaml with
 # config.flaw=vote_not_durable:
 #   from 2 faults, 14 requests, 4 nodes, 572ms, 229 events
 #   to   1 fault, 1 request, 2 nodes, 46.0ms, 7 events
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/vote_not_durable.yaml --seed 2
-about: 'Breaks votes_last: a participant votes yes before the vote is on disk.'
+about: >-
+  Violates votes_last: a participant votes yes before the vote is on disk.
 protocol: two_phase_commit
 nodes: [A, B]
 config: { flaw: vote_not_durable }

@@ -1,12 +1,14 @@
-# answered_is_kept does not hold under the flaw answers_before_sync: A came back without c1#1, which
-# was answered.
+# answered_is_kept does not hold under the flaw answers_before_sync: A restarted without c1#1, which
+# had been acknowledged.
 # Shrunk from seed 0 of scenarios/write_ahead_log/power_cuts.yaml with
 # config.flaw=answers_before_sync:
 #   from 2 faults, 32 requests, 1 node, 209ms, 146 events
 #   to   1 fault, 1 request, 1 node, 4.50ms, 10 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/answers_before_sync.yaml --seed 0
-about: 'Breaks answered_is_kept: clients get replies while the entry is only in the cache.'
+about: >-
+  Violates answered_is_kept: the store replies to clients while the entry is still only in the page
+  cache.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: answers_before_sync }

@@ -1,12 +1,13 @@
-# answered_is_kept does not hold under the flaw covers_waiting: A came back without c1#1, which was
-# answered.
+# answered_is_kept does not hold under the flaw covers_waiting: A restarted without c1#1, which had
+# been acknowledged.
 # Shrunk from seed 3 of scenarios/write_ahead_log/refusing_disk.yaml with
 # config.flaw=covers_waiting:
 #   from 4 faults, 80 requests, 1 node, 1.20s, 322 events
 #   to   1 fault, 2 requests, 1 node, 31.0ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/covers_waiting.yaml --seed 0
-about: 'Breaks answered_is_kept: a checkpoint removes log entries that are not in the snapshot yet.'
+about: >-
+  Violates answered_is_kept: a checkpoint removes log entries that are not in the snapshot yet.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: covers_waiting, checkpoint_every: 1 }

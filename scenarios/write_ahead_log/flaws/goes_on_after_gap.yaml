@@ -6,7 +6,8 @@
 #   to   1 fault, 2 requests, 1 node, 1 decision, 31.1ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/goes_on_after_gap.yaml --seed 0
-about: 'Breaks recovers_the_past: recovery skips a missing entry, and applies those behind it.'
+about: >-
+  Violates recovers_the_past: recovery skips a missing entry, and applies the ones after it.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: goes_on_after_gap }

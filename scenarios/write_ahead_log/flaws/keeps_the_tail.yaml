@@ -1,12 +1,12 @@
-# answered_is_kept does not hold under the flaw keeps_the_tail: A came back without c1#1, which was
-# answered.
+# answered_is_kept does not hold under the flaw keeps_the_tail: A restarted without c1#1, which had
+# been acknowledged.
 # Shrunk from seed 5 of scenarios/write_ahead_log/power_cuts.yaml with config.flaw=keeps_the_tail:
 #   from 2 faults, 73 requests, 1 node, 533ms, 339 events
 #   to   2 faults, 3 requests, 1 node, 1 decision, 55.0ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/keeps_the_tail.yaml --seed 0
 about: >-
-  Breaks answered_is_kept: recovery leaves a gap in the log, and the next recovery stops there and
+  Violates answered_is_kept: recovery leaves a gap in the log, and the next recovery stops there and
   loses newer entries.
 protocol: write_ahead_log
 nodes: [A]

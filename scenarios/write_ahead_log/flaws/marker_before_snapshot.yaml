@@ -1,12 +1,13 @@
-# answered_is_kept does not hold under the flaw marker_before_snapshot: A came back without c1#1,
-# which was answered.
+# answered_is_kept does not hold under the flaw marker_before_snapshot: A restarted without c1#1,
+# which had been acknowledged.
 # Shrunk from seed 0 of scenarios/write_ahead_log/refusing_disk.yaml with
 # config.flaw=marker_before_snapshot:
 #   from 4 faults, 79 requests, 1 node, 1.20s, 316 events
 #   to   1 fault, 1 request, 1 node, 31.0ms, 11 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/marker_before_snapshot.yaml --seed 0
-about: 'Breaks answered_is_kept: a snapshot replaces the last one before it is synced.'
+about: >-
+  Violates answered_is_kept: a snapshot replaces the previous one before it is synced.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: marker_before_snapshot, checkpoint_every: 1 }

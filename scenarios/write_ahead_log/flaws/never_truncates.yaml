@@ -6,7 +6,8 @@
 #   to   0 faults, 1 request, 1 node, 25.0ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/never_truncates.yaml --seed 0
-about: 'Breaks log_stays_short: checkpoints remove no log segments, and the log grows without bound.'
+about: >-
+  Violates log_stays_short: checkpoints remove no log segments, and the log grows without bound.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: never_truncates, checkpoint_every: 1 }

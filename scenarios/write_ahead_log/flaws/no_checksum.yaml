@@ -5,7 +5,8 @@
 #   to   1 fault, 1 request, 1 node, 1 decision, 4.50ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/no_checksum.yaml --seed 0
-about: 'Breaks recovers_the_past: recovery reads a torn entry as another one.'
+about: >-
+  Violates recovers_the_past: recovery does not verify checksums, so it misreads a torn entry.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: no_checksum }

@@ -1,12 +1,13 @@
-# answered_is_kept does not hold under the flaw no_directory_sync: A came back without c1#1, which
-# was answered.
+# answered_is_kept does not hold under the flaw no_directory_sync: A restarted without c1#1, which
+# had been acknowledged.
 # Shrunk from seed 2 of scenarios/write_ahead_log/refusing_disk.yaml with
 # config.flaw=no_directory_sync:
 #   from 4 faults, 82 requests, 1 node, 1.20s, 324 events
 #   to   1 fault, 1 request, 1 node, 7.00ms, 7 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/no_directory_sync.yaml --seed 0
-about: 'Breaks answered_is_kept: a new log segment is synced, but its directory is not.'
+about: >-
+  Violates answered_is_kept: a new log segment is synced, but its directory is not.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: no_directory_sync }

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw truncates_before_marker: A came back without c1#1,
-# which was answered.
+# answered_is_kept does not hold under the flaw truncates_before_marker: A restarted without c1#1,
+# which had been acknowledged.
 # Shrunk from seed 71 of scenarios/write_ahead_log/power_cuts.yaml with
 # config.flaw=truncates_before_marker:
 #   from 2 faults, 201 requests, 1 node, 1.52s, 966 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/truncates_before_marker.yaml --seed 0
 about: >-
-  Breaks answered_is_kept: the log is cut off while a crash can still bring back the old snapshot.
+  Violates answered_is_kept: the log is truncated while a crash can still bring back the old
+  snapshot.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: truncates_before_marker, checkpoint_every: 1 }
