@@ -275,7 +275,7 @@ the longest valid order has 3 operations:
   c2#1  3.000..       Put('x', 2)  state 2
   c3#1  5.000..6.000  Get('x')     state 2
 no order lets c1#2 return Value(Some(1)):
-  in state 2 it would be told Value(Some(2))
+  in state 2 it would return Value(Some(2))
 ";
     assert_eq!(found.to_string(), expected);
 }

@@ -220,7 +220,7 @@ fn a_bank_neither_makes_nor_loses_money() {
     assert_eq!(bank(&[&full, &moved], true), [""; 0]);
     assert_eq!(bank(&[&full, &[(1, Some(9)), (2, Some(0))], &full], false), ["wrong total"]);
     assert_eq!(bank(&[&full, &[(1, Some(10))], &full], false), [""; 0], "2 is empty");
-    assert_eq!(bank(&[&full, &[(3, Some(10))]], false), ["wrong accounts"; 2]);
+    assert_eq!(bank(&[&full, &[(3, Some(10))]], false), ["wrong accounts"]);
     assert_eq!(bank(&[&full, &[(1, Some(10)), (2, None)]], false), ["wrong accounts"]);
 }
 
