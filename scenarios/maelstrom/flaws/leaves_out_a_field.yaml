@@ -1,4 +1,4 @@
-# well_formed does not hold under the flaw leaves_out_a_field: c1#1 echo 1: the reply is missing
+# well_formed does not hold under the flaw leaves_out_a_field: c1#1 echo 1: the reply lacks
 # `echo`: {"type":"echo_ok"}.
 # Shrunk from seed 0 of scenarios/maelstrom/echo.yaml with config.flaw=leaves_out_a_field:
 #   from 1 fault, 27 requests, 1 node, 10.0s, 84 events

@@ -13,6 +13,8 @@ pub enum Answer {
     /// The value that the reply carries; `null` if it is a plain acknowledgement.
     Value(Value),
     /// The reply does not have the form that its request asks for: why, and its text.
+    ///
+    /// The reason is part of the reply, so rewording it would change fingerprints.
     Malformed(String),
 }
 
@@ -36,12 +38,12 @@ impl Answer {
     pub(crate) fn to(ask: &Ask, body: &str) -> Meaning {
         let malformed = |why: &str| Meaning::Done(Self::Malformed(format!("{why}: {body}")));
         let Ok(Value::Object(mut fields)) = serde_json::from_str(body) else {
-            return malformed("the body is not a JSON object");
+            return malformed("the body is no object");
         };
         let kind = fields.get("type").and_then(Value::as_str).unwrap_or_default();
         if kind == "error" {
             let Some(code) = fields.get("code").and_then(Value::as_u64) else {
-                return malformed("an error must have an integer `code`");
+                return malformed("an error needs a whole number as its `code`");
             };
             let is_definite = DEFINITE.contains(&code) || ask.is_read();
             return if is_definite { Meaning::Refused } else { Meaning::Unknown };
@@ -82,15 +84,17 @@ impl Answer {
         // Maelstrom refuses fields that its schema does not name, such as the request's own in an acknowledgement.
         let other = fields.keys().find(|name| !ENVELOPE.contains(&name.as_str()));
         if let (None, Some(other)) = (field, other) {
-            return malformed(&format!("the reply should not contain `{other}`"));
+            return malformed(&format!("the reply should have no `{other}`"));
         }
         match value {
             None => Meaning::Done(Self::Value(Value::Null)),
             Some((_, Some(value))) if is_right(&value) => {
                 Meaning::Done(Self::Value(with_empty_lists(ask, value)))
             }
-            Some((field, Some(_))) => malformed(&format!("`{field}` has the wrong format")),
-            Some((field, None)) => malformed(&format!("the reply is missing `{field}`")),
+            Some((field, Some(_))) => {
+                malformed(&format!("`{field}` has another form than it should"))
+            }
+            Some((field, None)) => malformed(&format!("the reply lacks `{field}`")),
         }
     }
 }
@@ -169,9 +173,9 @@ mod tests {
         let poll = r#"{"type":"poll_ok","msgs":{"0":null,"1":[[0,7]]}}"#;
         assert_eq!(meaning(&Ask::Poll(2), poll), r#"{"0":[],"1":[[0,7]]}"#);
         let repeats = meaning(&Ask::Broadcast(1), r#"{"type":"broadcast_ok","message":1}"#);
-        assert!(repeats.starts_with("the reply should not contain `message`: "), "{repeats}");
+        assert!(repeats.starts_with("the reply should have no `message`: "), "{repeats}");
         let lacks = meaning(&messages, r#"{"type":"read_ok","value":[1]}"#);
-        assert!(lacks.starts_with("the reply is missing `messages`: "), "{lacks}");
+        assert!(lacks.starts_with("the reply lacks `messages`: "), "{lacks}");
         let other = meaning(&Ask::Generate, r#"{"type":"echo_ok","id":1}"#);
         assert!(other.starts_with("the reply should have the type generate_ok"), "{other}");
     }

@@ -180,7 +180,8 @@ fn access(store: &mut Store, request: &Value) -> Value {
 }
 
 fn unknown(request: &Value) -> Value {
-    let text = format!("this service does not support requests of type {}", request["type"]);
+    // The text is sent to a program, so rewording it would change fingerprints.
+    let text = format!("this service has no request of the type {}", request["type"]);
     json!({ "type": "error", "code": 10, "text": text })
 }
 
