@@ -1,6 +1,9 @@
 //! Tests of the engine with small protocols. They share one executable, so that the generic engine is compiled once for
 //! each protocol.
 
+// Tells Clippy that the helper functions are test code too, in which `unwrap` is allowed.
+#![cfg(test)]
+
 mod byzantine;
 mod client;
 mod clock;
