@@ -61,17 +61,14 @@ impl Summary {
     pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
         let why = |row: &PropertyResult| match row.tense {
             Tense::Violated => {
-                format!(
-                    "the scenario expects a violation of {}, but no run violated it",
-                    row.property
-                )
+                format!("expected a violation of {}, but found none", row.property)
             }
             Tense::Often => format!(
-                "`often` point {} must be reached in {}, but only {} of {} reached it",
+                "`often` point {} needs {}, but was reached in {} of {}",
                 row.property,
                 self.least(row.property),
                 grouped(row.runs),
-                many(self.ran, "run")
+                grouped(self.ran)
             ),
             Tense::Measured => {
                 let (values, is) = self.compared(row.property);
