@@ -85,7 +85,9 @@ fn it_opens_where_it_went_wrong_and_complains_of_nothing() {
     let (_, y) = place_of(&mut browser, "page.view.selected");
     assert!((60.0..800.0).contains(&y), "{y}");
     assert!(
-        browser.text("document.getElementById('body').textContent").contains("fit in no order")
+        browser
+            .text("document.getElementById('body').textContent")
+            .contains("2 operations conflict")
     );
     assert_eq!(browser.complaints(), [""; 0]);
 }
@@ -266,8 +268,8 @@ fn an_explanation_stands_beside_the_run_and_leads_into_it() {
     let mut browser = Chromium::open(&page.file, 1280, 800);
     let told = browser.text("document.getElementById('body').textContent");
     for part in [
-        "Events that led to B",
-        "Events that led to D",
+        "Causal history of B",
+        "Causal history of D",
         "The decisive step",
         "A change that prevents it",
     ] {
@@ -406,7 +408,7 @@ fn it_is_printed_with_its_picture_and_its_words() {
     assert_eq!(browser.number("page.view.top"), top, "the window is where it was");
     // In base64, so more than twenty kilobytes.
     assert!(document.len() > 27_000, "{}", document.len());
-    assert!(browser.text("window.seen.text").contains("fit in no order"));
+    assert!(browser.text("window.seen.text").contains("2 operations conflict"));
     assert_eq!(browser.text("document.getElementById('print').textContent"), "");
     assert_eq!(browser.complaints(), [""; 0]);
 }

@@ -126,12 +126,12 @@ fn a_message_is_lost_by_a_click() {
     let mut browser = played.open();
     let sends = "page.choose([...page.run.message.sent].find((_, it) => page.run.kindOf(it) === 'RequestVote'), true)";
     browser.eval(sends);
-    let lose = button(&mut browser, "lose");
+    let lose = button(&mut browser, "drop");
     browser.follow(lose);
     assert!(browser.is("page.words.effects(page.view.selected).some(([, , message]) => \
                         message >= 0 && page.run.message.end[message] === END.lost)"));
     assert!(body(&mut browser).contains("RequestVote#1, drop: true"));
-    let undo = button(&mut browser, "undo the last one");
+    let undo = button(&mut browser, "undo last change");
     browser.follow(undo);
     assert!(body(&mut browser).contains("No changes yet"));
 }
@@ -163,7 +163,7 @@ fn a_promise_of_a_flawed_raft_breaks_after_three_clicks() {
     let (x, y) = super::place_of(&mut browser, moment);
     browser.click(x, y);
     let leader = browser.text("page.words.place(page.run.place[page.view.selected])");
-    let cut = button(&mut browser, &format!("cut {leader} off"));
+    let cut = button(&mut browser, &format!("isolate {leader}"));
     browser.follow(cut);
     assert_eq!(browser.text("page.run.verdict"), "violated");
     assert_eq!(browser.text("page.run.property"), "linearizable");

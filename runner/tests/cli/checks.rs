@@ -270,7 +270,7 @@ fn a_trace_of_another_implementation_is_judged_line_by_line() {
     for (event, reason) in [
         (
             r#"{"node": "a", "event": "append", "index": 901, "term": 5, "value": "x=2"}"#,
-            "log_matching line 110: a's log ends with 5/901 like another log, but differs",
+            "log_matching line 110: a's log ends with 5/901, as another log does, but the two logs differ",
         ),
         (r#"{"node": "a", "event": "leader", "term": 5}"#, "b and a are both leader of term 5"),
         (

@@ -56,10 +56,10 @@ fn an_explanation_has_its_three_parts_in_80_columns() {
     let said = place.sim(&[&OF_EVEN[..], &["--all"]].concat()).ends_with(0);
     for part in [
         "VIOLATED: one_leader_per_term",
-        "How it came about",
-        "  events that led to B:",
-        "  events that led to D:",
-        "(world) partition A,B | C,D",
+        "How it happened",
+        "  Causal history of B:",
+        "  Causal history of D:",
+        "global  partition A,B | C,D",
         "A change that prevents it",
         "The decisive step",
         " <- decisive",
@@ -111,7 +111,7 @@ fn two_records_of_one_version_are_both_evidence() {
 fn a_missed_goal_is_explained_by_the_timer_that_stopped() {
     for (scenario, timer) in [
         ("raft/flaws/ignores_members_between", "B timer Election fires (never set again)"),
-        ("saga/flaws/begins_unwritten", "Agency crash ends timer Silence(c1#1)"),
+        ("saga/flaws/begins_unwritten", "Agency crash cancels timer Silence(c1#1)"),
     ] {
         let brief = Place::new().sim(&["explain", scenario, "--budget=1ms"]).ends_with(0).out;
         assert!(brief.contains(timer), "{timer}: {brief}");
@@ -144,7 +144,7 @@ fn states_are_not_recorded_beyond_the_budget() {
 fn a_long_name_of_a_file_keeps_the_number_of_its_line() {
     let scenario = "consistent_hashing/flaws/answers_before_sync";
     let brief = Place::new().sim(&["explain", scenario, ENOUGH_TIME]).ends_with(0).out;
-    let (_, after) = brief.split_once("_hashing/mod.rs:").unwrap_or_else(|| panic!("{brief}"));
+    let (_, after) = brief.split_once("_hashing/src/lib.rs:").unwrap_or_else(|| panic!("{brief}"));
     assert!(after.lines().next().is_some_and(|line| line.parse::<u32>().is_ok()), "{brief}");
 }
 
@@ -207,7 +207,7 @@ fn a_missing_answer_is_explained_by_what_did_not_arrive() {
         "n1      <= c1 c1#1 put x 1",
         "-> n2, n3 RequestVote(",
         " (cut)",
-        "(world) partition n1 | n2,n3",
+        "global  partition n1 | n2,n3",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);
     }
@@ -245,9 +245,9 @@ fn it_can_be_part_of_a_page() {
 fn a_seed_that_passes_cannot_be_explained() {
     let place = place();
     let said = place.sim(&["explain", "even.yaml", "--seed", "0"]).ends_with(3);
-    assert!(said.err.contains("does not fail: there is nothing to explain"), "{}", said.err);
+    assert!(said.err.contains("does not fail, so there is nothing to explain"), "{}", said.err);
     let said = place.sim(&["explain", "even.yaml"]).ends_with(2);
-    assert!(said.err.contains("the seed is missing"), "{}", said.err);
+    assert!(said.err.contains("no seed given"), "{}", said.err);
 }
 
 #[test]

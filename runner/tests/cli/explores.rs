@@ -23,7 +23,7 @@ fn a_search_without_a_violation_reports_its_states() {
     let place = place();
     let said = place.sim(&EXPLORE).ends_with(0);
     assert_eq!(said.err, "", "no progress without a terminal");
-    assert!(said.last_line().starts_with("HELD: in all of 753 states"), "{}", said.out);
+    assert!(said.last_line().starts_with("HELD: in all 753 states"), "{}", said.out);
     let alone = place.sim(&[&EXPLORE[..], &["--jobs", "1"]].concat()).ends_with(0);
     assert_eq!(lasting(&alone.out), lasting(&said.out));
     assert!(!place.at("results").exists());
@@ -41,7 +41,7 @@ fn a_violation_is_shown_and_written_as_a_scenario() {
     assert!(lines.all(|line| line.chars().count() <= 80), "{}", said.out);
     assert_eq!(
         said.last_line(),
-        "VIOLATED: one_leader_per_term after 4 steps, and in no run with fewer"
+        "VIOLATED: one_leader_per_term after 4 steps; no shorter run violates it"
     );
     assert!(said.out.contains("A and B are both leader of term 1"), "{}", said.out);
     let file = "results/election/failures/one_leader_per_term-explored.yaml";

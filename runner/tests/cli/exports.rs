@@ -220,7 +220,7 @@ fn a_history_that_a_checker_cannot_judge_is_rejected() {
         said.err.split_whitespace().collect::<Vec<_>>().join(" ")
     };
     let said = refused("paxos/duel", "elle");
-    assert!(said.contains("Elle judges reads, writes and appends"), "{said}");
+    assert!(said.contains("Elle checks reads, writes and appends"), "{said}");
     assert!(said.contains("such as `propose "), "{said}");
     place.write("silent.yaml", "protocol: raft\nnodes: 3\nrun: { for: 1s, seeds: 0..1 }\nexpect: { always: [log_matching] }\n");
     for notation in ["jepsen", "elle"] {
@@ -376,9 +376,12 @@ fn exports_go_into_files_beside_the_story_or_alone_to_standard_output() {
     assert!(said.out.starts_with("{:index 0"), "{}", said.out);
     for (wrong, why) in [
         (&["--export", "jepsen", "--export", "elle"][..], "only one format can go to standard"),
-        (&["--export", "jepsen=x", "--export", "elle=./x"], "two formats would go to"),
+        (
+            &["--export", "jepsen=x", "--export", "elle=./x"],
+            "two formats would be written to the same file",
+        ),
         (&["--export", "edn"], "the formats are jepsen, elle"),
-        (&["--export", "elle="], "the file is missing: write elle=FILE"),
+        (&["--export", "elle="], "the file name is missing: write elle=FILE"),
         (&["--export", "elle=scenarios"], "scenarios is a folder"),
         (&["--export", "elle", "--as-scenario"], "cannot be used with"),
     ] {

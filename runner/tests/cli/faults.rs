@@ -63,10 +63,16 @@ fn isolate_refuses_nodes_whose_others_it_cannot_tell() {
     for (nodes, fault, more, error) in [
         ("A, B, C", "isolate: rest, when: { role: leader }", &[][..], "cannot name `rest`"),
         ("A, B, C", "isolate: 'leader,B', at: 1s", &[], "cannot mix names with a role"),
-        ("A, B, C", "isolate: A, at: 1s", &drawn, "where `node_count` draws the others"),
+        (
+            "A, B, C",
+            "isolate: A, at: 1s",
+            &drawn,
+            "when `node_count` makes the set of other nodes random",
+        ),
         ("A", "isolate: A, at: 1s", &[], "there is no other node"),
     ] {
         let said = place(nodes, fault).sim(&[&["run", "x.yaml"], more].concat()).ends_with(2);
-        assert!(said.err.contains(error), "{}", said.err);
+        let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains(error), "{}", said.err);
     }
 }

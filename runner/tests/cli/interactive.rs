@@ -112,23 +112,23 @@ fn place() -> Place {
 fn a_run_is_stepped_through_forward_and_backward() {
     let place = place();
     let mut terminal = Terminal::new(&place, (24, 80), &[]);
-    let shown = terminal.shows("event 1 of ");
+    let shown = terminal.shows("position 1 of ");
     assert!(shown.contains("VIOLATED: one_leader_per_term"), "{shown}");
     assert!(shown.contains("pending"), "{shown}");
     terminal.press(RIGHT);
-    let shown = terminal.shows("event 2 of ");
+    let shown = terminal.shows("position 2 of ");
     assert!(shown.contains("A timer Election"), "{shown}");
     terminal.press(RIGHT);
-    terminal.shows("event 3 of ");
+    terminal.shows("position 3 of ");
     terminal.press(LEFT);
-    terminal.shows("event 2 of ");
+    terminal.shows("position 2 of ");
     // To the violation, and the state of the node that saw it.
     terminal.press("v");
     let shown = terminal.shows("188.194ms D    VIOLATED");
     assert!(shown.contains("D      leader") && shown.contains("B      leader"), "{shown}");
     // To a kind of event, backward from there.
     terminal.press("/Vote");
-    terminal.shows("find (a kind, a property, a word): Vote");
+    terminal.shows("find (message type, property or any text): Vote");
     terminal.press(ENTER);
     terminal.shows("no more events match `Vote`");
     terminal.press(",");
@@ -143,7 +143,7 @@ fn a_run_is_stepped_through_forward_and_backward() {
 fn a_branch_is_taken_taken_back_and_kept_as_a_scenario() {
     let place = place();
     let mut terminal = Terminal::new(&place, (30, 110), &[]);
-    terminal.shows("event 1 of ");
+    terminal.shows("position 1 of ");
     terminal.press("/becomes candidate");
     terminal.press(ENTER);
     terminal.shows("no more events match");
@@ -155,19 +155,19 @@ fn a_branch_is_taken_taken_back_and_kept_as_a_scenario() {
     // Past the timer that is reset.
     terminal.press(DOWN);
     terminal.press(ENTER);
-    terminal.shows("how? drop, or a delay such as 5ms:");
+    terminal.shows("new value (drop, or a delay such as 5ms):");
     terminal.press("soon");
     terminal.press(ENTER);
-    terminal.shows("write drop, or a delay such as 5ms");
+    terminal.shows("enter drop, or a delay such as 5ms");
     terminal.press("\x7f\x7f\x7f\x7fdrop");
     terminal.press(ENTER);
     terminal.shows("changed: message: B -> A RequestVote#1, drop: true");
     terminal.shows("-> A RequestVote(term 1, last 0/0) (lost)");
     terminal.press("w");
-    terminal.shows("write the scenario to:");
+    terminal.shows("save the scenario as:");
     terminal.press("branch.yaml");
     terminal.press(ENTER);
-    terminal.shows("written: branch.yaml");
+    terminal.shows("saved to branch.yaml");
     terminal.press("u");
     terminal.shows("undone: message: B -> A RequestVote#1");
     terminal.press(CTRL_C);
@@ -182,9 +182,9 @@ fn a_branch_is_taken_taken_back_and_kept_as_a_scenario() {
 fn a_node_is_crashed_and_a_request_is_sent() {
     let place = place();
     let mut terminal = Terminal::new(&place, (30, 110), &[]);
-    terminal.shows("event 1 of ");
+    terminal.shows("position 1 of ");
     terminal.press("f");
-    terminal.shows("fault, such as cut: A -> B: crash: A");
+    terminal.shows("fault (for example `cut: A -> B`): crash: A");
     terminal.press("Z");
     terminal.press(ENTER);
     terminal.shows("there is no node `AZ`");
@@ -192,7 +192,7 @@ fn a_node_is_crashed_and_a_request_is_sent() {
     terminal.press(ENTER);
     terminal.shows("changed: crash: A, at: 1ns");
     terminal.press("r");
-    terminal.shows("request, such as do: get x: through: A, do: ");
+    terminal.shows("request (for example `do: get x`): through: A, do: ");
     terminal.press("get x");
     terminal.press(ENTER);
     terminal.shows("changed: through: A, do: get x, at: 1ns");
@@ -201,7 +201,7 @@ fn a_node_is_crashed_and_a_request_is_sent() {
     terminal.press("w");
     terminal.press("crashed.yaml");
     terminal.press(ENTER);
-    terminal.shows("written: crashed.yaml");
+    terminal.shows("saved to crashed.yaml");
     terminal.press("q");
     assert_eq!(terminal.ends(), 0);
     let kept = place.read("crashed.yaml");

@@ -83,13 +83,13 @@ fn a_wrong_name_or_course_is_explained() {
         said.err.split_whitespace().collect::<Vec<_>>().join(" ")
     };
     assert!(error(&["praxos"]).contains("did you mean `paxos`?"));
-    assert!(error(&["--hint"]).contains("the exercise is missing"));
-    assert!(error(&["--course", "scenarios"]).contains("scenarios has no exercise"));
+    assert!(error(&["--hint"]).contains("no exercise given"));
+    assert!(error(&["--course", "scenarios"]).contains("scenarios contains no exercises"));
     for (old, new, expected) in [
         ("fails: [2-crash", "fails: [2-crush", "did you mean `2-crash`?"),
         ("breaks:", "brakes:", "exercise.yaml:"),
-        ("begins_with: saves", "begins_with: safes", "`begins_with` names no mistake"),
-        ("cx.save(&self.limit)", "cx.safe", "which reference.rs has 0 times"),
+        ("begins_with: saves", "begins_with: safes", "`begins_with` must name one of the mistakes"),
+        ("cx.save(&self.limit)", "cx.safe", "which appears in reference.rs 0 times"),
     ] {
         own_course(&place, old, new);
         let error = error(&["mine", "--course", "course"]);
@@ -109,7 +109,7 @@ fn a_folder_that_cannot_be_judged_has_a_mark_too() {
     let mut table = csv::Reader::from_reader(said.out.as_bytes());
     let rows: Vec<Vec<String>> = table.deserialize().map(Result::unwrap).collect();
     assert_eq!(rows[0][..5], ["./=1+1", "lock", "", "0", "8"], "{said:#?}");
-    assert!(rows[1][6].ends_with("solution.rs has more than a megabyte"), "{said:#?}");
+    assert!(rows[1][6].ends_with("solution.rs is larger than one megabyte"), "{said:#?}");
 
     // A missing compiler is no fault of a learner.
     place.write("good/solution.rs", &shipped("lock/reference.rs"));
@@ -123,14 +123,17 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
     let place = Place::new();
     let failed = place.sim(&["learn", "same-id", "--once"]).ends_with(1);
     assert!(failed.words().contains("passed 1-no-crash 20 runs"), "{failed:#?}");
-    assert!(failed.words().contains("breaks unique_ids"), "{failed:#?}");
+    assert!(failed.words().contains("violates unique_ids"), "{failed:#?}");
     assert!(place.read("same-id/results/smallest.html").contains("<html"));
     assert!(!failed.out.contains("block"), "it gives the answer away: {failed:#?}");
-    assert!(place.sim(&["learn"]).words().contains("given twice 1 of 3"));
+    assert!(place.sim(&["learn"]).words().contains("The duplicate ID 1 of 3"));
 
-    for expected in
-        ["Where does the new process begin", "crash", "decisive", "the beginning of its new block"]
-    {
+    for expected in [
+        "Where does it resume counting",
+        "crash",
+        "The chance of failure rises most",
+        "the start of its new block",
+    ] {
         let mut command = place.command(Path::new(SIM), &["learn", "--hint"]);
         let hint = Said::by(command.current_dir(place.at("same-id"))).ends_with(1);
         let (judged, given) = hint.out.split_once("Hint").unwrap();
@@ -144,7 +147,7 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
     let mut saves = ["not Rust".into(), shipped("same-id/reference.rs")].into_iter();
     let mut verdicts = Vec::new();
     for line in BufReader::new(watcher.stdout.take().unwrap()).lines().map(Result::unwrap) {
-        if line.starts_with("Each save") {
+        if line.starts_with("Checking same-id/solution.rs every time you save it") {
             match saves.next() {
                 Some(text) => place.write("same-id/solution.rs", &text),
                 None => watcher.kill().unwrap(),
@@ -163,7 +166,7 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
     ];
     assert_eq!(verdicts, expected, "the open scenarios first, and then all by one program");
     assert!(watcher.wait().unwrap().success());
-    assert!(place.sim(&["learn"]).words().contains("given twice done"));
+    assert!(place.sim(&["learn"]).words().contains("The duplicate ID done"));
 }
 
 #[test]
@@ -195,7 +198,7 @@ fn a_mistake_that_no_scenario_rejects_fails_the_verification() {
     own_course(&place, "cx.save(&self.next)", "cx.save(&(self.limit + 1))");
     let said = place.sim(&["learn", "--verify", "--course", "course"]).ends_with(1);
     assert!(
-        said.words().contains("passes WRONG: it should fail 2-crash by unique_ids"),
+        said.words().contains("passes WRONG: it should fail 2-crash by violating unique_ids"),
         "{said:#?}"
     );
 }

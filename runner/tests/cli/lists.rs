@@ -26,10 +26,10 @@ fn lists_have_a_line_for_each() {
     assert!(list("properties").contains("  one_holder  at most one node has the token\n"));
     assert!(list("properties").contains("  no_panic "));
     let flaws = list("flaws");
-    assert!(flaws.contains("  keeps_a_copy\n    a node keeps the token"), "{flaws}");
+    assert!(flaws.contains("  keeps_a_copy\n    a node keeps a copy of the token"), "{flaws}");
     assert!(flaws.lines().all(|line| line.chars().count() <= 80), "{flaws}");
-    assert!(flaws.contains("    breaks one_holder in scenarios/my_ring.yaml\n"), "{flaws}");
-    assert!(list("points").contains("  went_round  the token came back"));
+    assert!(flaws.contains("    violates one_holder in scenarios/my_ring.yaml\n"), "{flaws}");
+    assert!(list("points").contains("  went_round  the token returned"));
     let quantities = list("quantities");
     assert!(quantities.starts_with("every protocol\n  latency "), "{quantities}");
     assert!(quantities.contains("\nnakamoto\n  revenue "), "{quantities}");
@@ -48,7 +48,7 @@ fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     let scenarios = place.ring(&["list", "scenarios"]).ends_with(0).out;
     assert!(!scenarios.contains("invalid: "), "{scenarios}");
     let of_one = place.ring(&["list", "token_ring"]).ends_with(0).out;
-    for part in ["Protocols", "Properties", "Points", "Flaws"] {
+    for part in ["Protocols", "Properties", "Coverage points", "Flaws"] {
         assert!(of_one.contains(&format!("{part}: ")), "{part}: {of_one}");
     }
     assert_eq!(

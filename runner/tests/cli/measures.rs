@@ -69,7 +69,7 @@ fn a_grid_is_drawn_and_the_number_of_threads_changes_nothing() {
         place.sim(&arguments).ends_with(0).out
     };
     let said = run("1", "one");
-    assert!(said.contains("network.latency  config.ties  stale_blocks  95 %"), "{said}");
+    assert!(said.contains("network.latency  config.ties  stale_blocks  95% CI"), "{said}");
     run("3", "three");
     let files = ["one", "three"].map(|out| files(&place.at(out)));
     assert_eq!(files[0], files[1]);

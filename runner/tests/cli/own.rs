@@ -20,7 +20,7 @@ fn the_lock_is_held_by_one_at_a_time_and_with_the_flaw_by_two() {
     let correct = run(&[]).ends_with(0).out;
     assert!(correct.contains("one_holder  held in 200 runs"), "{correct}");
     let flawed = run(&[FLAWED]).ends_with(1).out;
-    assert!(flawed.contains("one_holder  BROKEN in "), "{flawed}");
+    assert!(flawed.contains("one_holder  VIOLATED in "), "{flawed}");
     let told = place.lock(&["replay", SCENARIO, FLAWED, "--seed=0"]).ends_with(1).out;
     assert!(told.contains(" both hold the lock"), "{told}");
 }
@@ -80,8 +80,8 @@ fn a_simulation_is_written_beside_a_service() {
     let place = Place::new();
     service(&place);
     let said = place.sim(&["new", "shop", "--tokio"]).ends_with(0);
-    assert!(said.out.contains("for web-shop on simulated machines"), "{}", said.out);
-    assert!(said.out.contains("It needs a library"), "{}", said.out);
+    assert!(said.out.contains("which simulates a placeholder for web-shop"), "{}", said.out);
+    assert!(said.out.contains("Your service needs a library target"), "{}", said.out);
     let manifest = fs::read_to_string(place.at("shop/simulation/Cargo.toml")).expect("it is there");
     assert!(manifest.contains("web-shop = { path = \"..\" }"), "{manifest}");
     for (arguments, why) in [
@@ -118,9 +118,9 @@ fn a_crate_is_written_only_to_an_empty_folder_whose_name_it_can_have() {
     let place = Place::new();
     for (arguments, why) in [
         (&["new", "scenarios"][..], "scenarios is not empty"),
-        (&["new", "7th"], "the folder `7th` cannot give a crate its name"),
-        (&["new", "scenarios/ring.yaml"], "cannot give a crate its name"),
-        (&["new", "mine", "--path", "scenarios"], "scenarios is no checkout of sim"),
+        (&["new", "7th"], "the folder name `7th` is not a valid crate name"),
+        (&["new", "scenarios/ring.yaml"], "is not a valid crate name"),
+        (&["new", "mine", "--path", "scenarios"], "scenarios is not a checkout of sim"),
     ] {
         let said = place.sim(arguments).ends_with(2);
         assert!(said.err.contains(why), "{}", said.err);

@@ -180,7 +180,8 @@ impl Said {
     /// The one line that replays a seed.
     #[track_caller]
     pub(super) fn replay_line(&self) -> &str {
-        let mut lines = self.out.lines().map(str::trim).filter(|line| line.contains(" replay "));
+        let is_command = |line: &&str| line.contains(" replay ") && *line != "to replay it:";
+        let mut lines = self.out.lines().map(str::trim).filter(is_command);
         let line = lines.next().unwrap_or_else(|| panic!("no replay line: {self:#?}"));
         assert_eq!(lines.next(), None, "one line for one property");
         line

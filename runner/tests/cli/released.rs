@@ -28,7 +28,10 @@ fn assert_replays(program: &Path, failure: &str) {
     let output = Said::by(&mut replay).ends_with(1).words();
     let property = saved["property"].as_str().expect("a saved failure names its property");
     assert!(output.contains(&format!("VIOLATED: {property}")), "{failure}: {output}");
-    assert!(output.contains(&format!("event {}", saved["violation"]["event"])), "{output}");
+    // A check of the finished run names no event. Exit code 1 shows that all events were the saved ones.
+    let violation = &saved["violation"];
+    let at_end = violation["node"].is_null() && output.contains("Detected at the end of the run.");
+    assert!(at_end || output.contains(&format!("event {}", violation["event"])), "{output}");
 }
 
 #[test]

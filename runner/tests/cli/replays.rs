@@ -51,7 +51,7 @@ fn a_replay_ends_like_the_run_that_it_shows() {
     assert!(said.out.contains("VIOLATED: one_holder"), "{}", said.out);
     let said = place.ring(&["replay", "scenarios/ring.yaml", "--seed", "3", "--node", "Z"]);
     let said = said.ends_with(2);
-    assert!(said.err.contains("no node or client is called `Z`"), "{}", said.err);
+    assert!(said.err.contains("unknown node or client `Z`"), "{}", said.err);
     assert_eq!(said.out, "");
 }
 
@@ -74,7 +74,7 @@ fn a_kept_failure_is_replayed_as_it_is() {
     place.write("old.json", &old.replace(r#""seed": "7""#, r#""seed": "8""#));
     let said = place.ring(&["replay", "old.json"]).ends_with(1);
     assert!(said.out.contains("VIOLATED: one_holder"), "{}", said.out);
-    assert!(said.words().contains("that this build would draw differently"), "{}", said.out);
+    assert!(said.words().contains("that this build would have made differently"), "{}", said.out);
     let said = place.ring(&["replay", "results/ring/summary.json"]).ends_with(2);
     assert!(said.err.contains("the summary of a sweep"), "{}", said.err);
 }
@@ -121,7 +121,7 @@ fn states_are_shown_of_all_nodes_or_of_named_ones() {
     assert_eq!(two, [1, 2]);
     assert!(!tell("--all").ends_with(0).out.contains("  state  "));
     let said = tell("--state=D").ends_with(2);
-    assert!(said.err.contains("no node is called `D`: the nodes are A, B and C"), "{}", said.err);
+    assert!(said.err.contains("unknown node `D`: the nodes are A, B and C"), "{}", said.err);
 }
 
 #[test]
@@ -183,9 +183,12 @@ fn a_long_plot_is_cut_and_further_clients_are_mentioned() {
     let replay = ["replay", "raft/lost_vote", "--seed", "0"];
     let short = place.sim(&replay).ends_with(0).out;
     let whole = place.sim(&[&replay[..], &["--plot"]].concat()).ends_with(0).out;
-    assert!(short.contains("(the plot goes on: --plot") && !whole.contains("goes on: --plot"));
+    assert!(
+        short.contains("(the summary is truncated: --plot")
+            && !whole.contains("is truncated: --plot")
+    );
     assert!(short.lines().count() * 2 < whole.lines().count(), "{short}");
-    assert!(short.contains("\nfurther clients send"), "{short}");
+    assert!(short.contains("\nclients from c3 on were added"), "{short}");
     let queued = place.sim(&[&replay[..], &["--set", "clients.queue=true"]].concat()).out;
-    assert!(queued.contains("2 clients") && !queued.contains("further clients"), "{queued}");
+    assert!(queued.contains("2 clients") && !queued.contains("were added"), "{queued}");
 }

@@ -68,7 +68,7 @@ fn a_scenario_that_may_not_be_read_says_so() {
     std::fs::set_permissions(&locked, std::fs::Permissions::from_mode(0o000)).expect("it is ours");
     // Root may read everything.
     if std::fs::read(&locked).is_err() {
-        refused(&place, "locked.yaml", "you may not read this file");
+        refused(&place, "locked.yaml", "permission to read this file was denied");
     } else {
         let _ = place.sim(&["run", "locked.yaml", "--seeds", "1"]).ends_with(0);
     }
@@ -97,10 +97,10 @@ fn settings_without_their_written_effect_are_warned_of() {
         RAFT.replace(old, &format!("  - crash: it\n    {when}\n    lasting: 500ms\n"))
     };
     warned(&until("2500ms"), &[]);
-    let short = "mine.yaml:10:14: warning: this fault ends at 2400ms, before `lasting` is over";
+    let short = "mine.yaml:10:14: warning: this fault ends at 2400ms, before `lasting` has elapsed";
     warned(&until("2400ms"), &[short]);
     let regardless = until("2600ms").replace("lasting:", "regardless: true\n    lasting:");
-    warned(&regardless, &["`regardless` has no effect beside `when`"]);
+    warned(&regardless, &["`regardless` has no effect together with `when`"]);
 }
 
 /// Released scenarios may have such names, so they are accepted.
@@ -108,10 +108,13 @@ fn settings_without_their_written_effect_are_warned_of() {
 fn a_node_with_the_name_of_a_role_is_meant_and_warned_of() {
     let names = |name: &str| RAFT.replace("[A, B, C]", &format!("[{name}, B, C]"));
     let crashes = |name: &str| names(name).replace("crash: A", &format!("crash: {name}"));
-    let leader = "mine.yaml:8:12: warning: `leader` is the node of that name here, not the node in this role";
+    let leader = "mine.yaml:8:12: warning: `leader` refers here to the node with that name, not to the node in this role";
     warned(&crashes("leader"), &[leader]);
     warned(&names("leader").replace("crash: A", "crash: B"), &[]);
-    warned(&crashes("it"), &["`it` is the node of that name here, not the node that triggers"]);
+    warned(
+        &crashes("it"),
+        &["`it` refers here to the node with that name, not to the node that triggers"],
+    );
     warned(&crashes("leaders"), &[]);
     warned(&crashes("receiver"), &[]);
     let slow = names("all").replace("crash: A", "link: all\n    loss: 1%");
@@ -131,10 +134,11 @@ fn a_fault_names_one_role_and_says_what_to_write_for_two() {
     for names in ["leader,follower", "[leader, follower]", "[A, leader, follower]"] {
         place.write("two.yaml", &crashes(names));
         let said = place.sim(&["run", "two.yaml"]).ends_with(2);
-        let what = "a fault names one role, and this one names `leader` already";
-        assert!(said.err.contains(what), "{names}: {}", said.err);
+        let what = "a fault can name only one role, and this one already names `leader`";
+        let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(words.contains(what), "{names}: {}", said.err);
         assert!(
-            said.err.contains("or begin another fault for the follower"),
+            said.err.contains("or add a separate fault for the follower"),
             "{names}: {}",
             said.err
         );
@@ -168,10 +172,10 @@ fn a_setting_that_a_protocol_replaces_is_warned_of() {
     };
     let store = |config| scenario("quorum_store", "5", config);
     warned(&store("{ read: 1, write: 5 }"), &[]);
-    warned(&store("{ read: 1, write: 3 }"), &["`write: 5` is used, not 3"]);
-    warned(&store("{ read: 7 }"), &["`read: 5` is used, not 7"]);
+    warned(&store("{ read: 1, write: 3 }"), &["`write: 5` is used instead of 3"]);
+    warned(&store("{ read: 7 }"), &["`read: 5` is used instead of 7"]);
     let ring =
         |config| scenario("hash_ring", "[K, A, { name: B, config: { places: 64 } }]", config);
     warned(&ring("{ places: 64 }"), &[]);
-    warned(&ring("{ places: 8 }"), &["`places: 8` is used, as for all nodes"]);
+    warned(&ring("{ places: 8 }"), &["`places: 8` is used here, as on all other nodes"]);
 }

@@ -16,9 +16,12 @@ fn a_decision_that_never_applies_is_reported_with_its_line_and_is_no_success() {
                      - message: B -> A Token#1\n    drop: true\n";
     let place = scheduled(decisions);
     let said = place.ring(&["run", "scenarios/scheduled.yaml"]).ends_with(3);
-    assert!(said.out.contains("schedule    message: A -> B Token#2  taken in 20 runs"), "{said:?}");
-    assert!(said.out.contains("            message: B -> A Token#1  NEVER TAKEN"), "{said:?}");
-    let end = "INCONCLUSIVE: the decision `message: B -> A Token#1` (line 10 of the scenario) was never taken";
+    assert!(
+        said.out.contains("schedule    message: A -> B Token#2  applied in 20 runs"),
+        "{said:?}"
+    );
+    assert!(said.out.contains("            message: B -> A Token#1  NEVER APPLIED"), "{said:?}");
+    let end = "INCONCLUSIVE: the scheduled decision `message: B -> A Token#1` (line 10 of the scenario) was never applied";
     assert!(said.words().contains(end), "{}", said.out);
     let summary = place.json("results/scheduled/summary.json");
     assert_eq!(summary["exit_code"], 3);
@@ -34,7 +37,7 @@ fn a_decision_that_never_applies_is_reported_with_its_line_and_is_no_success() {
 fn decisions_that_are_taken_are_a_success() {
     let place = scheduled("  - message: A -> B Token#2\n    delay: 100ms\n");
     let said = place.ring(&["run", "scenarios/scheduled.yaml"]).ends_with(0);
-    assert!(said.out.contains("taken in 20 runs"), "{}", said.out);
+    assert!(said.out.contains("applied in 20 runs"), "{}", said.out);
     let said = place.ring(&["replay", "scenarios/scheduled.yaml", "--seed", "3"]).ends_with(0);
     assert!(!said.out.contains("did not apply"), "{}", said.out);
 }
@@ -94,7 +97,7 @@ fn the_plan_of_a_kept_failure_is_a_scenario_too() {
     let said = place.ring(&["replay", path, "--as-scenario"]).ends_with(0);
     place.write("scenarios/kept.yaml", &said.out);
     let said = place.ring(&["run", "scenarios/kept.yaml"]).ends_with(1);
-    assert!(said.out.contains("one_holder broken on seed 7"), "{}", said.out);
+    assert!(said.out.contains("one_holder violated on seed 7"), "{}", said.out);
 }
 
 /// Each half of four nodes elects a leader. Only messages and timers are random.

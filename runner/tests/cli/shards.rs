@@ -88,7 +88,7 @@ fn shards_that_do_not_belong_together_are_refused() {
         (&["run", AGREE, "--seeds", "9"][..], 2, "scenarios differ: scenarios/ring.yaml and sc"),
         (&["run", RING, "--seeds", "9", "--for", "2s"], 2, "no --set and --set run.for=2s"),
         (&["run", RING, "--seeds", "8"], 2, "seeds differ: 0..9 and 0..8"),
-        (&["run", RING, "--seeds", "9"], 3, "other shards: 2 and 3"),
+        (&["run", RING, "--seeds", "9"], 3, "total numbers of shards differ: 2 and 3"),
         (&["run", RING, "--seeds", "9", "--coverage"], 2, "--coverage"),
     ] {
         run(&place, other, &[2], of, "other");
@@ -103,9 +103,9 @@ fn shards_that_do_not_belong_together_are_refused() {
     refused("shard 1/2 ran twice, and seed 3 differs between night/ring/shards/1-of-2.shard and");
     place.write("other", "protocol: raft");
     let said = place.ring(&["merge", "other"]).ends_with(2);
-    assert!(said.err.contains("other is not a whole shard"), "{}", said.err);
+    assert!(said.err.contains("other is not a complete shard file"), "{}", said.err);
     let said = place.ring(&["merge", "scenarios"]).ends_with(2);
-    assert!(said.err.contains("there are no shards in these folders"), "{}", said.err);
+    assert!(said.err.contains("these folders contain no shards"), "{}", said.err);
 }
 
 /// The same shard as builds wrote it before there were checksums.
@@ -124,7 +124,7 @@ fn a_shard_that_was_damaged_on_its_way_is_refused() {
     let refused = |damaged: &[u8]| {
         fs::write(&path, damaged).expect("a damaged shard");
         let said = place.ring(&["merge", "night"]).ends_with(2);
-        let why = "1-of-2.shard is not a whole shard: it has changed since it was written: copy it \
+        let why = "1-of-2.shard is not a complete shard file: it has changed since it was written: copy it \
                    again, or run this shard again";
         assert!(said.err.contains(why), "{}", said.err);
     };
@@ -151,7 +151,7 @@ fn programs_of_one_version_are_told_apart() {
     let _ = place.ring(&[&sweep[..], &["1/2"]].concat()).ends_with(0);
     let _ = place.sim(&[&sweep[..], &["2/2"]].concat()).ends_with(0);
     let said = place.sim(&["merge", "night"]).ends_with(2);
-    assert!(said.err.contains("two programs call themselves sim-runner"), "{}", said.err);
+    assert!(said.err.contains("two different binaries both report sim-runner"), "{}", said.err);
     let _ = place.sim(&["merge", "night", "--any-build"]).ends_with(0);
 }
 

@@ -45,7 +45,7 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
     assert!(lines.all(|line| line.chars().count() <= 80), "{}", said.out);
     assert_eq!(said.last_line(), "SHRUNK: nothing more can be removed");
     assert!(said.out.contains("every seed fails"), "{}", said.out);
-    assert!(said.out.contains("\nfaults      none is needed"), "{}", said.out);
+    assert!(said.out.contains("\nfaults      none needed"), "{}", said.out);
     assert!(!said.out.contains("\nstep "), "the same input violates it: {}", said.out);
     let text = place.read(FILE);
     let begins = "# acknowledged_is_committed does not hold under the flaw \
@@ -71,7 +71,7 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
     assert!(told.out.contains("VIOLATED: acknowledged_is_committed"), "{}", told.out);
     // The scenario alone causes the failure, and no seed.
     let many = place.sim(&["run", FILE, "--seeds", "200"]).ends_with(1);
-    assert!(many.out.contains("broken in 200 of 200 runs"), "{}", many.out);
+    assert!(many.out.contains("violated in 200 of 200 runs"), "{}", many.out);
     // It passes without the flaw.
     let correct = place.sim(&["run", FILE, "--set", "config.flaw=none"]);
     assert!(!correct.out.contains("FAILED"), "{}", correct.out);
@@ -97,16 +97,16 @@ fn a_seed_that_passes_is_not_shrunk() {
     let place = place();
     let correct = ["--set", "config.flaw=none"];
     let said = place.sim(&[&SHRINK[..], &correct].concat()).ends_with(3);
-    let why = "seed 3 of scenarios/loses.yaml does not fail: there is nothing to shrink\n";
+    let why = "seed 3 of scenarios/loses.yaml does not fail, so there is nothing to shrink\n";
     assert_eq!((said.out.as_str(), said.err.as_str()), ("", why));
     assert!(!place.at("results").exists());
     let said = place.sim(&["shrink", "scenarios/loses.yaml"]).ends_with(2);
-    assert!(said.err.contains("the seed is missing: --seed 0"), "{}", said.err);
+    assert!(said.err.contains("no seed given: add one, such as --seed 0"), "{}", said.err);
     let said = place.sim(&[&SHRINK[..], &["--out", "scenarios"]].concat()).ends_with(2);
     assert!(said.err.contains("scenarios is a folder: name a file in it"), "{}", said.err);
     let itself = ["--out", "./scenarios/../scenarios/loses.yaml"];
     let said = place.sim(&[&SHRINK[..], &itself].concat()).ends_with(2);
-    assert!(said.err.contains("is the file to shrink"), "{}", said.err);
+    assert!(said.err.contains("is the input file"), "{}", said.err);
     assert_eq!(place.read("scenarios/loses.yaml"), LOSES);
 }
 
@@ -115,10 +115,10 @@ fn a_budget_ends_it_with_the_smallest_scenario_so_far() {
     let place = place();
     for budget in [["--runs", "1"], ["--runs", "60"], ["--budget", "1ms"]] {
         let said = shrunk(&place, &budget);
-        let end = "SHRUNK: the budget is used up: --budget, --runs";
+        let end = "SHRUNK: the budget ran out; raise --budget or --runs";
         assert_eq!(said.last_line(), end, "{budget:?}: {}", said.out);
         let text = place.read(FILE);
-        assert!(text.contains("# Shrunk (not to the end) from seed 3 of "), "{text}");
+        assert!(text.contains("# Shrunk (stopped early) from seed 3 of "), "{text}");
         let runs = said.out.lines().find_map(|line| line.strip_prefix("tried ")).expect("runs");
         if budget[0] == "--runs" {
             let number = runs.trim().split(' ').next().and_then(|word| word.parse::<u64>().ok());
@@ -143,7 +143,7 @@ fn a_kept_failure_is_shrunk_beside_its_file() {
     other["violation"]["seed"] = "4711".into();
     place.write("old.json", &other.to_string());
     let said = place.sim(&["shrink", "old.json", "--runs", "3000"]).ends_with(0);
-    assert!(said.out.contains("breaks      acknowledged_is_committed at "), "{}", said.out);
+    assert!(said.out.contains("violates    acknowledged_is_committed at "), "{}", said.out);
     let _ = place.sim(&["run", "old.yaml"]).ends_with(1);
     // The next sweep leaves it where it is.
     let _ = place.sim(&["run", "scenarios/loses.yaml", "--seeds", "3..4"]).ends_with(1);
@@ -159,7 +159,12 @@ fn a_lesson_passes_when_it_fails_as_said() {
     let said = place.sim(&["run", "lesson.yaml"]).ends_with(0);
     assert!(said.last_line().starts_with("PASSED"), "{}", said.out);
     let said = place.sim(&["run", "lesson.yaml", "--set", "config.flaw=none"]).ends_with(1);
-    assert!(said.last_line().contains("no run violated acknowledged_is_committed"), "{}", said.out);
+    assert!(
+        said.last_line()
+            .contains("expected a violation of acknowledged_is_committed, but found none"),
+        "{}",
+        said.out
+    );
 }
 
 #[test]
@@ -167,7 +172,7 @@ fn other_protocols_are_shrunk_too() {
     let place = Place::new();
     let flaw = ["--set", "config.flaw=keeps_a_copy", "--seed", "7", "--out", "ring.yaml"];
     let said = place.ring(&[&["shrink", "scenarios/ring.yaml"][..], &flaw].concat()).ends_with(0);
-    assert!(said.out.contains("breaks      one_holder at "), "{}", said.out);
+    assert!(said.out.contains("violates    one_holder at "), "{}", said.out);
     let _ = place.ring(&["run", "ring.yaml"]).ends_with(1);
 }
 
@@ -179,7 +184,7 @@ fn a_goal_that_is_missed_is_shrunk_with_its_time() {
     let out = ["--seed", "0", "--runs", "1000", "--out", "goal.yaml"];
     let shrink = ["shrink", "scenarios/small/agree.yaml"];
     let said = place.sim(&[&shrink[..], &goal, &lossy, &out].concat()).ends_with(0);
-    assert!(said.out.contains("breaks      reply at "), "{}", said.out);
+    assert!(said.out.contains("violates    reply at "), "{}", said.out);
     let text = place.read("goal.yaml");
     assert!(text.contains("expect: { eventually: { reply: 1s } }"), "{text}");
     let _ = place.sim(&["run", "goal.yaml"]).ends_with(1);
@@ -288,7 +293,7 @@ fn a_failure_without_the_flaw_is_another_failure() {
     place.write("scenarios/long.yaml", &long.replace("run: { for: 5s, seeds: 0..20 }\n", ends));
     let shrink = ["shrink", "scenarios/long.yaml", "--seed", "0", "--runs", "2000"];
     let said = place.sim(&[&shrink[..], &["--out", "small.yaml"]].concat()).ends_with(0);
-    assert!(said.out.contains("breaks      no_runaway"), "{}", said.out);
+    assert!(said.out.contains("violates    no_runaway"), "{}", said.out);
     let text = place.read("small.yaml");
     assert!(text.contains("clients:"), "nothing was removed: {text}");
 }
@@ -316,7 +321,7 @@ fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
     assert_eq!(failures["signatures"][0]["count"], failures["count"]);
     assert_eq!(failures["anomalies"].as_array().map(Vec::len), Some(2), "{failures}");
     for (nth, anomaly) in ["garbage read", "stale read"].into_iter().enumerate() {
-        assert!(swept.contains(&format!(" by the anomaly `{anomaly}`")), "{swept}");
+        assert!(swept.contains(&format!(" anomaly: {anomaly}")), "{swept}");
         assert_eq!(failures["anomalies"][nth]["name"], anomaly);
         let seed = failures["anomalies"][nth]["cheapest"]["seed"].as_str().expect("a text");
         let kept = format!("results/two/failures/linearizable-{seed}.json");
@@ -326,7 +331,7 @@ fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
         let small = place.read("small.yaml");
         assert!((1..=5).contains(&small.matches("do: ").count()), "{small}");
         let again = place.sim(&["run", "small.yaml"]).ends_with(1).out;
-        assert!(again.contains(&format!("by the anomaly `{anomaly}`")), "{again}");
+        assert!(again.contains(&format!("anomaly: {anomaly}")), "{again}");
     }
 }
 
@@ -358,7 +363,7 @@ fn a_violation_by_another_input_is_reported() {
     let flaw = ["--set", "config.flaw=accepts_against_promise", "--seed=17", "--runs=300"];
     let said = Place::new().sim(&[&["shrink", "paxos/lossy"][..], &flaw].concat()).ends_with(0).out;
     assert!(
-        said.contains("\nstep        `Accept` violates it, and no longer `Prepare`\n"),
+        said.contains("\nstep        the violation now occurs at `Accept` instead of `Prepare`\n"),
         "{said}"
     );
 }

@@ -91,7 +91,7 @@ fn an_interrupted_sweep_prints_a_summary_of_its_runs() {
         assert_eq!(said.err, "");
         let last = said.out.lines().find(|line| line.starts_with("INTERRUPTED: after "));
         let last = last.unwrap_or_else(|| panic!("it says why: {said:?}"));
-        assert!(last.contains(" of 1,000,000,000 seeds; no violation until then"), "{last}");
+        assert!(last.contains(" of 1,000,000,000 seeds; no violation so far"), "{last}");
         let folder = place.at("results/small/agree");
         if folder.exists() {
             let summary = place.json("results/small/agree/summary.json");
@@ -118,7 +118,11 @@ fn the_second_interrupt_ends_it_at_once() {
     // If the first signal arrives before the seed begins, there is nothing to wait for.
     let waited = |said: &Said| !said.out.contains("INTERRUPTED: after 0 ");
     let said = (0..50).map(|_| interrupted()).find(waited).expect("a seed had begun in time");
-    assert!(said.err.starts_with("INTERRUPTED: twice, so it ended at once"), "{}", said.err);
+    assert!(
+        said.err.starts_with("INTERRUPTED: stopped immediately by a second signal"),
+        "{}",
+        said.err
+    );
     assert_eq!(said.out, "");
     assert!(!place.at("results").exists(), "nothing is half written");
 }
@@ -208,10 +212,10 @@ fn an_interrupted_zoo_prints_the_flaws_so_far() {
         send("-TERM", &child);
         end_of(child).ends_with(143)
     };
-    let has_results = |said: &Said| said.last_line().contains("these are the results so far");
+    let has_results = |said: &Said| said.last_line().contains("these are partial results");
     let said = (0..20).map(|doubled| interrupted(1 << doubled)).find(has_results);
     let said = said.expect("a search had ended in time");
-    assert!(said.out.contains("one_holder in lock"), "{said:?}");
+    assert!(said.out.contains("violates one_holder in lock"), "{said:?}");
 }
 
 /// The file is read once, before the first seed, so later changes have no effect.
@@ -237,9 +241,13 @@ fn an_interrupted_search_writes_the_smallest_scenario_so_far() {
     let child = started(&place, &[&arguments[..], &flaw].concat(), searches);
     send("-INT", &child);
     let said = end_of(child).ends_with(130);
-    assert_eq!(said.last_line(), "INTERRUPTED: this is the smallest scenario so far", "{said:?}");
+    assert_eq!(
+        said.last_line(),
+        "INTERRUPTED: this is the smallest scenario found so far",
+        "{said:?}"
+    );
     let text = place.read("small.yaml");
-    assert!(text.contains("# Shrunk (not to the end) from seed 0 of "), "{text}");
+    assert!(text.contains("# Shrunk (stopped early) from seed 0 of "), "{text}");
     let _ = place.sim(&["run", "small.yaml"]).ends_with(1);
 }
 
@@ -260,7 +268,7 @@ fn an_interrupted_explanation_prints_what_is_known_so_far() {
     let child = started(&place, &[&arguments[..], &flaw].concat(), |_| page.exists());
     send("-INT", &child);
     let said = end_of(child).ends_with(130);
-    assert_eq!(said.last_line(), "INTERRUPTED: these are the results until then", "{said:?}");
+    assert_eq!(said.last_line(), "INTERRUPTED: the results above are incomplete", "{said:?}");
     assert!(said.out.contains("VIOLATED: acknowledged_is_committed"), "{said:?}");
     assert!(place.read("page.html").contains("\"is_complete\":false"));
 }
@@ -276,7 +284,7 @@ fn a_signal_ends_work_without_partial_results_at_once_and_names_it() {
         let child = started(&place, &arguments, heeds_signals);
         send("-TERM", &child);
         let said = end_of(child).ends_with(143);
-        let line = "INTERRUPTED: without a result; still running: seed 7, for ";
+        let line = "INTERRUPTED: no result; still running: seed 7, for ";
         assert!(said.err.starts_with(line), "{command}: {said:?}");
         assert_eq!((said.out.as_str(), said.err.lines().count()), ("", 1), "{command}: {said:?}");
     }
@@ -293,7 +301,7 @@ fn an_interrupted_check_names_its_file() {
     let child = started(&place, &["check", "history.json"], heeds_signals);
     send("-INT", &child);
     let said = end_of(child).ends_with(130);
-    let line = "INTERRUPTED: without a result; still running: the check of history.json, for ";
+    let line = "INTERRUPTED: no result; still running: the check of history.json, for ";
     assert!(said.err.starts_with(line), "{said:?}");
 }
 
@@ -321,6 +329,10 @@ fn a_search_does_not_wait_for_ever_for_a_long_run() {
     let waited = |said: &Said| said.err.contains("(seed 7, for ");
     let said = (0..50).map(|_| interrupted()).find(waited).expect("a run had begun in time");
     assert!(said.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{said:?}");
-    assert_eq!(said.last_line(), "INTERRUPTED: this is the smallest scenario so far", "{said:?}");
+    assert_eq!(
+        said.last_line(),
+        "INTERRUPTED: this is the smallest scenario found so far",
+        "{said:?}"
+    );
     assert!(place.read("small.yaml").contains("put x 1"), "{said:?}");
 }

@@ -36,7 +36,7 @@ fn a_folder_gets_a_line_for_each_scenario_and_a_verdict() {
     place.write("more/scenarios/ring.yaml", RING);
     let same = ["run", "scenarios/ring.yaml", "more/scenarios/ring.yaml"];
     let same = place.ring(&same).ends_with(2);
-    assert!(same.err.contains("would both write to the results of ring"), "{}", same.err);
+    assert!(same.err.contains("would both write their results to ring"), "{}", same.err);
     place.write("scenarios/small/agree.yaml", RING);
     let held = place.ring(&["run", "scenarios", "--quiet"]).ends_with(0);
     assert_eq!(held.out, "PASSED: all expectations met in 2 scenarios\n");
@@ -65,10 +65,16 @@ fn nothing_runs_unless_every_scenario_can() {
     place.write("scenarios/small/agree.yaml", "protocol: token_ring\nnodse: 3\n");
     let said = place.ring(&["run", "scenarios"]).ends_with(2);
     assert!(said.err.contains("agree.yaml:2:1: "), "{}", said.err);
-    assert!(said.err.ends_with("1 of 2 scenarios cannot run, so none did\n"), "{}", said.err);
+    assert!(said.err.ends_with("1 of 2 scenarios are invalid, so none were run\n"), "{}", said.err);
     assert_eq!(said.out, "");
     std::fs::create_dir(place.at("empty")).expect("a folder");
-    assert!(place.ring(&["run", "empty"]).ends_with(2).err.contains("no scenarios in empty"));
+    assert!(
+        place
+            .ring(&["run", "empty"])
+            .ends_with(2)
+            .err
+            .contains("no scenarios (YAML files) in empty")
+    );
     assert!(!place.at("results").exists());
 }
 
@@ -123,7 +129,7 @@ fn ci_gets_its_formats_in_one_run() {
     let said = place.ring(&arguments).ends_with(1);
     let annotations: Vec<&str> = said.out.lines().filter(|line| line.starts_with("::")).collect();
     let [annotation] = annotations[..] else { panic!("one expectation is broken: {}", said.out) };
-    let place_and_title = "::error file=scenarios/small/agree.yaml,line=9,title=one_holder was broken in 20 of 20 runs::";
+    let place_and_title = "::error file=scenarios/small/agree.yaml,line=9,title=one_holder was violated in 20 of 20 runs::";
     assert!(annotation.starts_with(place_and_title), "{annotation}");
     assert!(annotation.contains("%0AB and A both have the token%0A"), "{annotation}");
     assert!(annotation.ends_with("replay scenarios/small/agree.yaml --seed 0"), "{annotation}");
@@ -132,13 +138,13 @@ fn ci_gets_its_formats_in_one_run() {
     for part in [
         " tests=\"2\" failures=\"1\" errors=\"0\" ",
         "<testcase classname=\"ring\" name=\"scenarios/ring.yaml\" time=\"",
-        "<failure type=\"failed\" message=\"one_holder was broken in 20 of 20 runs\">one_holder broken",
+        "<failure type=\"failed\" message=\"one_holder was violated in 20 of 20 runs\">one_holder violated",
     ] {
         assert!(junit.contains(part), "{part}: {junit}");
     }
     let page = place.read("page.md");
     assert!(page.starts_with("# Before\n### FAILED: 1 of 2 scenarios failed\n"), "{page}");
-    assert!(page.contains("#### `scenarios/small/agree.yaml`\n\n```text\none_holder broken on"));
+    assert!(page.contains("#### `scenarios/small/agree.yaml`\n\n```text\none_holder violated on"));
     assert!(page.contains("| passed | `scenarios/ring.yaml` | 20 seeds | "), "{page}");
     let json = place.read("all.json");
     let sweeps = serde_json::Deserializer::from_str(&json).into_iter::<serde_json::Value>();

@@ -12,11 +12,13 @@ fn a_sweep_in_which_all_holds_says_so_and_ends_with_0() {
     for part in [
         "scenarios/small/agree.yaml: raft, 10 seeds in ",
         "always      one_leader_per_term        held in 10 runs",
-        "eventually  reply within 2s            held in 10 judged runs",
+        "eventually  reply within 2s            held in 10 runs",
         "sometimes   leader_elected ",
         "faults      crash 10",
-        "messages    sent ",
-        "requests    ok ",
+        "\nmessages    ",
+        " sent between nodes: delivered ",
+        "\nrequests    ",
+        " in total: ok ",
         "fingerprint ",
         "results     results",
     ] {
@@ -43,8 +45,8 @@ fn a_broken_property_ends_with_1_and_the_line_that_shows_it() {
     let place = Place::new();
     let flaw = ["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy"];
     let said = place.ring(&flaw).ends_with(1);
-    assert_eq!(said.last_line(), "FAILED: one_holder was broken in 20 of 20 runs");
-    assert!(said.out.contains("one_holder  BROKEN in 20 of 20 runs"), "{}", said.out);
+    assert_eq!(said.last_line(), "FAILED: one_holder was violated in 20 of 20 runs");
+    assert!(said.out.contains("one_holder  VIOLATED in 20 of 20 runs"), "{}", said.out);
     assert!(said.out.contains("B and A both have the token"), "{}", said.out);
     let line = said.replay_line();
     let program = example("own_protocol").display().to_string();
@@ -60,7 +62,7 @@ fn answers_can_be_demanded_while_faults_last() {
     assert!(said.out.contains("answered_within            held in 5 runs"), "{}", said.out);
     let flaw = [&run[..], &["--set", "config.flaw=deaf_leader_stays"]].concat();
     let said = place.sim(&flaw).ends_with(1);
-    assert_eq!(said.last_line(), "FAILED: answered_within was broken in 5 of 5 runs");
+    assert_eq!(said.last_line(), "FAILED: answered_within was violated in 5 of 5 runs");
     assert!(said.out.contains(" was answered only after 3"), "{}", said.out);
 }
 
@@ -76,9 +78,9 @@ fn a_point_that_too_few_runs_reach_is_unmet() {
     assert!(said.out.contains("often       leader_elected in 100% of the runs"), "{}", said.out);
     let _ = often("10").ends_with(0);
     let said = often("11").ends_with(1);
-    let why = "UNMET: `often` point leader_elected needs 11 runs, but 10 of 10 runs reached it";
+    let why = "UNMET: `often` point leader_elected needs 11 runs, but was reached in 10 of 10";
     assert_eq!(said.last_line(), why);
-    assert!(said.out.contains("ONLY in 10"), "{}", said.out);
+    assert!(said.out.contains("REACHED IN ONLY 10 runs"), "{}", said.out);
     assert!(often("0%").ends_with(2).err.contains("`often` needs more than 0 runs"));
 }
 
@@ -93,7 +95,7 @@ fn coverage_says_what_was_handled_and_what_never_was_whatever_the_number_of_thre
     };
     let (out, one) = run("1");
     assert_eq!(one, run("3").1);
-    for part in ["handled by", "\nAppendEntries", "candidate -> leader 1", "not covered roles "] {
+    for part in ["handled by", "\nAppendEntries", "candidate -> leader 1", "not covered roles: "] {
         assert!(out.contains(part), "{part}: {out}");
     }
     let covered = &one["coverage"];
@@ -155,7 +157,7 @@ expect: { eventually: { learned: 0ms }, sometimes: [learned] }
 ";
     place.write("scenarios/learned.yaml", scenario);
     let said = place.sim(&["run", "scenarios/learned.yaml"]).ends_with(1);
-    assert_eq!(said.last_line(), "FAILED: learned was broken in 5 of 5 runs");
+    assert_eq!(said.last_line(), "FAILED: learned was violated in 5 of 5 runs");
 }
 
 #[test]
@@ -165,7 +167,7 @@ fn fail_fast_ends_with_the_lowest_failing_seed() {
         ["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy", "--fail-fast"];
     for jobs in ["1", "3"] {
         let said = place.ring(&[&arguments[..], &["--jobs", jobs]].concat()).ends_with(1);
-        assert_eq!(said.last_line(), "FAILED: one_holder was broken in 1 of 1 run");
+        assert_eq!(said.last_line(), "FAILED: one_holder was violated in 1 of 1 run");
     }
 }
 
@@ -175,7 +177,7 @@ fn a_panic_in_a_handler_is_a_violation_with_its_place_and_nothing_else_is_printe
     let arguments = ["run", "scenarios/ring.yaml", "--set", "config.flaw=counts_to_ten"];
     let said = place.ring(&arguments).ends_with(1);
     assert_eq!(said.err, "");
-    assert!(said.out.contains("no_panic    BROKEN in 20 of 20 runs"), "{}", said.out);
+    assert!(said.out.contains("no_panic    VIOLATED in 20 of 20 runs"), "{}", said.out);
     let message = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(message.contains("a handler panicked: ten is enough, at "), "{message}");
     assert!(message.contains("own_protocol.rs:"), "{message}");
@@ -220,7 +222,7 @@ fn a_sweep_that_judges_nothing_is_no_success() {
     let said = expect("always: [no_panic, no_runaway]", 0);
     assert!(said.out.contains("no_runaway  held in 5 runs"), "{}", said.out);
     let said = expect("always: [script]", 2);
-    assert!(said.err.contains("there is no script to judge"), "{}", said.err);
+    assert!(said.err.contains("there is no script to check"), "{}", said.err);
     let never = "config.work=1s";
     let said = place.ring(&[
         "run",
@@ -237,7 +239,7 @@ fn a_sweep_that_judges_nothing_is_no_success() {
     // Points are judged with twenty seeds or more, and five ran.
     let said = said.ends_with(3);
     let why = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(why.contains("INCONCLUSIVE: nothing was judged: went_round not reached"), "{why}");
+    assert!(why.contains("INCONCLUSIVE: nothing was checked: went_round not reached"), "{why}");
     let said = place.ring(&[
         "run",
         "scenarios/small/agree.yaml",
@@ -256,7 +258,7 @@ fn a_lesson_is_replayed_as_it_should_be() {
     let place = Place::new();
     let lesson = ["--set", "config.flaw=keeps_a_copy", "--set", "expect={ violated: one_holder }"];
     let said = place.ring(&[&["run", "scenarios/ring.yaml"][..], &lesson].concat()).ends_with(0);
-    assert!(said.out.contains("broken in 20 of 20 runs, as expected"), "{}", said.out);
+    assert!(said.out.contains("violated in 20 of 20 runs, as expected"), "{}", said.out);
     let replay = ["replay", "scenarios/ring.yaml", "--seed", "0"];
     let said = place.ring(&[&replay[..], &lesson].concat()).ends_with(0);
     assert!(said.out.contains("VIOLATED: one_holder, as expected"), "{}", said.out);
@@ -290,7 +292,10 @@ fn a_point_that_is_never_reached_is_unmet() {
     );
     let said = place.ring(&[&arguments[..], &["--seeds", "19"]].concat()).ends_with(0);
     let why = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(why.contains("not reached, which is judged only with 20 or more seeds"), "{why}");
+    assert!(
+        why.contains("not reached, but that only counts as a failure with 20 or more seeds"),
+        "{why}"
+    );
 }
 
 #[test]
@@ -317,10 +322,10 @@ fn the_summary_of_a_stale_read_shows_that_read() {
          run: { for: 30s, seeds: 0..50 }\nexpect: { always: [linearizable] }\n",
     );
     let said = place.sim(&["run", "stale.yaml", "--seeds", "14..15"]).ends_with(1);
-    let at = said.out.find("linearizable broken on").expect("it is broken");
+    let at = said.out.find("linearizable violated on").expect("it is broken");
     let told = &said.out[at..];
-    assert!(told.contains(" get x told "), "{told}");
-    assert!(told.contains("no order lets c3#242 be told "), "{told}");
+    assert!(told.contains(" get x returned "), "{told}");
+    assert!(told.contains("no order lets c3#242 return "), "{told}");
 }
 
 #[test]

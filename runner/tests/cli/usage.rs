@@ -23,7 +23,7 @@ fn wrong_usage_is_reported_on_standard_error_and_ends_with_2() {
             "tip: to switch a flaw on: --set config.flaw=NAME",
         ),
         (&["run", ring, "--format", "yaml"], "human, json"),
-        (&["run"], "tip: the scenarios and their names: "),
+        (&["run"], "tip: to list the available scenarios: "),
         (&["replay", ring], "--seed"),
         (&["replay", ring, "--seed", "-1"], "-1"),
         (&["replay", ring, "--seed", "1", "--from", "5"], "5s"),

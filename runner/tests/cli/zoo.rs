@@ -11,8 +11,11 @@ fn a_flaw_of_an_own_protocol_is_found_with_any_number_of_threads() {
         place.lock(&["zoo", "lease", "--scenarios", EXAMPLES, "--searches=4", "--jobs", jobs])
     };
     let said = hunt("1").ends_with(0);
-    assert_eq!(said.last_line(), "PASSED: 1 flaw found in every search, and no other violation");
-    assert!(said.out.contains("\n  one_holder in lock\n"), "{}", said.out);
+    assert_eq!(
+        said.last_line(),
+        "PASSED: 1 flaw found in every search, with no unexpected violations"
+    );
+    assert!(said.out.contains("\n  violates one_holder in lock\n"), "{}", said.out);
     assert_eq!(said.out, hunt("3").ends_with(0).out);
     assert!(!place.at("results").exists(), "a table of one flaw takes the place of none");
 }
@@ -28,7 +31,7 @@ fn a_flaw_that_is_not_found_is_reported_and_ends_with_1() {
     // The flaw acts when the token is passed on for the twentieth time, and this run is shorter.
     place.write("scenarios/my_ring.yaml", &RING.replace("for: 3s", "for: 10ms"));
     let said = hunt().ends_with(1);
-    let why = "keeps_a_copy was not found by my_ring in the 10000 seeds from 0 on";
+    let why = "keeps_a_copy was not found by my_ring in 10000 seeds starting at 0";
     assert!(said.out.contains(why), "{}", said.out);
 }
 
@@ -37,9 +40,9 @@ fn a_flaw_that_is_unknown_or_not_checked_is_rejected() {
     let place = Place::new();
     place.write("scenarios/my_ring.yaml", RING);
     let said = place.ring(&["zoo", "keeps_copy"]).ends_with(2);
-    assert!(said.err.contains("there is no flaw `keeps_copy`"), "{}", said.err);
+    assert!(said.err.contains("unknown flaw `keeps_copy`"), "{}", said.err);
     assert!(said.err.contains("keeps_a_copy"), "{}", said.err);
     let said = place.ring(&["zoo", "looks_outside"]).ends_with(2);
-    let why = "looks_outside breaks determinism, which my_ring does not check";
+    let why = "looks_outside violates determinism, which my_ring does not check";
     assert!(said.err.contains(why), "{}", said.err);
 }

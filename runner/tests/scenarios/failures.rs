@@ -164,7 +164,7 @@ fn a_kept_failure_stays_the_same_run_with_other_draws() {
         });
         let (code, said) = replay(&path);
         assert_eq!(code, 1, "{file:?}: {said}");
-        assert!(said.contains("that this build would draw differently"), "{said}");
+        assert!(said.contains("that this build would have made differently"), "{said}");
         let property = read(&file)["property"].clone();
         assert!(said.contains(property.as_str().expect("a text")), "{said}");
     }
@@ -192,7 +192,7 @@ fn a_run_that_differs_from_the_kept_one_names_the_first_event() {
         let label = label.parse::<usize>().expect("a number");
         let now = value["recording"]["trail"]["labels"][label].as_str().expect("a text");
         for part in [
-            format!("The runs differ at event {}. Then: at ", at + 1),
+            format!("The runs diverge at event {}. Saved: at ", at + 1),
             "Z never did this. Now: at ".to_owned(),
             now.to_owned(),
         ] {
@@ -220,7 +220,7 @@ fn a_changed_decision_leads_to_another_event() {
     let first = events(&value).iter().position(|event| event.ends_with(&asks)).expect("it asks");
     let (code, said) = replay(&path);
     assert_eq!(code, 3, "{said}");
-    assert!(said.contains(&format!("The runs differ at event {}.", first + 1)), "{said}");
+    assert!(said.contains(&format!("The runs diverge at event {}.", first + 1)), "{said}");
 }
 
 #[test]
@@ -231,8 +231,8 @@ fn a_run_with_another_violation_is_not_the_same() {
     });
     let (code, said) = replay(&path);
     assert_eq!(code, 3, "{said}");
-    assert!(said.contains("but then log_matching was violated"), "{said}");
-    assert!(said.contains("and now one_leader_per_term is: "), "{said}");
+    assert!(said.contains("but the saved run violated log_matching"), "{said}");
+    assert!(said.contains("whereas this run violates one_leader_per_term: "), "{said}");
     // Without the flaw, the protocol does something else.
     let (_folder, path) = doctored(&file, |value| {
         let plan = value["plan"].as_array_mut().expect("a list");
@@ -243,7 +243,7 @@ fn a_run_with_another_violation_is_not_the_same() {
     });
     let (code, said) = replay(&path);
     assert_eq!(code, 3, "{said}");
-    assert!(said.contains("The runs differ at event "), "{said}");
+    assert!(said.contains("The runs diverge at event "), "{said}");
 }
 
 #[test]
@@ -254,11 +254,11 @@ fn a_damaged_file_is_refused_and_says_why() {
     });
     let (code, said) = replay(&path);
     assert_eq!(code, 2, "{said}");
-    assert!(said.contains("its trail has an entry that is no event"), "{said}");
+    assert!(said.contains("its `trail` has an entry that is not an event"), "{said}");
     let (_folder, path) = doctored(&file, |value| value["schema"] = 99.into());
     let (code, said) = replay(&path);
     assert_eq!(code, 2, "{said}");
-    assert!(said.contains("it has schema 99, and this build reads 1 to 3"), "{said}");
+    assert!(said.contains("it has schema 99, but this build reads only 1 to 3"), "{said}");
 }
 
 /// Schema 1 has only a seed and a fingerprint: the replay is the same run, or reports that it differs.
@@ -275,7 +275,10 @@ fn files_of_schema_1_are_the_same_run_or_report_a_difference() {
                 let message = value["violation"]["message"].as_str().expect("a text");
                 assert!(said.contains(message), "{said}");
             }
-            3 => assert!(said.contains("A file of schema 1 contains no more"), "{said}"),
+            3 => assert!(
+                said.contains("A schema 1 file does not record the run's decisions"),
+                "{said}"
+            ),
             code => panic!("{file:?} ends with {code}: {said}"),
         }
         let (_folder, path) = doctored(&file, |value| {
@@ -283,7 +286,7 @@ fn files_of_schema_1_are_the_same_run_or_report_a_difference() {
         });
         let (code, said) = replay(&path);
         assert_eq!(code, 3, "{said}");
-        assert!(said.contains("that of the failure is 0123456789abcdef"), "{said}");
+        assert!(said.contains("the saved failure's is 0123456789abcdef"), "{said}");
     }
 }
 
@@ -293,5 +296,5 @@ fn a_schedule_leads_to_a_violation_only_with_a_flaw() {
     let out = out.path().to_str().expect("a name in Unicode");
     let (code, said) = sim(&["run", "failures/raft_schedule.yaml", "--out", out]);
     assert_eq!(code, 0, "{said}");
-    assert!(said.contains("message: A -> D RequestVote#1 taken in 20 runs"), "{said}");
+    assert!(said.contains("message: A -> D RequestVote#1 applied in 20 runs"), "{said}");
 }

@@ -192,7 +192,7 @@ fn small_scenarios_can_be_acted_out() {
             let (faults, requests) = (entries(&text, "faults"), entries(&text, "script"));
             // A deadlock of three has three locks, and three that wait.
             assert!(faults <= 3 && requests <= 6, "{path}: {faults} faults, {requests} requests");
-            assert!(!text.contains("rate:"), "{path}: its requests are drawn");
+            assert!(!text.contains(" rate:"), "{path}: its requests are drawn");
             sizes.push((faults, requests));
         }
     }

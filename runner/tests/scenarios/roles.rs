@@ -53,7 +53,7 @@ fn a_role_that_a_node_cannot_start_in_is_refused() {
     let elected = refused("raft", "[A, B, { name: C, role: leader }]");
     assert!(elected.contains("no node of raft starts as `leader`"), "{elected}");
     let twice = refused("cache", "[{ name: A, role: database }, { name: B, role: database }]");
-    assert!(twice.contains("too many nodes are to start as `database`"), "{twice}");
+    assert!(twice.contains("too many nodes are set to start as `database`"), "{twice}");
 }
 
 #[test]

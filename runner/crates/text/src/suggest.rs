@@ -111,6 +111,6 @@ mod tests {
         assert_eq!(list(["A"], "and"), "A");
         assert_eq!(list(["A", "B", "C"], "or"), "A, B or C");
         let many: Vec<String> = (0..40).map(|number| number.to_string()).collect();
-        assert!(list(many.iter().map(String::as_str), "and").ends_with("… (40 in all)"));
+        assert!(list(many.iter().map(String::as_str), "and").ends_with("… (40 in total)"));
     }
 }
