@@ -71,6 +71,11 @@ pub(crate) async fn open_files_outlive_their_names(notes: Notes) {
     notes.add(shown(fs::metadata(&snapshot).await.map(drop)));
 }
 
+#[expect(
+    clippy::suspicious_open_options,
+    clippy::nonsensical_open_options,
+    reason = "both runtimes must refuse these combinations in the same way"
+)]
 pub(crate) async fn options(notes: Notes) {
     let root = empty("options").await;
     let file = root.join("file");
