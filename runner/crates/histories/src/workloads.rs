@@ -72,7 +72,7 @@ pub(crate) const ALL: [About; 11] = [
     ),
     about(
         Workload::Kafka,
-        ["kafka", "messages are not lost, duplicated or reordered"],
+        ["kafka", "no message is lost, duplicated or reordered"],
         &["log"],
         &["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"],
         true,

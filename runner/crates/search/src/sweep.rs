@@ -90,7 +90,7 @@ pub struct UnderWay {
     pub(crate) events: u64,
 }
 
-/// The seeds that have been running for long, in words: `seed 3, for 24s (1.2s simulated, 3,120,000 events)`. Empty if
+/// The seeds that have been running for long, in words: `seed 3, 24s elapsed (1.2s simulated, 3,120,000 events)`. Empty if
 /// there are none.
 #[doc(hidden)]
 pub fn taking_long(under_way: &[UnderWay]) -> String {
@@ -105,9 +105,13 @@ pub fn taking_long(under_way: &[UnderWay]) -> String {
     match &long[..] {
         [UnderWay { at, events, .. }] => {
             let at = rough(at.since(Time::ZERO));
-            format!("seed {}, for {elapsed} ({at} simulated, {})", seeds[0], many(*events, "event"))
+            format!(
+                "seed {}, {elapsed} elapsed ({at} simulated, {})",
+                seeds[0],
+                many(*events, "event")
+            )
         }
-        _ => format!("seeds {}, for up to {elapsed}", listed(&seeds)),
+        _ => format!("seeds {}, up to {elapsed} elapsed", listed(&seeds)),
     }
 }
 

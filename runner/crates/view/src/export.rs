@@ -27,23 +27,24 @@ use sim_record::run::prepared::Prepared;
 /// A format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Notation {
-    /// The history as Jepsen writes it (EDN). Knossos judges one key at a time, with the model cas-register: `grep ':key
-    /// :x,'` selects x. For jepsen.independent, make each value `(independent/tuple (:key op) (:value op))`
+    /// The history in Jepsen's EDN format. Knossos checks one key at a time with its cas-register model; to select
+    /// key x, use `grep ':key :x,'`. For jepsen.independent, replace each value with
+    /// `(independent/tuple (:key op) (:value op))`
     Jepsen,
-    /// The history as transactions (EDN), for Elle: where clients append, with elle.list-append; else with
-    /// elle.rw-register and `{:sequential-keys? true}`, without which a stale read passes
+    /// The history as EDN transactions for Elle. If clients append to lists, check it with elle.list-append.
+    /// Otherwise use elle.rw-register, and set `{:sequential-keys? true}` so that stale reads are detected
     Elle,
-    /// The history, a JSON object a line for each operation
+    /// The history in JSON Lines format, with one object per operation
     History,
-    /// The end of the run as a sequence diagram of Mermaid's: for issues and chats
+    /// The end of the run as a Mermaid sequence diagram, to paste into an issue or a chat
     Mermaid,
-    /// The run as a Chrome trace (JSON): for ui.perfetto.dev
+    /// The run as a Chrome trace (JSON), which you can open at ui.perfetto.dev
     Perfetto,
-    /// The run as a log with vector clocks: for ShiViz
+    /// The run as a log with vector clocks, which you can open in ShiViz
     Shiviz,
-    /// Everything that happened, a JSON object a line for each event, message and operation
+    /// The whole run in JSON Lines format, with one object per event, message and operation
     Events,
-    /// The events that each node would have logged, a JSON object a line: for `sim check --trace`
+    /// The events that each node would have logged, in the JSON Lines format that `sim check --trace` reads
     Trace,
 }
 

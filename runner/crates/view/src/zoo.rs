@@ -79,7 +79,7 @@ pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<Strin
         lines.push(row);
         let (named, found) = (one.as_named(), one.finds().count());
         let share = if named == found { String::new() } else { format!(" ({named} of {found})") };
-        lines.push(format!("  violates {}{share} in {}", one.flaw.breaks, one.flaw.scenario));
+        lines.push(format!("  violates `{}`{share} in {}", one.flaw.breaks, one.flaw.scenario));
     }
     let swarms = by_strategy(results, options);
     lines.extend((!swarms.is_empty()).then(String::new));

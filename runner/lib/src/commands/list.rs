@@ -66,7 +66,7 @@ impl Lists<'_> {
         let protocols = self.catalogue.entries().map(|entry| entry.name().into());
         let names: Vec<String> = Topic::ALL.map(Topic::name).into_iter().chain(protocols).collect();
         let help = suggest::did_you_mean(of, names.iter().map(String::as_str), "The choices are");
-        bail!("there is no list or protocol `{of}`: {help}");
+        bail!("unknown list or protocol `{of}`: {help}");
     }
 
     /// Every list that is not empty, below its heading.
@@ -147,8 +147,11 @@ impl Lists<'_> {
             lines.push(String::from(entry.name()));
             for flaw in entry.flaws() {
                 lines.push(format!("  {}", flaw.name));
-                let or = if flaw.or_breaks.is_empty() { "" } else { " or " };
-                let breaks = format!("{}{or}{}", flaw.breaks, flaw.or_breaks.join(" or "));
+                let breaks = if flaw.or_breaks.is_empty() {
+                    format!("the `{}` property", flaw.breaks)
+                } else {
+                    format!("`{}` or `{}`", flaw.breaks, flaw.or_breaks.join("` or `"))
+                };
                 let found = format!("    violates {breaks} in {FOLDER}/{}.yaml", flaw.scenario);
                 for text in [format!("    {}", first_sentence(flaw.about)), found] {
                     lines.extend(wrapped(&text, self.width.clamp(40, WIDTH)));
@@ -231,14 +234,20 @@ impl Lists<'_> {
 
 const fn heading(topic: Topic) -> &'static str {
     match topic {
-        Topic::Scenarios => "Scenarios: sim run SCENARIO",
-        Topic::Protocols => "Protocols: protocol: NAME",
-        Topic::Properties => "Properties: expect: { always: [NAME], eventually: { NAME: 3s } }",
-        Topic::Flaws => "Flaws: sim run SCENARIO --set config.flaw=NAME, sim zoo NAME",
-        Topic::Points => "Coverage points: expect: { sometimes: [NAME] }",
-        Topic::Quantities => "Quantities: measure: [NAME]",
-        Topic::Lies => "Byzantine nodes: faults: [{ corrupt: NODE, how: NAME, at: 0ms }]",
-        Topic::Schedulers => "Schedulers: network: { scheduler: { NAME: 10ms } }",
+        Topic::Scenarios => "Scenarios (run one with `sim run SCENARIO`)",
+        Topic::Protocols => "Protocols (select one with `protocol: NAME`)",
+        Topic::Properties => {
+            "Properties (use `expect: { always: [NAME], eventually: { NAME: 3s } }`)"
+        }
+        Topic::Flaws => "Flaws (enable one with `--set config.flaw=NAME`, or run `sim zoo NAME`)",
+        Topic::Points => "Coverage points (require one with `expect: { sometimes: [NAME] }`)",
+        Topic::Quantities => "Quantities (measure one with `measure: [NAME]`)",
+        Topic::Lies => {
+            "Byzantine behaviours (use `faults: [{ corrupt: NODE, how: NAME, at: 0ms }]`)"
+        }
+        Topic::Schedulers => {
+            "Schedulers (select one with `network: { scheduler: { NAME: 10ms } }`)"
+        }
     }
 }
 

@@ -22,23 +22,23 @@ fn nil(model: Model, function: &str) -> Option<Nil> {
             Nil::Unchecked("a read that returns nil matches any value, as in Knossos")
         }
         (Model::KeyValue, "read" | "get") => {
-            Nil::Result("a read that returns nil found an empty string")
+            Nil::Result("a read that returns nil means that the string was empty")
         }
         (Model::FifoQueue, "dequeue") => {
-            Nil::Result("a dequeue that returns nil found the queue empty")
+            Nil::Result("a dequeue that returns nil means that the queue was empty")
         }
         (_, "dequeue") if model == Model::UnorderedQueue || workload.is_some() => {
             Nil::Unchecked("a dequeue that returns nil removed nothing, and is not checked")
         }
         (_, "read") if totals::is_counter(model) || model.is_built_in_counter() => {
-            Nil::Result("a read that returns nil found the counter at 0")
+            Nil::Result("a read that returns nil means that the counter was 0")
         }
         (_, "read") if totals::is_bank(model) => {
-            Nil::Result("a read that returns nil found no accounts")
+            Nil::Result("a read that returns nil means that there were no accounts")
         }
         (_, "read") if workload == Some(Workload::LongFork) => return None,
         (_, "read") if model == Model::Set || workload.is_some() => {
-            Nil::Result("a read that returns nil found an empty set")
+            Nil::Result("a read that returns nil means that the set was empty")
         }
         (_, "generate" | "echo") if workload.is_some() => {
             Nil::Result("nil is a reply like any other")

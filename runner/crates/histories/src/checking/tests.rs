@@ -220,7 +220,7 @@ fn nil_is_an_empty_result_except_for_registers() {
         "0 dequeue; 0 enqueue 1; 0 dequeue nil > 1",
         "model=fifo-queue",
         0,
-        "found the queue empty",
+        "the queue was empty",
     );
     expect("0 generate; 0 generate", "", 1, "duplicate");
     expect("0 echo 1 > 1; 0 echo 2 > nil", "", 1, "wrong echo");

@@ -35,9 +35,9 @@ pub(super) fn check(
         Workload::TotalQueue => Ok(queue(history, run(history)?)),
         Workload::GrowOnlySet => {
             let text = match history.calls.iter().any(|call| call.mark == Mark::Final) {
-                true => "the latest read and every read marked :final? must contain all elements",
+                true => "the latest read and every read marked `:final?` must contain all elements",
                 false => {
-                    "no read is marked :final?, so only the latest read must contain all elements"
+                    "no read is marked `:final?`, so only the latest read must contain all elements"
                 }
             };
             Ok(checked(run(history)?).assuming("final_reads", text))
@@ -91,7 +91,7 @@ fn bank(history: &Recorded, workload: Workload, given: Option<i64>) -> Result<Ch
     }
     checked.verdict = Verdict::Unknown(format!(
         "the balances add up to {other}, but the history does not say how much money the bank started with. Pass \
-         --total {other} if that is correct, or else the real total (Jepsen's default is {USUAL_TOTAL})"
+         --total {other} if that amount is correct; otherwise pass the real total (Jepsen's default is {USUAL_TOTAL})"
     ));
     Ok(checked)
 }
@@ -125,7 +125,7 @@ fn counter(
     }
     if history.calls.iter().any(|call| call.mark == Mark::Final) {
         return Ok(run(history)?
-            .assuming("final_reads", "only the reads marked :final? must return the full sum"));
+            .assuming("final_reads", "only the reads marked `:final?` must return the full sum"));
     }
     let mut calls = history.calls.clone();
     let finals = last_reads(history);
@@ -133,7 +133,7 @@ fn counter(
     let lines = some_of(finals.iter().map(|place| history.at(calls[*place].last_line())));
     let lines = if finals.is_empty() { "there are none".to_owned() } else { lines };
     let text = format!(
-        "no read is marked :final?, so the last read of each process counts as final if it started after all additions \
+        "no read is marked `:final?`, so the last read of each process counts as final if it started after all additions \
          ({lines})"
     );
     Ok(history.with_calls(Some(calls), run)?.assuming("final_reads", text))
@@ -197,8 +197,8 @@ fn log(history: &Recorded, judged: Judged) -> Checked {
     };
     if let Some(call) = successful().find(|call| polls(call).iter().any(|poll| poll.len() == 1)) {
         let why = format!(
-            "the poll at {} succeeded, but its result is not recorded. Check the test's history.txt instead, which may \
-             have it",
+            "the poll at {} succeeded, but its result is not recorded. Try the test's \
+             history.txt, which may contain the result",
             history.at(call.last_line())
         );
         let checked = doubting(judged, is_unseen, why);

@@ -149,7 +149,7 @@ fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> S
 fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut told = Vec::new();
     if let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling {
-        told.push(format!("It passes if {}.", change(entry, was)));
+        told.push(format!("The run passes if {}.", change(entry, was)));
     }
     let mut lines: Vec<String> = told.iter().flat_map(|line| wrapped(line, WIDTH)).collect();
     if let Some(futures) = &explanation.futures
@@ -172,7 +172,7 @@ fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 
 fn further(about: &About<'_>) -> Vec<String> {
     let mut lines = vec![String::from(
-        "Use --all for more detail, or `shrink` to remove unrelated steps. To replay:",
+        "Use --all for more detail, or `shrink` to minimise the run. To replay it:",
     )];
     lines.push(format!("{INDENT}{}", about.replay));
     lines.extend(about.drawn.map(|drawn| format!("{INDENT}{drawn}")));

@@ -9,15 +9,15 @@ use super::{github, junit, markdown, suite};
 /// A format of the results.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum ReportFormat {
-    /// A summary for people
+    /// A human-readable summary
     Human,
     /// A JSON object for each scenario
     Json,
-    /// JUnit's XML, with a test case for each scenario
+    /// JUnit XML, with one test case per scenario
     Junit,
-    /// The summary for people, with annotations of GitHub on the lines of broken expectations
+    /// The human-readable summary, plus GitHub Actions annotations that mark each failed expectation
     Github,
-    /// A summary in Markdown for the page of a job, which is added to the end of its file
+    /// A Markdown report for a CI job summary. It is appended to the file
     Markdown,
 }
 

@@ -167,7 +167,9 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         // An invariant was checked at every step until another violation ended the run, but that proves little.
         (_, Standing::NotJudged) if summary.broken_runs() == summary.ran && summary.ran > 0 => {
             match row.property {
-                property if invariants.contains(&property) => "held until each run ended early",
+                property if invariants.contains(&property) => {
+                    "not violated (all runs stopped early)"
+                }
                 builtin::SCRIPT => "incomplete: every run ended earlier",
                 _ => "not checked: every run ended earlier",
             }
@@ -267,7 +269,10 @@ fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
     lines.extend(paragraph("dropped", &breakdown("including client traffic", &dropped)));
     for (label, count) in [("duplicated", totals.duplicated), ("held back", totals.held)] {
         if count > 0 {
-            lines.push(format!("{label:INDENT$}{} including client traffic", grouped(count)));
+            lines.push(format!(
+                "{label:INDENT$}{}, including client traffic",
+                many(count, "message")
+            ));
         }
     }
     lines
@@ -623,7 +628,7 @@ mod tests {
         let totals = Counters { sent: 10, delivered: 12, duplicated: 3, ..Counters::default() };
         let expected = [
             "messages    10 sent between nodes (12 deliveries, counting duplicates)",
-            "duplicated  3 including client traffic",
+            "duplicated  3 messages, including client traffic",
         ];
         assert_eq!(traffic(&totals, &[]), expected);
     }

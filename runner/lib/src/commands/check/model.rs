@@ -21,7 +21,7 @@ pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, Wrong> {
             Some(closest) => format!("did you mean {closest}?"),
             None => format!("the models are {}", names.join(", ")),
         };
-        Wrong::Whole { what: format!("there is no model {name}"), help }
+        Wrong::Whole { what: format!("unknown model `{name}`"), help }
     })
 }
 

@@ -61,7 +61,7 @@ impl Course {
         self.0.iter().find(|exercise| exercise.name == name).with_context(|| {
             let known = self.0.iter().map(|exercise| exercise.name.as_str());
             let help = did_you_mean(name, known, "The exercises are");
-            format!("there is no exercise `{name}`: {help}")
+            format!("unknown exercise `{name}`: {help}")
         })
     }
 }

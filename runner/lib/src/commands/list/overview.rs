@@ -16,14 +16,14 @@ pub(super) fn lines(lists: &Lists<'_>) -> Vec<String> {
     let heading = |title, command| format!("{HEADING}{title}{HEADING:#}  {command} {one}");
     let mut lines = Vec::new();
     for (title, command, names) in [
-        ("Protocols", "for details: sim list protocols, or sim list", &protocols),
-        ("Scenarios", "sim run NAME; to list by protocol: sim list scenarios", &scenarios),
+        ("Protocols", "for details, run: sim list protocols, or sim list", &protocols),
+        ("Scenarios", "run one with: sim run NAME; list more with: sim list scenarios", &scenarios),
     ] {
         lines.push(heading(title, command));
         lines.extend(in_rows(names, WIDTH - 2).iter().map(|line| format!("  {line}")));
         lines.push(String::new());
     }
-    lines.push(heading("Other lists", "add a protocol to filter, as in: sim list flaws"));
+    lines.push(heading("Other lists", "to filter by protocol, add its name: sim list flaws"));
     let others =
         Topic::ALL.into_iter().filter(|it| ![Topic::Protocols, Topic::Scenarios].contains(it));
     let rows: Vec<[Cell; 2]> = others
