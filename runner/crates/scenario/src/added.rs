@@ -51,7 +51,9 @@ impl Added {
         let bracketed =
             if typed.starts_with('{') { typed.to_owned() } else { format!("{{ {typed} }}") };
         match yaml::parse(&bracketed) {
-            Ok(node) if node.entries().is_empty() => wrong("the entry has no keys"),
+            Ok(node) if node.entries().is_empty() => {
+                wrong("the entry must contain at least one key")
+            }
             Ok(node) => Ok(node),
             Err(_) => wrong("the entry is not valid YAML"),
         }

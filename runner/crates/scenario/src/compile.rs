@@ -184,10 +184,11 @@ pub(super) fn scenario(
 fn check_protocol(check: &mut Checker<'_>, words: &Vocabulary, document: &Document) {
     let Some(protocol) = &document.protocol else {
         return check
-            .missing("the scenario has no `protocol`", set_at(["protocol"], words.protocol));
+            .missing("missing required key `protocol`", set_at(["protocol"], words.protocol));
     };
     if let Some(name) = protocol.value.as_deref().filter(|name| *name != words.protocol) {
-        let what = format!("this scenario is for `{name}`, not for {}", words.protocol);
+        let what =
+            format!("this scenario is written for protocol `{name}`, not `{}`", words.protocol);
         check.error(&protocol.span, what, write(words.protocol));
     }
 }
@@ -202,7 +203,7 @@ struct Run {
 
 fn run(check: &mut Checker<'_>, document: &Document) -> Run {
     let Some(at) = &document.run else {
-        check.missing("the scenario has no `run`", set_at(["run"], RUN));
+        check.missing("missing required key `run`", set_at(["run"], RUN));
         return Run::default();
     };
     let Some(spec) = &at.value else { return Run::default() };
@@ -236,7 +237,11 @@ fn run(check: &mut Checker<'_>, document: &Document) -> Run {
                 ["run"],
                 format!("{{ chaos: {chaos}, calm: {calm}, seeds: {} }}", seeds_of(check, spec)),
             );
-            check.error(wrong, "a swarm needs the durations `chaos` and `calm`", help);
+            check.error(
+                wrong,
+                "`run` must specify `chaos` and `calm` when the scenario contains a `swarm`",
+                help,
+            );
             Run { seeds, ..Run::default() }
         }
         (false, length, chaos, calm) => {
@@ -254,7 +259,11 @@ fn run(check: &mut Checker<'_>, document: &Document) -> Run {
             let whole = if whole.is_zero() { Duration::from_secs(20) } else { whole };
             let help =
                 set_at(["run"], format!("{{ for: {whole}, seeds: {} }}", seeds_of(check, spec)));
-            check.error(wrong, "`chaos` and `calm` are allowed only with a `swarm`", help);
+            check.error(
+                wrong,
+                "`chaos` and `calm` can only be used in a scenario that contains a `swarm`",
+                help,
+            );
             Run { seeds, ..Run::default() }
         }
     }
@@ -292,7 +301,7 @@ fn limits(check: &mut Checker<'_>, document: &Document) -> Limits {
         spec.events_at_one_instant.as_ref().filter(|at| at.value == Some(0)).map(|at| &at.span),
     ];
     for span in zero.into_iter().flatten() {
-        check.error(span, "a limit of 0 allows no events", write("1"));
+        check.error(span, "the event limit must be at least 1", write("1"));
     }
     limits
 }

@@ -84,7 +84,7 @@ enum Owner<'de> {
 impl fmt::Display for Owner<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Scenario => f.write_str("a scenario"),
+            Self::Scenario => f.write_str("the scenario"),
             Self::Key(key) => write!(f, "`{key}`"),
             Self::EntryOf(key) => write!(f, "an entry of `{key}`"),
         }
@@ -352,8 +352,8 @@ impl<'de, 's> Fields<'de, 's> {
         while let Some((key, value)) = self.entries.next() {
             let text = key.text().unwrap_or_default();
             if let Some(known) = self.known.filter(|known| !known.contains(&text)) {
-                let what = format!("{} has no key `{text}`", self.parent.owner);
-                let help = meant(text, known.iter().copied(), "Its keys are");
+                let what = format!("unknown key `{text}` in {}", self.parent.owner);
+                let help = meant(text, known.iter().copied(), "The valid keys are");
                 let problem = Problem::at(key.span.clone(), what).help(help);
                 self.parent.sink.problems.borrow_mut().push(problem);
                 continue;
@@ -409,8 +409,11 @@ impl<'de, 's> Fields<'de, 's> {
         } else {
             write(format!("\"{}\"", whole.replace('"', "")))
         };
-        let problem =
-            Problem::at(value.span.start..end, "inside { }, a comma ends the value").help(help);
+        let problem = Problem::at(
+            value.span.start..end,
+            "an unquoted value inside `{ }` cannot contain a comma",
+        )
+        .help(help);
         self.parent.sink.problems.borrow_mut().push(problem);
         true
     }

@@ -57,7 +57,7 @@ fn habit(text: &str, tree: &Node, problem: &Problem) -> Option<Problem> {
     Some(Problem::at(span, what).help(remedy))
 }
 
-const IS_A_RANGE: &str = "a range is written as two values separated by `..`";
+const IS_A_RANGE: &str = "a range must be written as two values separated by `..`";
 
 fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remedy)> {
     let found = match &node.value {
@@ -79,7 +79,7 @@ fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remed
         Value::Map(_) if matches!(path, ["faults" | "script" | "schedule"]) => {
             let entry = sim_yaml::in_brackets(node);
             let help = write(format!("[{entry}]")).in_words("start each entry with `- `");
-            ("this must be a list of entries", help)
+            ("expected a list of entries", help)
         }
         Value::Map(_) if may_be_a_range(problem) => (IS_A_RANGE, write(ends(node)?)),
         Value::Map(_) | Value::Null => return None,
@@ -90,12 +90,12 @@ fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remed
 fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, Remedy)> {
     if text.contains("${") {
         let value = format!("--set {}=…", path.join("."));
-        let help = format!("write the value itself, or pass it on the command line: `{value}`");
+        let help = format!("write the literal value, or pass it on the command line: `{value}`");
         return Some(("variables are not expanded in scenarios", help.into()));
     }
     if path == ["expect"] {
         let list = write(format!("{{ always: [{text}] }}"));
-        return Some(("`expect` must be a map with lists of properties", list));
+        return Some(("`expect` must be a map that contains lists of properties", list));
     }
     if let Some(example) = example_of(path) {
         return Some((HAS_VALUES, with_values(&[text], example)));
@@ -115,7 +115,7 @@ fn may_be_a_range(problem: &Problem) -> bool {
     notations.flatten().any(|notation| notation.contains(".."))
 }
 
-const HAS_VALUES: &str = "each name needs a value here";
+const HAS_VALUES: &str = "expected a map from names to values";
 
 fn with_values(names: &[&str], example: &str) -> Remedy {
     let entries: Vec<String> = names.iter().map(|name| format!("{name}: {example}")).collect();

@@ -339,7 +339,7 @@ impl<'s> Parsed<'s> {
         let problem = match tree.value {
             Value::Map(_) => return Ok(Self { source, tree }),
             Value::Null => Problem::new("the scenario is empty").help(
-                set_at(["protocol"], "raft").because("every scenario must name its protocol"),
+                set_at(["protocol"], "raft").because("every scenario must specify its protocol"),
             ),
             Value::Scalar { .. } | Value::List(_) => {
                 let what = "a scenario must be a map of keys and values";
@@ -354,10 +354,10 @@ impl<'s> Parsed<'s> {
         let list = suggest::list(known.iter().copied(), "or");
         let problem = match self.tree.get("protocol") {
             None => {
-                let what = "the scenario has no `protocol`";
+                let what = "missing required key `protocol`";
                 match misspelt(&self.tree, "protocol") {
                     Some(key) => Problem::at(key.span.clone(), what)
-                        .help(write("protocol").in_words("the key is called `protocol`")),
+                        .help(write("protocol").in_words("did you mean `protocol`?")),
                     None => {
                         let first = known.first().copied().unwrap_or("raft");
                         let help = set_at(["protocol"], first);
@@ -378,10 +378,10 @@ impl<'s> Parsed<'s> {
                         help += ". To run your own protocol, use `cargo run --` in its crate instead \
                              of `sim`";
                     }
-                    Problem::at(node.span.clone(), format!("there is no protocol `{name}`"))
+                    Problem::at(node.span.clone(), format!("unknown protocol `{name}`"))
                         .help(meant.in_words(help))
                 }
-                None => Problem::at(node.span.clone(), "`protocol` must be a name")
+                None => Problem::at(node.span.clone(), "`protocol` must be the name of a protocol")
                     .help(choose(known.iter().copied(), format!("the protocols are {list}"))),
             },
         };

@@ -89,14 +89,15 @@ fn matrix(grid: &Node, problems: &mut Vec<Problem>) -> Matrix {
         cells: vec![Cell { labels: Vec::new(), overrides: Vec::new(), places: Vec::new() }],
     };
     if grid.entries().is_empty() {
-        problems
-            .push(Problem::at(grid.span.clone(), "a matrix needs at least one axis").help(EXAMPLE));
+        problems.push(
+            Problem::at(grid.span.clone(), "`matrix` must contain at least one axis").help(EXAMPLE),
+        );
     }
     for (name, values) in grid.entries() {
         let name = name.text().unwrap_or_default();
         let choices = choices(name, values, problems);
         if matrix.cells.len().saturating_mul(choices.len()) > MOST_CELLS {
-            let what = "this matrix has too many cells";
+            let what = "this matrix produces too many combinations";
             problems.push(Problem::at(grid.span.clone(), what).help("the limit is 1_000"));
             return matrix;
         }
@@ -123,7 +124,7 @@ fn choices(axis: &str, values: &Node, problems: &mut Vec<Problem>) -> Vec<Cell> 
         Value::Null | Value::Scalar { .. } => Vec::new(),
     };
     if choices.is_empty() {
-        let what = format!("`{axis}` has no values to choose from");
+        let what = format!("matrix axis `{axis}` must list at least one value");
         problems.push(Problem::at(values.span.clone(), what).help(EXAMPLE));
     }
     choices
@@ -137,8 +138,8 @@ fn plain(key: &str, value: &Node) -> Cell {
 fn together(name: &Node, keys: &Node, problems: &mut Vec<Problem>) -> Cell {
     let label = name.text().unwrap_or_default();
     if !matches!(keys.value, Value::Map(_) | Value::Null) {
-        let what = format!("`{label}` sets no keys");
-        let help = format!("write keys and their values: {label}: {{ network.loss: 5% }}");
+        let what = format!("`{label}` must set at least one key");
+        let help = format!("list keys and their values, as in {label}: {{ network.loss: 5% }}");
         problems.push(Problem::at(keys.span.clone(), what).help(help));
     }
     let set = |(key, value): &(Node, Node)| {
@@ -152,7 +153,7 @@ fn together(name: &Node, keys: &Node, problems: &mut Vec<Problem>) -> Cell {
 }
 
 const MOST_CELLS: usize = 1_000;
-const EXAMPLE: &str = "write a key and its values: matrix: { network.loss: [0%, 5%, 10%] }";
+const EXAMPLE: &str = "list a key and its values, as in matrix: { network.loss: [0%, 5%, 10%] }";
 
 #[cfg(test)]
 mod tests {
@@ -195,16 +196,21 @@ mod tests {
         let source = Source::new("x.yaml", "a: 1\nmatrix: { a.b: [2] }\n");
         let matrix = Matrix::of(&source).expect("right").expect("it has one");
         let errors = matrix.scenarios(&source).expect_err("`a` has no keys").to_string();
-        assert!(errors.starts_with("x.yaml:2:17: `a` is `1`, which has no keys"), "{errors}");
+        assert!(
+            errors.starts_with(
+                "x.yaml:2:17: cannot set a key inside `a`: its value, `1`, is not a map"
+            ),
+            "{errors}"
+        );
     }
 
     #[test]
     fn a_grid_without_values_is_refused() {
         for (grid, what) in [
             ("{}", "at least one axis"),
-            ("{ nodes: 3 }", "`nodes` has no values"),
-            ("{ nodes: [] }", "`nodes` has no values"),
-            ("{ danger: { loss: 5% } }", "`loss` sets no keys"),
+            ("{ nodes: 3 }", "`nodes` must list at least one value"),
+            ("{ nodes: [] }", "`nodes` must list at least one value"),
+            ("{ danger: { loss: 5% } }", "`loss` must set at least one key"),
         ] {
             let errors = cells(grid).unwrap_err();
             assert!(errors.contains(what), "{errors}");
@@ -212,6 +218,6 @@ mod tests {
         let many: Vec<String> = (0..40).map(|number| number.to_string()).collect();
         let many = many.join(", ");
         let errors = cells(&format!("{{ a: [{many}], b: [{many}] }}")).unwrap_err();
-        assert!(errors.contains("too many cells"), "{errors}");
+        assert!(errors.contains("too many combinations"), "{errors}");
     }
 }

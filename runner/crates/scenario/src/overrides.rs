@@ -20,18 +20,18 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
     let refuse = |what: &str, help: &str| Err(Refusal::Override(Problem::new(what).help(help)));
     let form = "write path=value, as in --set network.loss=2%";
     let Some((path, value)) = given.split_once('=') else {
-        return refuse("this override has no `=`", form);
+        return refuse("missing `=` in this override", form);
     };
     let (path, value) = (path.trim(), value.trim());
     let keys: Vec<&str> = path.split('.').map(str::trim).collect();
     if keys.iter().any(|key| key.is_empty()) {
-        return refuse("this override has an empty key", form);
+        return refuse("missing key in this override", form);
     }
     if value.is_empty() {
-        return refuse("this override has no value", form);
+        return refuse("missing value in this override", form);
     }
     if value.contains(['\n', '\r']) {
-        return refuse("the value spans several lines", "write lists and maps in brackets");
+        return refuse("the value must be on a single line", "write lists and maps in brackets");
     }
     let wanted = match yaml::parse(value) {
         Ok(node) => node,
@@ -46,7 +46,7 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
     };
     let Some(written) = in_brackets(value, &wanted) else {
         let help = "write lists and maps in brackets: [1, 2], { a: 1 }";
-        return refuse("the value is written in YAML block style", help);
+        return refuse("the value cannot use YAML block style", help);
     };
     let tree = yaml::parse(text).map_err(Refusal::Scenario)?;
     let splice = splice::set(text, &tree, &keys, &written).map_err(Refusal::Override)?;

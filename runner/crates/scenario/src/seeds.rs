@@ -43,7 +43,7 @@ pub fn parse(text: &str) -> Result<Written, String> {
             NoNumber::TooLarge => {
                 format!("`{text}` is too large for a seed; the limit is 2^64 - 1: `18446744073709551615`")
             }
-            NoNumber::Other => format!("`{text}` is not a number of seeds; {FORMS}"),
+            NoNumber::Other => format!("`{text}` is not a valid number of seeds; {FORMS}"),
         })
     };
     let Some((from, to)) = text.split_once("..") else {
@@ -52,7 +52,7 @@ pub fn parse(text: &str) -> Result<Written, String> {
     let (from, to) = (from.trim(), to.trim());
     if let Some(to) = to.strip_prefix('=') {
         let (from, end) = (number(from)?, number(to)?.saturating_add(1));
-        return Err(format!("`{text}` is not a range of seeds; write `{from}..{end}`"));
+        return Err(format!("`{text}` is not a valid range of seeds; write `{from}..{end}`"));
     }
     let (from, to) = (number(from)?, number(to)?);
     if from > to {
@@ -66,7 +66,7 @@ impl FromStr for Seeds {
 
     fn from_str(text: &str) -> Result<Self, String> {
         match parse(text)? {
-            Written::Count(0) => Err(format!("this selects no seeds; {FORMS}")),
+            Written::Count(0) => Err(format!("at least one seed is required; {FORMS}")),
             Written::Count(count) => Ok(Self(0..count)),
             Written::Range(range) if range.is_empty() => Err(format!(
                 "the range {0}..{0} is empty; a range excludes its end, so write `{0}..{1}`",

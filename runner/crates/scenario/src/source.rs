@@ -172,8 +172,8 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
         return Err(directory(path));
     }
     if is_named_pipe(path) {
-        let help = "reading it could block forever: write its contents to a file first";
-        return Err(Problem::new("this is a named pipe, not a file").help(help));
+        let help = "reading from a pipe could block forever; write its contents to a file first";
+        return Err(Problem::new("expected a file, found a named pipe").help(help));
     }
     let mut bytes = Vec::new();
     // Some files, such as /dev/zero, have no end.
@@ -190,11 +190,11 @@ fn bytes(path: &Path, built_in: BuiltIn) -> Result<Vec<u8>, Problem> {
         }
         Err(error) if error.kind() == ErrorKind::PermissionDenied => {
             let help = "the file exists: ask its owner for read access";
-            Err(Problem::new("permission to read this file was denied").help(help))
+            Err(Problem::new("cannot read this file: permission denied").help(help))
         }
         Err(error) => {
             let help = "a scenario must be a readable YAML file";
-            Err(Problem::new(format!("cannot read it: {error}")).help(help))
+            Err(Problem::new(format!("cannot read this file: {error}")).help(help))
         }
     }
 }
@@ -220,15 +220,17 @@ fn decode(bytes: Vec<u8>) -> Result<String, Problem> {
         _ => String::from_utf8(bytes).map_err(|error| {
             let at = error.utf8_error().valid_up_to();
             let line = 1 + error.as_bytes()[..at].iter().filter(|&&byte| byte == b'\n').count();
-            Problem::new(format!("not valid UTF-8: byte {at}, on line {line}"))
-                .help("save it as UTF-8")
+            Problem::new(format!("invalid UTF-8 at byte {at} (line {line})"))
+                .help("save the file as UTF-8")
         })?,
     };
     let text = text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text);
     // Text copied from a web page may contain non-breaking spaces, which YAML does not treat as blanks.
     let text = with_plain_lines(text.replace('\u{a0}', " "));
     if text.trim().is_empty() {
-        return Err(Problem::new("this file is empty").help("start with protocol: raft"));
+        return Err(
+            Problem::new("this file is empty").help("start with a line such as `protocol: raft`")
+        );
     }
     Ok(text)
 }
@@ -240,7 +242,7 @@ fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Problem>
     let text = String::from_utf16(&units).ok().filter(|_| rest.is_empty());
     text.ok_or_else(|| {
         Problem::new("this file starts with a UTF-16 byte order mark, but is not valid UTF-16")
-            .help("save it as UTF-8")
+            .help("save the file as UTF-8")
     })
 }
 
@@ -255,12 +257,11 @@ fn with_plain_lines(text: String) -> String {
 }
 
 fn directory(path: &Path) -> Problem {
-    let problem = Problem::new("this is a folder, not a scenario");
+    let problem = Problem::new("expected a scenario file, found a folder");
     match &entries(path, is_yaml)[..] {
-        [] => problem.help("name a file in it"),
-        [.., one] => {
-            problem.help(format!("name a file in it, such as {}", path.join(one).display()))
-        }
+        [] => problem.help("specify a file in this folder"),
+        [.., one] => problem
+            .help(format!("specify a file in this folder, such as {}", path.join(one).display())),
     }
 }
 
@@ -271,8 +272,8 @@ fn missing(path: &Path, built_in: BuiltIn) -> Problem {
     let near = entries(folder, is_yaml);
     let wanted = stem(&name(path).unwrap_or_default());
     let problem = match folder.is_dir() {
-        true => Problem::new("there is no such file"),
-        false => Problem::new(format!("there is no folder {}", folder.display())),
+        true => Problem::new("no such file"),
+        false => Problem::new(format!("the folder {} does not exist", folder.display())),
     };
     let stems: Vec<String> = near.iter().map(|name| stem(name)).collect();
     if let Some(meant) = suggest::closest(&wanted, stems.iter().map(String::as_str))
@@ -283,7 +284,7 @@ fn missing(path: &Path, built_in: BuiltIn) -> Problem {
     let typed = stem(&paths::shown(path));
     let typed = typed.trim_start_matches("./").trim_start_matches("scenarios/");
     if let Some(help) = built_in_beside(typed, built_in) {
-        return Problem::new("there is no such scenario").help(help);
+        return Problem::new("no such scenario").help(help);
     }
     if !folder.is_dir() {
         let above =
@@ -427,12 +428,12 @@ mod tests {
             assert!(said.contains(part), "{name}: {said}");
         };
         says("blank.yaml", "this file is empty");
-        says("latin.yaml", "not valid UTF-8: byte 8, on line 2");
+        says("latin.yaml", "invalid UTF-8 at byte 8 (line 2)");
         says("wide.yaml", "is not valid UTF-16");
         says("partion.yaml", "partition.yaml?");
         says("partition", "partition.yaml?");
         says("swarm.yaml", "contains blank.yaml, latin.yaml, partition.yaml and wide.yaml");
-        says("nowhere/swarm.yaml", "there is no folder");
-        says("", "name a file in it");
+        says("nowhere/swarm.yaml", "nowhere does not exist");
+        says("", "specify a file in this folder");
     }
 }

@@ -53,9 +53,9 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
                 None => {
                     let what = format!("`{key}` is not an entry of `{above}`");
                     let help = match items.len() {
-                        0 => "it is empty: override it as a whole".into(),
-                        1 => "its only entry is number 0".into(),
-                        many => format!("its entries are numbered 0 to {}", many - 1),
+                        0 => "the list is empty; override the whole list instead".into(),
+                        1 => "the only valid index is 0".into(),
+                        many => format!("the valid indices are 0 to {}", many - 1),
                     };
                     return Err(Problem::new(what).help(help));
                 }
@@ -64,8 +64,11 @@ pub(super) fn set(text: &str, tree: &Node, keys: &[&str], value: &str) -> Result
                 return Ok(Splice { at: edge, with: format!(" {}", nested(rest, value)) });
             }
             Value::Scalar { text, .. } => {
-                let what = format!("`{above}` is `{text}`, which has no keys");
-                return Err(Problem::new(what).help(format!("override it as a whole: {above}=…")));
+                let what =
+                    format!("cannot set a key inside `{above}`: its value, `{text}`, is not a map");
+                return Err(
+                    Problem::new(what).help(format!("override the whole value instead: {above}=…"))
+                );
             }
         }
     }

@@ -8,11 +8,12 @@ use sim_core::subject::{Point, Subject};
 pub const COMMON: [[&str; 2]; 5] = [
     [LATENCY, "time from a request to its reply"],
     [MESSAGES, "messages between nodes per answered request"],
-    [ROUND_TRIPS, "message round trips that an answered request waited for"],
+    [ROUND_TRIPS, "sequential message round trips needed to answer a request"],
     [ANSWERED, "the share of requests that were answered"],
     [
         STALENESS,
-        "how long ago the value that a read returned was overwritten; zero if it is the latest",
+        "time since the value returned by a read was overwritten; zero if the read \
+         returned the latest value",
     ],
 ];
 

@@ -103,7 +103,7 @@ fn place(text: &str, raw: Spanned<Raw>) -> Result<Node, Mistake> {
                 let key = place(text, key)?;
                 if key.text().is_none() {
                     let help = "a key must be a plain word, as in `key: value`";
-                    return Err(Mistake::new(key.span, "this cannot be a key", help));
+                    return Err(Mistake::new(key.span, "invalid key", help));
                 }
                 placed.push((key, place(text, value)?));
             }
@@ -158,7 +158,7 @@ fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
         return if line.contains(": ") {
             let help = "put a value that contains `: ` in quotes";
             let correction = correction::with_quoted_value(text, &span);
-            Mistake::new(span, "this line has a second `:`", help).correct(correction)
+            Mistake::new(span, "unexpected second `:` on this line", help).correct(correction)
         } else {
             let help = "keys of the same block must start in the same column; is this line, or the one \
                  above, indented too far?";
@@ -195,7 +195,7 @@ type Known = (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) 
 const KNOWN: [Known; 16] = [
     (
         "multiline quoted scalar",
-        "a quoted string above is never closed",
+        "unterminated quoted string on an earlier line",
         "close it on the line where it starts",
         correction::with_closed_quote,
     ),
@@ -208,7 +208,7 @@ const KNOWN: [Known; 16] = [
     (
         "unclosed bracket",
         "this bracket is never closed",
-        "close it with ] or }",
+        "close it with `]` or `}`",
         correction::with_closed_brackets,
     ),
     (
@@ -239,8 +239,8 @@ const KNOWN: [Known; 16] = [
     ),
     (
         "unknown anchor",
-        "no anchor has this name",
-        "define it earlier in the file with `&name`",
+        "this alias refers to an undefined anchor",
+        "define the anchor earlier in the file with `&name`",
         by_hand,
     ),
     ("recursive references", "this alias refers to itself", "write the value out in full", by_hand),
@@ -272,13 +272,13 @@ const KNOWN: [Known; 16] = [
     (
         "unsupported YAML",
         "this directive is not supported",
-        "remove the line with %",
+        "remove the line that starts with `%`",
         correction::without_directives,
     ),
     (
         "unsupported tag",
         "tags are not supported",
-        "remove the word that starts with !, or quote it",
+        "remove the word that starts with `!`, or put it in quotes",
         correction::without_tag,
     ),
 ];

@@ -22,8 +22,8 @@ pub(super) fn adjusted(check: &mut Checker<'_>, tree: &Node, protocol: &str, top
         "cache" => replicas(check, tree, topology.count.saturating_sub(1)),
         "regions" => regions(check, tree, topology),
         "saga" if topology.sizes.contains(&1) => {
-            let what = "a saga needs at least one service in addition to the first node, which is the \
-                 agency";
+            let what = "a saga requires at least two nodes: the agency (the first node) and a \
+             service";
             let span = &tree.get("nodes").unwrap_or(tree).span;
             check.error(span, what, set_at(["nodes"], "[Agency, Hotel]"));
         }
@@ -88,23 +88,25 @@ fn quorums_of(check: &mut Checker<'_>, config: &Node, topology: &Topology) {
     let &[nodes] = &topology.sizes[..] else { return };
     let nodes = u64::from(nodes);
     if let Some((node, size)) = written("read").filter(|(_, size)| *size > nodes) {
-        let what = format!("`read: {nodes}` is used instead of {size}");
-        let help = write(nodes.to_string()).because(format!("there are {nodes} nodes"));
+        let what = format!("`read` is reduced from {size} to {nodes}");
+        let help = write(nodes.to_string())
+            .because(format!("a quorum cannot exceed the number of nodes ({nodes})"));
         check.warn(&node.span, what, help);
     }
     let read = written("read").map_or(nodes / 2 + 1, |(_, size)| size.min(nodes));
     let Some((node, size)) = written("write") else { return };
     let least = (nodes + 1).saturating_sub(read);
     if size < least {
-        let what = format!("`write: {least}` is used instead of {size}");
+        let what = format!("`write` is raised from {size} to {least}");
         let help = write(least.to_string()).because(format!(
             "with {nodes} nodes, a read quorum of {read} and a write quorum of {size} need not \
              overlap, so a read could miss a write"
         ));
         check.warn(&node.span, what, help);
     } else if size > nodes {
-        let what = format!("`write: {nodes}` is used instead of {size}");
-        let help = write(nodes.to_string()).because(format!("there are {nodes} nodes"));
+        let what = format!("`write` is reduced from {size} to {nodes}");
+        let help = write(nodes.to_string())
+            .because(format!("a quorum cannot exceed the number of nodes ({nodes})"));
         check.warn(&node.span, what, help);
     }
 }
@@ -123,16 +125,19 @@ fn regions(check: &mut Checker<'_>, tree: &Node, topology: &Topology) {
     let count = names.len().to_string();
     let written = tree.get("config").and_then(|config| config.get("regions"));
     if let Some(other) = written.filter(|other| other.text() != Some(&count)) {
-        let what =
-            format!("`regions: {count}` is used instead of {}", other.text().unwrap_or_default());
-        let help = write(count.as_str()).because(format!("the nodes are in {}", names.join(", ")));
+        let what = format!(
+            "`regions: {}` is ignored, and `regions: {count}` is used instead",
+            other.text().unwrap_or_default()
+        );
+        let help =
+            write(count.as_str()).because(format!("the nodes' regions are {}", names.join(", ")));
         check.warn(&other.span, what, help);
     }
     if let Some(node) = list(tree, "nodes").iter().find(|node| node.get("region").is_none()) {
-        let what = "this node has no region, but other nodes do";
+        let what = "no `region` is specified for this node, although other nodes specify one";
         let help = set("region", names[0]).because(
-            "otherwise it cannot be the leaseholder of any row, and its replicas count \
-                 towards no region",
+            "a node without a region cannot be the leaseholder of any row, and its replicas \
+             do not count towards any region",
         );
         check.warn(&node.span, what, help);
     }
@@ -145,9 +150,9 @@ fn replicas(check: &mut Checker<'_>, tree: &Node, nodes: u32) {
         written.and_then(Node::text).and_then(|text| text.replace('_', "").parse::<u32>().ok());
     if let Some((written, size)) = written.zip(size).filter(|(_, size)| nodes > 0 && *size > nodes)
     {
-        let what = format!("`replicas: {nodes}` is used instead of {size}");
+        let what = format!("`replicas` is reduced from {size} to {nodes}");
         let help = write(nodes.to_string());
-        let help = help.because(format!("the ring has {}", many(nodes.into(), "node")));
+        let help = help.because(format!("the ring contains only {}", many(nodes.into(), "node")));
         check.warn(&written.span, what, help);
     }
 }
@@ -168,8 +173,8 @@ fn places(check: &mut Checker<'_>, tree: &Node, topology: &Topology) {
     for places in nodes.iter().skip(1).filter_map(own).filter(|places| places.text() != used) {
         let keeper = topology.names.node(NodeId(0));
         let what = match used {
-            Some(used) => format!("`places: {used}` is used here, as on all other nodes"),
-            None => "the default value of `places` is used here, as on all other nodes".into(),
+            Some(used) => format!("this value is ignored: every node uses `places: {used}`"),
+            None => "this value is ignored: every node uses the default value of `places`".into(),
         };
         let help = set_at(["config", "places"], places.text().unwrap_or("…"))
             .because(format!("the first node, {keeper}, manages the ring for the whole cluster"));

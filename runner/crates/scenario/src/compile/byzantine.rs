@@ -52,14 +52,18 @@ pub(super) fn named(
     }
     if name == LATE {
         if late.is_none() {
-            check.error(span, "`how: late` needs a delay in `late`", set("late", "500ms"));
+            check.error(
+                span,
+                "`how: late` requires the key `late`, which sets the delay",
+                set("late", "500ms"),
+            );
         }
         return late.map(How::Late);
     }
     let all =
         How::PLAIN.iter().map(|how| how.name()).chain([LATE]).chain(forgeries.iter().copied());
     let help = meant(name, all, "The choices are");
-    check.error(span, format!("there is no Byzantine behaviour `{name}`"), help);
+    check.error(span, format!("unknown Byzantine behaviour `{name}`"), help);
     None
 }
 
@@ -141,10 +145,16 @@ pub(super) fn budget(
         && let Some(text) = field.value.as_deref()
     {
         if text == "f" && tolerated == 0 {
-            let what = format!("{} tolerates no Byzantine nodes: f is 0", words.protocol);
+            let what = format!(
+                "`{}` cannot tolerate any Byzantine nodes in this scenario (f = 0)",
+                words.protocol
+            );
             check.error(&field.span, what, write("one").and(violating(expect)));
         } else if text != "f" && expect.violated.is_empty() && (text == "f+1" || tolerated == 0) {
-            let what = format!("there are more Byzantine nodes than {} tolerates", words.protocol);
+            let what = format!(
+                "this scenario allows more Byzantine nodes than `{}` can tolerate",
+                words.protocol
+            );
             check.error(&field.span, what, violating(expect));
         }
     }
@@ -156,9 +166,9 @@ pub(super) fn budget(
             format!("{} nodes are Byzantine", byzantine.len())
         };
         let most = match tolerated {
-            0 => format!("{} tolerates none", words.protocol),
-            1 => format!("{} tolerates 1 here", words.protocol),
-            more => format!("{} tolerates {more} here", words.protocol),
+            0 => format!("`{}` cannot tolerate any", words.protocol),
+            1 => format!("`{}` tolerates only 1 in this cluster", words.protocol),
+            more => format!("`{}` tolerates only {more} in this cluster", words.protocol),
         };
         check.error(&at.span, format!("{many}, but {most}"), violating(expect));
     }

@@ -111,7 +111,7 @@ impl Checker<'_> {
         let length = given.value?;
         if length > LONGEST {
             let written = self.text.get(given.span.clone()).unwrap_or_default();
-            let what = format!("{written} is longer than the longest possible run");
+            let what = format!("`{written}` exceeds the maximum length of a run");
             return self.reject(&given.span, what, limit(LONGEST_TEXT));
         }
         Some(length)
@@ -126,7 +126,7 @@ impl Checker<'_> {
     ) -> Option<Duration> {
         let length = self.length(given)?;
         if length.is_zero() {
-            let what = format!("{what} must be longer than 0");
+            let what = format!("{what} must be greater than 0");
             return self.reject(&given.as_ref()?.span, what, remedy);
         }
         Some(length)

@@ -34,7 +34,7 @@ pub(super) fn clients(
     settings.retry = positive(&spec.retry, "`retry`").unwrap_or(settings.retry);
     match &spec.keys {
         Some(at) if at.value == Some(0) => {
-            check.error(&at.span, "there must be at least one key", write("5"));
+            check.error(&at.span, "`keys` must be at least 1", write("5"));
         }
         keys => settings.keys = given(keys).unwrap_or(settings.keys),
     }
@@ -46,13 +46,17 @@ pub(super) fn clients(
         let from = settings.from.since(Time::ZERO);
         let length = settings.until.since(Time::ZERO).max(Duration::from_secs(1));
         let help = set("until", (from + length).to_string()).because(COUNTS_FROM_THE_BEGINNING);
-        check.error(&at.span, "the clients stop before they start", help);
+        check.error(&at.span, "`until` must be later than `from`", help);
     }
     if settings.from >= end
         && let Some(at) = spec.from.as_ref()
     {
         let help = check.longer(settings.from + Duration::from_secs(10));
-        check.error(&at.span, format!("the clients start after the run ends at {end:?}"), help);
+        check.error(
+            &at.span,
+            format!("the clients must start before the run ends at {end:?}"),
+            help,
+        );
     }
     let pace = if only_scripted {
         None
@@ -64,7 +68,11 @@ pub(super) fn clients(
     settings.pace = pace.unwrap_or(settings.pace);
     settings.mix = mix(check, words, &spec.mix);
     if words.operations.is_empty() {
-        check.error(&at.span, "this protocol has no client operations", remove("clients"));
+        check.error(
+            &at.span,
+            "this protocol does not define any client operations",
+            remove("clients"),
+        );
     }
     settings
 }
@@ -74,7 +82,11 @@ fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> O
         return check.reject(&at.span, "`clients` is missing `count`", set("count", "3"));
     };
     match (*value)? {
-        0 => check.reject(span, "there are no clients", set("count", "3").or(remove("clients"))),
+        0 => check.reject(
+            span,
+            "`count` must be at least 1",
+            set("count", "3").or(remove("clients")),
+        ),
         count @ 1..=MOST_CLIENTS => Some(count),
         many => check.reject(span, format!("too many clients: {many}"), limit("10_000")),
     }
@@ -116,7 +128,7 @@ fn scripted_pace(check: &mut Checker<'_>, spec: &ClientsSpec) -> Option<Pace> {
     for (key, span) in others {
         if let Some(span) = span {
             let what =
-                format!("`{key}` cannot be combined with a script that gives requests to clients");
+                format!("`{key}` cannot be used when the clients' requests come from `script`");
             let help = remove(key).because("clients send either scripted or random requests");
             check.error(&span, what, help);
         }
@@ -136,13 +148,13 @@ fn pace(
                 "`rate` is the total request rate, regardless of replies; `think` is how long \
                  each client pauses after a reply",
             );
-            check.reject(&think.span, "use either `rate` or `think`", help)
+            check.reject(&think.span, "cannot specify both `rate` and `think`", help)
         }
         (None, None) => {
             let help = set("rate", "50/s").or(set("think", "10ms..20ms"));
             let help =
                 help.because("clients either send at a fixed total rate or pause after each reply");
-            check.reject(&at.span, "`clients` needs `rate` or `think`", help)
+            check.reject(&at.span, "`clients` must specify either `rate` or `think`", help)
         }
         (None, Some(think)) => think.value.map(|think| Pace::Closed { think }),
         (Some(rate), None) => {
@@ -172,7 +184,7 @@ fn mix(check: &mut Checker<'_>, words: &Vocabulary, mix: &Maybe<Entries<Share>>)
         let Some(text) = name.value.as_deref() else { continue };
         let Some(operation) = operations.iter().position(|known| *known == text) else {
             let help = meant(text, operations.iter().copied(), "The operations are");
-            check.error(&name.span, format!("there is no operation `{text}`"), help);
+            check.error(&name.span, format!("unknown operation `{text}`"), help);
             broken = true;
             continue;
         };
@@ -195,16 +207,20 @@ fn mix(check: &mut Checker<'_>, words: &Vocabulary, mix: &Maybe<Entries<Share>>)
     if percents > 0 && plain > 0 {
         check.error(
             &at.span,
-            "percentages and plain weights are mixed",
+            "`mix` cannot contain both percentages and plain weights",
             "use the same form for every entry",
         );
     } else if percents > 0 && sum != WHOLE {
         let percent = format!("{}.{:04}", sum / 10_000, sum % 10_000);
         let percent = percent.trim_end_matches('0').trim_end_matches('.');
-        let what = format!("these shares add up to {percent}%");
+        let what = format!("the percentages in `mix` add up to {percent}%");
         check.error(&at.span, what, as_weights(check, &at.span, entries));
     } else if sum == 0 {
-        check.error(&at.span, "all weights are 0", set(operations[0], "1"));
+        check.error(
+            &at.span,
+            "at least one weight in `mix` must be greater than 0",
+            set(operations[0], "1"),
+        );
     }
     weights
 }
@@ -263,8 +279,8 @@ pub(super) fn script(
                 if let Some(expect) = expect {
                     let what = "`expect` cannot be combined with `by`";
                     let help = remove("expect").because(
-                        "only requests sent with `through`, as in `through: A`, can have an \
-                             expected result",
+                        "an expected result can only be specified for a request sent with \
+                         `through`, as in `through: A`",
                     );
                     check.error(&expect.span, what, help);
                 }
@@ -317,7 +333,7 @@ fn scripted<'d>(
         let help = check.longer(time + Duration::from_secs(1));
         check.error(
             &field.span,
-            format!("this request is sent after the run ends at {end:?}"),
+            format!("this request must be sent before the run ends at {end:?}"),
             help,
         );
     }
@@ -332,7 +348,7 @@ fn asked(
     terms: &mut dyn Terms,
 ) -> Option<TaskId> {
     let text = at.value.as_deref()?;
-    let what = format!("`{text}` is not an operation of {}", words.protocol);
+    let what = format!("`{text}` is not a valid operation for protocol `{}`", words.protocol);
     let task = terms.task(text, &|name: &str| topology.find(name));
     task.map_err(|help| check.error(&at.span, what, Remedy::from_text(&help))).ok()
 }
@@ -342,10 +358,10 @@ fn sender(check: &mut Checker<'_>, topology: &Topology, spec: &ScriptLine) -> Op
         (Some(_), Some(by)) => {
             let help = remove("by").or(remove("through"));
             let help = help.because(
-                "a request is sent either directly at a node (`through`) or by one of the \
-                     `clients` (`by`)",
+                "a request is either submitted directly to a node (`through`) or sent by a \
+                 client (`by`)",
             );
-            check.reject(&by.span, "use either `through` or `by`", help)
+            check.reject(&by.span, "cannot specify both `through` and `by`", help)
         }
         (Some(at), None) => {
             let word = check.word(&at.span, at.value.as_deref()?);
@@ -373,11 +389,12 @@ fn expected(
         _ => {}
     }
     let Some(value) = text.strip_prefix("value ") else {
-        let what = format!("there is no result `{text}`");
+        let what = format!("unknown result `{text}`");
         let help = meant(text, ["ok", "refused", "not_ok", "value …"], "The results are");
         return check.reject(&at.span, what, help);
     };
-    let what = format!("`{}` is not a result of {}", value.trim(), words.protocol);
+    let what =
+        format!("`{}` is not a valid result for protocol `{}`", value.trim(), words.protocol);
     match terms.result(value.trim()) {
         Ok(result) => Some(Expected::Value(result)),
         Err(help) => check.reject(&at.span, what, Remedy::from_text(&help)),

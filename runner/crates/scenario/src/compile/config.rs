@@ -134,10 +134,10 @@ fn known_flaw(check: &mut Checker<'_>, node: &Node, flaws: &[&'static str]) -> O
         Some((_, "none")) => config.set("flaw", None),
         Some((span, text)) if !flaws.contains(&text) => {
             let help = match flaws {
-                [] => remove("flaw").because("this protocol has no flaws to switch on"),
+                [] => remove("flaw").because("this protocol does not define any flaws"),
                 _ => meant(text, flaws.iter().copied(), "The flaws are"),
             };
-            return check.reject(span, format!("there is no flaw `{text}`"), help);
+            return check.reject(span, format!("unknown flaw `{text}`"), help);
         }
         _ => {}
     }

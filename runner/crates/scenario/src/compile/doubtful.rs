@@ -90,7 +90,7 @@ pub(super) fn warn(
             Meaning::Word(meaning) => meaning,
         };
         let sort = if node.is_some() { "node" } else { "group" };
-        let what = format!("`{name}` refers here to the {sort} with that name, not to {other}");
+        let what = format!("`{name}` is interpreted as the name of a {sort}, not as {other}");
         let help = format!("rename the {sort} if you want `{name}` to mean {other}");
         check.warn(span, what, help);
         warned.push(name);

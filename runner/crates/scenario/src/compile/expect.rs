@@ -35,8 +35,8 @@ pub(super) fn expect(
     let Some(at) = &document.expect else {
         if !scripted {
             let help = set_at(["expect"], "{ always: all }")
-                .because("only the properties listed there are checked");
-            check.missing("nothing is checked: there is no `expect`", help);
+                .because("only the properties listed under `expect` are checked");
+            check.missing("missing key `expect`: the scenario does not check anything", help);
         }
         return expect;
     };
@@ -46,7 +46,11 @@ pub(super) fn expect(
         let is_script = |name: &&At<String>| name.value.as_deref() == Some(builtin::SCRIPT);
         for name in lists.flat_map(|list| &list.0).filter(is_script) {
             let help = cut().because("this property checks the `expect` of each line in `script`");
-            check.error(&name.span, "there is no script to check", help);
+            check.error(
+                &name.span,
+                "cannot check the `script` property: the scenario does not contain a script",
+                help,
+            );
         }
     }
     expect.always = invariants(check, words, &spec.always);
@@ -57,7 +61,11 @@ pub(super) fn expect(
     let reply = reply(document).map(|(name, _)| (&name.span, builtin::REPLY));
     let answered = spec.answered_within.as_ref().map(|at| (&at.span, builtin::ANSWERED_WITHIN));
     for (span, name) in reply.into_iter().chain(answered).filter(|_| !asked) {
-        check.error(span, format!("`{name}` needs client requests"), some_requests());
+        check.error(
+            span,
+            format!("cannot check `{name}` without client requests"),
+            some_requests(),
+        );
     }
     expect.violated = violated(check, words, spec, &expect);
     if spec.answered_within.is_some() && !expect.violated.contains(&builtin::ANSWERED_WITHIN) {
@@ -74,8 +82,9 @@ pub(super) fn expect(
     let empty = expect == Expect::default() && !is_measured && check.problems.is_empty();
     if (nothing || empty) && !scripted {
         let help = set("always", "all")
-            .or("list a property under always, eventually, sometimes, often or violated");
-        check.error(&at.span, "nothing is checked", help);
+            .or("list a property under `always`, `eventually`, `sometimes`, `often` or \
+             `violated`");
+        check.error(&at.span, "`expect` does not list anything to check", help);
     }
     expect
 }
@@ -126,18 +135,25 @@ fn too_late(check: &Checker<'_>, calm: &Calm, within: Duration) -> (String, Reme
     match waits {
         // A longer run does not help: the fault may still begin at its end.
         Some((line, entry)) if !latest.is_zero() => {
-            let what = "no time is left to check this: the fault on line";
+            let what = "not enough time to check this property: the fault on line";
             let what = format!("{what} {line} may start as late as the end of the run");
             let waits = set_at(["faults", &entry.to_string(), "when", "until"], latest.to_string());
             let words = format!(
-                "make it start by {latest} at the latest: `when: {{ …, until: {latest} }}`"
+                "make the fault start no later than {latest}: `when: {{ …, until: {latest} \
+                 }}`"
             );
             (what, waits.in_words(words))
         }
         _ => {
             let left = end.since(*from);
-            let what = format!("the run has only {left} left after the last fault, at {from:?}");
-            (what, check.longer(*from + within).because(format!("the run ends at {end:?}")))
+            let what = format!(
+                "this time limit is too long: only {left} of the run remains after the last \
+             fault at {from:?}"
+            );
+            (
+                what,
+                check.longer(*from + within).because(format!("the run currently ends at {end:?}")),
+            )
         }
     }
 }
@@ -156,8 +172,8 @@ fn often(
             Some(_) => {
                 let help = write("5%")
                     .or(write("10"))
-                    .because("give either a percentage or a number of runs");
-                check.error(&at.span, "`often` needs more than 0 runs", help);
+                    .because("specify either a percentage or a number of runs");
+                check.error(&at.span, "a threshold under `often` must be greater than 0", help);
                 continue;
             }
             None => continue,
@@ -179,7 +195,11 @@ pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> O
     let within = &section(&document.expect)?.answered_within;
     let length = check.length(within)?;
     if length.is_zero() {
-        check.error(&within.as_ref()?.span, "`answered_within` must be longer than 0", write("2s"));
+        check.error(
+            &within.as_ref()?.span,
+            "`answered_within` must be greater than 0",
+            write("2s"),
+        );
     }
     Some(length)
 }
@@ -203,7 +223,7 @@ fn violated(
         }
         let timed = expect.eventually.iter().any(|(goal, _)| *goal == text);
         if words.eventually.contains(&text) && !timed {
-            let what = format!("the liveness property `{text}` needs a time limit");
+            let what = format!("missing time limit for liveness property `{text}`");
             check.error(&name.span, what, set_at(["expect", "eventually", text], "2s"));
         }
     }
@@ -226,7 +246,7 @@ fn invariants(
         let Some(text) = name.value.as_deref().filter(|text| *text != ALL) else { continue };
         let Some(left_out) = text.strip_prefix("not ") else {
             let help = cut().or(write(format!("not {text}")));
-            check.error(&name.span, format!("`all` includes `{text}`"), help);
+            check.error(&name.span, format!("`{text}` is already included in `all`"), help);
             continue;
         };
         let named = At { value: Some(left_out.trim().to_owned()), span: name.span.clone() };
@@ -261,7 +281,7 @@ fn find(
         return found;
     }
     if let Some((sort, there)) = elsewhere(words, text) {
-        let what = format!("`{text}` does not belong under `{tense}`");
+        let what = format!("`{text}` cannot be listed under `{tense}`");
         let help = format!("it is {sort}: {there}");
         return check.reject(&name.span, what, there.and(cut()).in_words(help));
     }
@@ -272,14 +292,14 @@ fn find(
         Some(meant) => write(meant).in_words(format!("did you mean `{meant}`? {here}")),
         None => choose(allowed(), here),
     };
-    check.reject(&name.span, format!("there is no property or coverage point `{text}`"), help)
+    check.reject(&name.span, format!("unknown property or coverage point `{text}`"), help)
 }
 
 /// The kind of a misplaced name, and its place.
 fn elsewhere(words: &Vocabulary, name: &str) -> Option<(&'static str, Remedy)> {
     // A list that is there already gets the name behind its others.
     let listed =
-        |key| set_at(["expect", key, APPENDED], name).in_words(format!("write it under `{key}`"));
+        |key| set_at(["expect", key, APPENDED], name).in_words(format!("list it under `{key}`"));
     if words.always.contains(&name) {
         Some(("an invariant", listed("always")))
     } else if words.eventually.contains(&name) {

@@ -69,7 +69,7 @@ fn one(check: &mut Checker<'_>, at: &At<u8>) -> u8 {
             "the limit is {}, and a small number is usually enough",
             Budget::MOST
         ));
-        check.error(&at.span, "this is too large to search", help);
+        check.error(&at.span, "this value is too large for an exhaustive search", help);
     }
     times.min(Budget::MOST)
 }
@@ -81,7 +81,7 @@ fn timers(check: &mut Checker<'_>, words: &Vocabulary, spec: &ExploreSpec) -> Ve
         let Some(text) = name.value.as_deref() else { continue };
         if !words.timers.is_empty() && !words.timers.contains(&text) {
             let help = meant(text, words.timers.iter().copied(), "The timers are");
-            check.error(&name.span, format!("there is no timer `{text}`"), help);
+            check.error(&name.span, format!("unknown timer `{text}`"), help);
         }
         timers.push((text.to_owned(), one(check, at)));
     }

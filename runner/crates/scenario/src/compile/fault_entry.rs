@@ -51,11 +51,11 @@ impl Entry<'_, '_> {
     fn blow(&mut self, fault: FaultKind) -> Blow {
         let FaultKind::Crash { seats, mid_step: true } = &fault else { return Blow::Fault(fault) };
         if seats[..] != [trap::IT] {
-            let what = "only the node that triggers the crash can crash during that step";
+            let what = "with `mid_step`, only the node that triggers the fault can be crashed";
             self.error(what, set("crash", "it").or(remove("mid_step")));
         }
         if let Some(after) = section(&self.keys.when).and_then(|when| span(&when.after)) {
-            let what = "a crash during its triggering step cannot have `after`";
+            let what = "`after` cannot be combined with `mid_step`";
             self.check.error(&after, what, remove("after").or(remove("mid_step")));
         }
         Blow::CutStep
@@ -82,7 +82,11 @@ impl Entry<'_, '_> {
         let at = list.as_ref()?;
         let list = at.value.as_ref()?;
         if list.0.is_empty() {
-            self.check.error(&at.span, "no node is named here", write(self.topology.first()));
+            self.check.error(
+                &at.span,
+                "expected at least one node name",
+                write(self.topology.first()),
+            );
         }
         Some(self.topology.nodes(self.check, list)).filter(|nodes| !nodes.is_empty())
     }
@@ -103,7 +107,10 @@ impl Entry<'_, '_> {
     pub(super) fn is_true(&mut self) -> bool {
         let Given::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
         if given(truth) == Some(false) {
-            self.error("this has no effect", write("true").or(cut_entry()));
+            self.error(
+                "this entry has no effect when set to `false`",
+                write("true").or(cut_entry()),
+            );
         }
         given(truth) == Some(true)
     }
@@ -119,7 +126,7 @@ impl Entry<'_, '_> {
         let word = check.word(&self.named.span, &section(sides)?.0);
         let sides = word.split("|");
         if sides.len() < 2 {
-            let what = "a partition needs at least two sides";
+            let what = "a partition must have at least two sides";
             let others = topology.others(&word.split(","));
             let help = match check.text[..word.span.start].ends_with(['"', '\''])
                 || !others.contains(',')
@@ -135,9 +142,12 @@ impl Entry<'_, '_> {
             let group = topology.endpoints(check, &side);
             for end in &group {
                 if groups.iter().flatten().any(|known| known == end) {
-                    let what =
-                        format!("`{}` is on two sides of the partition", topology.name(*end));
-                    let rule = "a node that is on no side can reach all other nodes";
+                    let what = format!(
+                        "`{}` cannot be on more than one side of the partition",
+                        topology.name(*end)
+                    );
+                    let rule =
+                        "a node that is not listed on any side can still reach all other nodes";
                     let name = topology.name(*end);
                     match side.split(",").into_iter().find(|word| word.text == name) {
                         Some(word) => check.error(&word.span, what, cut().because(rule)),
@@ -164,13 +174,13 @@ impl Entry<'_, '_> {
             reorder: keys.reorder.clone(),
         };
         if sets_nothing(&change) {
-            self.error("this fault changes nothing about the link", link_setting());
+            self.error("this fault does not change any setting of the link", link_setting());
         }
         let is_all = |arrow| section(arrow).is_some_and(|Arrow(text)| text == "all");
         let ends = if matches!(&named.value, Given::Link(arrow) if is_all(arrow)) {
             if topology.has("all") {
                 let what = "`all` means every link here, not the links of the node named `all`";
-                self.check.warn(&named.span, what, "write a link as A -> B");
+                self.check.warn(&named.span, what, "write a link as `A -> B`");
             }
             Some((all_endpoints(topology), all_endpoints(topology)))
         } else {
@@ -182,7 +192,7 @@ impl Entry<'_, '_> {
         let differs = !(network.overrides.is_empty() && network.regions.latency.is_empty());
         if differs && change.latency.is_none() && from.iter().chain(&to).any(is_open) {
             let what = "this link uses `network.latency` while the fault lasts";
-            let help = "the link is only chosen during the run, so set its `latency` here";
+            let help = "set `latency` here, because the link is only chosen during the run";
             self.check.warn(&named.span, what, help);
         }
         // Regions and single links keep their own settings, except for what the fault changes. Their faults follow the
@@ -217,7 +227,11 @@ impl Entry<'_, '_> {
     /// One fault for each node: its new config depends on its old one.
     pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
         let seats = self.seats().unwrap_or_default();
-        self.needs("config", &self.keys.config, "list the keys that change: config: { … }");
+        self.needs(
+            "config",
+            &self.keys.config,
+            "list the settings that the upgrade changes under `config`",
+        );
         // The plan replaces the 0 by the upgrade's number.
         seats.into_iter().map(|seat| FaultKind::Upgrade { seat, to: 0 }).collect()
     }
@@ -245,7 +259,7 @@ impl Entry<'_, '_> {
         let at = self.keys.fsync.as_ref()?;
         let fsync = at.value.filter(|fsync| *fsync != Delay::NONE);
         if fsync.is_none() {
-            self.check.error(&at.span, "`fsync` must be longer than 0", write("50ms"));
+            self.check.error(&at.span, "`fsync` must be greater than 0", write("50ms"));
         }
         fsync.map(|fsync| Ailment::Slow { fsync })
     }
@@ -267,7 +281,7 @@ impl Entry<'_, '_> {
             self.check.error(
                 &span,
                 what,
-                remove("towards").because("it affects all nodes in the same way"),
+                remove("towards").because("this behaviour affects all nodes in the same way"),
             );
         }
         Some(FaultKind::Corrupt { seats: seats?, lie: Lie { how, towards } })

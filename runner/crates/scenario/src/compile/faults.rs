@@ -145,12 +145,12 @@ fn only_kind<'k>(
     // A misspelt kind is reported already, as an unknown key.
     if kinds.is_empty() && !check.has_error_in(extent) {
         let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
-        let help = set("crash", topology.first()).because(format!("the kinds are {known}"));
-        check.error(&at.span, "this entry does not name a kind of fault", help);
+        let help = set("crash", topology.first()).because(format!("the fault types are {known}"));
+        check.error(&at.span, "this entry does not specify a fault type", help);
     }
     let (first, others) = kinds.split_first()?;
     for Named { kind, span, .. } in others {
-        let what = format!("one fault cannot be both {} and {}", first.kind.one(), kind.one());
+        let what = format!("one entry cannot contain both {} and {}", first.kind.one(), kind.one());
         let help = format!("start a separate entry: `- {}: …`", kind.key);
         check.error(span, what, remove(kind.key).or(help));
     }
@@ -186,7 +186,7 @@ fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
 /// Rejects kinds and keys that need `when`.
 fn check_is_timed(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, keys: &FaultKeys) {
     if named.kind.tampers() {
-        let what = format!("`{}` needs a message", named.kind.key);
+        let what = format!("`{}` requires a message trigger in `when`", named.kind.key);
         let help = traps::a_message(words);
         let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
         check.error(&named.span, what, help);
@@ -207,21 +207,21 @@ fn times(
     end: Time,
 ) -> Option<(Time, Option<Time>)> {
     let Some(at_field) = &keys.at else {
-        let help = set("at", "2s").or("give it a trigger with `when`");
-        check.error(&fault.span, "this fault needs `at` or `when`", help);
+        let help = set("at", "2s").or("add a trigger with `when`");
+        check.error(&fault.span, "this fault must specify either `at` or `when`", help);
         return None;
     };
     let until = check.instant(&keys.until);
     let at = check.instant(&keys.at)?;
     if at >= end {
-        let what = format!("this starts at {at:?}, but the run ends at {end:?}");
-        let help = check.longer(at + Duration::from_secs(10)).or("make it start earlier");
+        let what = format!("this fault starts at {at:?}, but the run ends at {end:?}");
+        let help = check.longer(at + Duration::from_secs(10)).or("start the fault earlier");
         check.error(&at_field.span, what, help);
     }
     if let (Some(until), Some(field)) = (until, &keys.until)
         && until <= at
     {
-        let what = format!("this ends at {until:?}, but only starts at {at:?}");
+        let what = format!("`until` ({until:?}) must be later than `at` ({at:?})");
         let length = until.since(Time::ZERO).max(Duration::from_secs(1));
         let end = (at + length).since(Time::ZERO).to_string();
         check.error(&field.span, what, write(end).because(COUNTS_FROM_THE_BEGINNING));

@@ -86,18 +86,18 @@ fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
     let (seats, topology) = (entry.seats()?, entry.topology);
     let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
     let others = match topology.sizes[..] {
-        _ if seats.contains(&REST) => Err(("`isolate` cannot name `rest`", write("it"))),
+        _ if seats.contains(&REST) => Err(("`rest` cannot be used with `isolate`", write("it"))),
         // `rest` leaves out the node that triggers the fault.
         _ if named == 0 => Ok(vec![IT, REST]),
         // The named node may be the one that the word stands for.
         _ if named < seats.len() => Err((
-            "`isolate` cannot mix names with a role or a word such as `it`",
+            "`isolate` cannot combine node names with a role or a placeholder such as `it`",
             "write a separate entry for each".into(),
         )),
         [size] => Ok((0..size).map(Seat).collect()),
         _ => Err((
-            "`isolate` cannot name a node when `node_count` makes the set of other nodes random",
-            "name a role, or write `isolate: it` with `when`".into(),
+            "cannot isolate a node by name when `node_count` randomises the cluster size",
+            "specify a role, or use `isolate: it` together with `when`".into(),
         )),
     };
     let mut others = others.map_err(|(what, help)| entry.error(what, help)).ok()?;
@@ -106,7 +106,7 @@ fn isolate(entry: &mut Entry<'_, '_>) -> Option<FaultKind> {
     let groups: Vec<Vec<Endpoint>> =
         sides.map(|side| side.iter().copied().map(Endpoint::Seat).collect()).collect();
     if groups.len() < 2 {
-        entry.error("there is no other node to isolate this one from", cut_entry());
+        entry.error("cannot isolate this node: the cluster contains no other nodes", cut_entry());
     }
     Some(FaultKind::Partition { groups })
 }
@@ -187,10 +187,10 @@ impl Kind {
         matches!(self.build, Tamper(_))
     }
 
-    /// `a crash`, `an upgrade`.
+    /// "a `crash` fault", "an `upgrade` fault".
     pub(super) fn one(&self) -> String {
         let article = if self.key.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
-        format!("{article} {}", self.key)
+        format!("{article} `{}` fault", self.key)
     }
 }
 

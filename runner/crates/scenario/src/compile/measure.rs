@@ -48,7 +48,7 @@ pub(super) fn until(
 ) -> Vec<&'static str> {
     let until: &Maybe<OneOrMore<At<String>>> =
         section(&document.run).map_or(&None, |run| &run.until);
-    check.names(until, |check, name| find(check, words, name, "point", &words.points))
+    check.names(until, |check, name| find(check, words, name, "coverage point", &words.points))
 }
 
 /// A point or a quantity, which may need requests.
@@ -62,7 +62,11 @@ fn quantity(
     let found = find(check, words, name, "coverage point or quantity", &known)?;
     let asked = document.clients.is_some() || document.script.is_some();
     if !asked && COMMON.iter().any(|[common, _]| *common == found) {
-        check.error(&name.span, "this quantity needs client requests", some_requests());
+        check.error(
+            &name.span,
+            "cannot measure this quantity without client requests",
+            some_requests(),
+        );
     }
     Some(found)
 }
@@ -79,9 +83,9 @@ fn find(
         return Some(found);
     }
     if words.always.contains(&text) || words.eventually.contains(&text) {
-        let help = cut().because("list it under `expect` to see in how many runs it holds");
+        let help = cut().because("to check a property, list it under `expect`");
         return check.reject(&name.span, format!("`{text}` is a property, not a {sort}"), help);
     }
     let help = meant(text, known.iter().copied(), "The choices are");
-    check.reject(&name.span, format!("there is no {sort} `{text}`"), help)
+    check.reject(&name.span, format!("unknown {sort} `{text}`"), help)
 }

@@ -36,7 +36,7 @@ pub(super) fn network(
         };
         let (at, Some(link)) = (link, &link.value) else { continue };
         if sets_nothing(link) {
-            check.error(&at.span, "this link has no settings", link_setting());
+            check.error(&at.span, "no settings are specified for this link", link_setting());
         }
         if from.len() * to.len() > MOST_LINKS {
             let help = "list fewer links: the limit is 1_000_000";
@@ -47,8 +47,11 @@ pub(super) fn network(
             for &to in &to {
                 let settings = changed(usual(&network, from, to), link);
                 if network.overrides.insert((from, to), settings).is_some() {
-                    let what =
-                        format!("{} -> {} is set twice", topology.name(from), topology.name(to));
+                    let what = format!(
+                        "the link `{} -> {}` is configured twice",
+                        topology.name(from),
+                        topology.name(to)
+                    );
                     check.error(
                         &arrow.span,
                         what,
@@ -72,19 +75,21 @@ fn scheduler(
     let [(name, late)] = &at.value.as_ref()?.0[..] else {
         let help = match words.schedulers.first() {
             Some(name) => write(format!("{{ {name}: 10ms }}"))
-                .because("give the scheduler's name and its delay"),
-            None => remove("scheduler").because(format!("{} has none", words.protocol)),
+                .because("specify the scheduler's name and its delay"),
+            None => remove("scheduler")
+                .because(format!("`{}` does not define any schedulers", words.protocol)),
         };
-        return check.reject(&at.span, "`scheduler` needs exactly one entry", help);
+        return check.reject(&at.span, "`scheduler` must contain exactly one entry", help);
     };
     let text = name.value.as_deref()?;
     let names = || words.schedulers.iter().copied();
     let Some(known) = names().find(|known| *known == text) else {
         let help = match words.schedulers[..] {
-            [] => remove("scheduler").because(format!("{} has none", words.protocol)),
+            [] => remove("scheduler")
+                .because(format!("`{}` does not define any schedulers", words.protocol)),
             _ => meant(text, names(), "The schedulers are"),
         };
-        return check.reject(&name.span, format!("there is no scheduler `{text}`"), help);
+        return check.reject(&name.span, format!("unknown scheduler `{text}`"), help);
     };
     let late_by = check.positive(&Some(late.clone()), "the delay", write("10ms"))?;
     Some((known, late_by))
@@ -153,7 +158,7 @@ fn regions(check: &mut Checker<'_>, topology: &Topology, spec: &NetworkSpec) -> 
         let mut find = |name: &str, span: &Range<usize>| {
             let Some(position) = names.iter().position(|known| *known == name) else {
                 let help = meant(name, names.iter().copied(), "The nodes' regions are");
-                return check.reject(span, format!("no node is in the region `{name}`"), help);
+                return check.reject(span, format!("unknown region `{name}`"), help);
             };
             named[position] = true;
             u16::try_from(position).ok()
@@ -170,7 +175,7 @@ fn regions(check: &mut Checker<'_>, topology: &Topology, spec: &NetworkSpec) -> 
     for (_, region, span) in &topology.regions {
         let position = names.iter().position(|known| known == region);
         if position.is_some_and(|position| !named[position]) {
-            let what = format!("the region `{region}` has no latency");
+            let what = format!("no latency is specified for region `{region}`");
             let other = names.iter().find(|name| *name != region).copied().unwrap_or(region);
             let pair = format!("{region} -> {other}");
             let help = set_at(["network", "regions", &pair], "80ms..90ms");
@@ -205,5 +210,5 @@ const MOST_LINKS: usize = 1_000_000;
 
 /// A setting for a link that has none.
 pub(super) fn link_setting() -> Remedy {
-    set("loss", "10%").because("a link accepts latency, loss, duplicate and reorder")
+    set("loss", "10%").because("a link accepts `latency`, `loss`, `duplicate` and `reorder`")
 }

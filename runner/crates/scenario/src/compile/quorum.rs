@@ -43,8 +43,8 @@ pub(super) fn quorum(
         let roles = (words.roles.len() > 1).then(|| roles().told(names)).flatten();
         let roles = roles.map_or_else(String::new, |roles| format!(" ({roles})"));
         format!(
-            "{who} needs {needed} of {nodes} nodes to answer{roles}: make sure that enough nodes \
-             are up by then"
+            "`{who}` requires {needed} of {nodes} nodes to answer a request{roles}; make \
+             sure that enough nodes are up at that time"
         )
     };
     let shown = |group: &[NodeId]| match group {
@@ -70,8 +70,10 @@ pub(super) fn quorum(
         let through = line.value.as_ref().and_then(|line| line.through.as_ref()?.value.as_ref());
         let through = through.and_then(|name| names.find(name));
         if let Some(group) = plan.shortfall(at, until, through) {
-            let what =
-                format!("this result is impossible: from {at:?} to {until:?}, {}", shown(&group));
+            let what = format!(
+                "the expected result is impossible: from {at:?} to {until:?}, {}",
+                shown(&group)
+            );
             check.error(&span, what, help());
         }
     }

@@ -126,12 +126,16 @@ pub(super) fn check(
         };
         let (protocol, distinct) = (words.protocol, roles.distinct());
         if !distinct.contains(&role) {
-            let what = format!("no node of {protocol} starts as `{role}`");
-            check.error(span, what, meant(role, distinct.iter().copied(), "Nodes start as"));
+            let what = format!("`{role}` is not an initial role in protocol `{protocol}`");
+            check.error(span, what, meant(role, distinct.iter().copied(), "The initial roles are"));
         } else if *given != Some(role) {
-            let what = format!("too many nodes are set to start as `{role}`");
+            let what = format!("too many nodes are assigned the initial role `{role}`");
             let starts = roles.told(names).unwrap_or_default();
-            check.error(span, what, remove("role").because(format!("{protocol} has {starts}")));
+            check.error(
+                span,
+                what,
+                remove("role").because(format!("`{protocol}` starts with {starts}")),
+            );
         }
     }
 }

@@ -76,11 +76,12 @@ fn key<'s>(
     given.sort_by_key(|(_, value)| value.span.start);
     let mut given = given.into_iter();
     let Some(first) = given.next() else {
-        let help = cut_entry().or("add one of the keys message, choice, sync, left or crash");
-        return check.reject(&at.span, "this entry does not name a decision", help);
+        let help =
+            cut_entry().or("add one of the keys `message`, `choice`, `sync`, `left` or `crash`");
+        return check.reject(&at.span, "this schedule entry does not specify a decision", help);
     };
     for (key, At { span, .. }) in given {
-        let what = format!("one entry cannot have both `{}` and `{key}`", first.0);
+        let what = format!("one entry cannot contain both `{}` and `{key}`", first.0);
         check.error(span, what, remove(key).or(format!("start a separate entry: `- {key}: …`")));
     }
     Some(first)
@@ -116,13 +117,13 @@ fn message(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Entry { topology, words, spec, at, word } = entry;
     let fate = fate(check, at, spec);
     let Some((from, rest)) = word.split_once("->") else {
-        let what = format!("`{}` is not a message", word.text);
+        let what = format!("`{}` does not identify a message", word.text);
         return check.reject(&word.span, what, a_message(topology, words));
     };
     let Some((to, kind)) = rest.split_once(" ") else {
         let kind = words.messages.first().copied().unwrap_or("…");
         let help = write(format!("{} {kind}#1", word.text));
-        return check.reject(&word.span, "the kind of message is missing", help);
+        return check.reject(&word.span, "missing message type", help);
     };
     let (from, to) = (one_end(check, topology, &from), one_end(check, topology, &to));
     let numbered = numbered(check, &kind);
@@ -170,10 +171,10 @@ fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Opti
     let (after, copy) = (check.length(&spec.delay), check.length(&spec.copy));
     match &spec.drop {
         Some(drop) if drop.value == Some(false) => {
-            check.reject(&drop.span, "this has no effect", write("true").or(cut_entry()))
+            check.reject(&drop.span, "`drop: false` has no effect", write("true").or(cut_entry()))
         }
         Some(drop) if spec.delay.is_some() || spec.copy.is_some() => {
-            let what = "a dropped message cannot have `delay` or `copy`";
+            let what = "`drop` cannot be combined with `delay` or `copy`";
             let others = ["delay", "copy"].into_iter();
             let given =
                 others.zip([spec.delay.is_some(), spec.copy.is_some()]).filter(|(_, given)| *given);
@@ -183,7 +184,7 @@ fn fate(check: &mut Checker<'_>, at: &Range<usize>, spec: &DecisionSpec) -> Opti
         Some(drop) => drop.value.map(|_| ChosenFate::Lost),
         None if spec.delay.is_none() && spec.copy.is_none() => {
             let help = set("delay", "120ms").or(set("copy", "5ms")).or(set("drop", "true"));
-            check.reject(at, "this decision has no outcome", help)
+            check.reject(at, "this entry does not specify what happens to the message", help)
         }
         None => Some(ChosenFate::Arrives { after, copy }),
     }
@@ -213,7 +214,7 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
         Is::Length(is) => Some(Chosen::Timer { seat: seat?, timer: timer.text.into(), nth, is }),
         Is::Pick(_) => check.reject(
             &is.span,
-            "the duration of a timer needs a unit",
+            "the duration of a timer must include a unit",
             in_milliseconds(check, is),
         ),
     }
@@ -222,7 +223,7 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
 fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Entry { topology, spec, at, word, .. } = entry;
     let Some(is) = &spec.is else {
-        let help = set("is", "20ms").because("this is how long the sync takes");
+        let help = set("is", "20ms").because("`is` sets how long the sync takes");
         return check.reject(at, "`sync` is missing `is`", help);
     };
     let (node, nth) = numbered(check, &word)?;
@@ -231,7 +232,7 @@ fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
         Is::Length(is) => Some(Chosen::Sync { seat, nth, is }),
         Is::Pick(_) => check.reject(
             &is.span,
-            "the duration of a sync needs a unit",
+            "the duration of a sync must include a unit",
             in_milliseconds(check, is),
         ),
     }
@@ -243,8 +244,8 @@ fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Some(kept) = &spec.kept else {
         let help = set("kept", "0");
         let help = help.because(
-            "this many records survive, oldest first; with `torn: true`, half of the next \
-                 record survives too",
+            "`kept` is the number of records that survive the crash, oldest first; with \
+             `torn: true`, half of the next record also survives",
         );
         return check.reject(at, "`left` is missing `kept`", help);
     };
@@ -310,7 +311,7 @@ pub(super) fn step_name(
             let all = words.messages.iter().chain(words.timers).chain(others).copied();
             let all = all.chain(others_too);
             let help = meant(unknown, all, "The steps are");
-            check.reject(&name.span, format!("there is no step `{unknown}`"), help)
+            check.reject(&name.span, format!("unknown step `{unknown}`"), help)
         }
     }
 }
@@ -330,7 +331,11 @@ fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u
             replace(word.span.start..end, &whole)
                 .because("in YAML, a # after a space starts a comment")
         };
-        return check.reject(&word.span, format!("`{}` is missing its number", word.text), help);
+        return check.reject(
+            &word.span,
+            format!("missing occurrence number after `{}`", word.text),
+            help,
+        );
     };
     match number.text.replace('_', "").parse::<u64>() {
         Ok(0) => check.reject(&number.span, "numbering starts at 1", write("1")),
@@ -348,7 +353,7 @@ fn one_end(check: &mut Checker<'_>, topology: &Topology, word: &Word<'_>) -> Opt
         [] => None,
         [end] => Some(end),
         _ => {
-            let what = "a message has one sender and one receiver";
+            let what = "a message must have exactly one sender and one receiver";
             check.reject(&word.span, what, write(topology.name(ends[0])))
         }
     }
@@ -364,8 +369,8 @@ pub(super) fn message_kind(
     word: &Word<'_>,
 ) -> Option<Kind> {
     let Some(kind) = words.messages.iter().position(|known| *known == word.text) else {
-        let help = meant(word.text, words.messages.iter().copied(), "The messages are");
-        return check.reject(&word.span, format!("there is no message `{}`", word.text), help);
+        let help = meant(word.text, words.messages.iter().copied(), "The message types are");
+        return check.reject(&word.span, format!("unknown message type `{}`", word.text), help);
     };
     u8::try_from(kind).ok().map(Kind)
 }
@@ -376,7 +381,7 @@ fn check_timer(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> 
         return Some(());
     }
     let help = meant(word.text, words.timers.iter().copied(), "The timers are");
-    check.reject(&word.span, format!("there is no timer `{}`", word.text), help)
+    check.reject(&word.span, format!("unknown timer `{}`", word.text), help)
 }
 
 /// `Retry` of `Retry(3)`.
@@ -386,7 +391,7 @@ fn head(timer: &str) -> &str {
 
 fn is_a(check: &mut Checker<'_>, at: &At<Is>, example: &str) -> Option<Is> {
     if at.value.is_none() && !check.has_error_in(&at.span) {
-        check.error(&at.span, "`is` has no value", write(example));
+        check.error(&at.span, "missing value for `is`", write(example));
     }
     at.value
 }

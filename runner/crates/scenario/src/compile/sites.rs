@@ -30,17 +30,17 @@ pub(super) fn named(
         && names.0.is_empty()
     {
         let help = sites.first().map_or_else(|| "remove it".into(), |site| write(*site));
-        check.error(span, "no buggify site is named here", help);
+        check.error(span, "expected the name of a buggify site", help);
     }
     check.names(field, |check, name| {
         let text = name.value.as_deref()?;
         let found = sites.iter().find(|site| **site == text).copied();
         if found.is_none() {
             let help = match sites {
-                [] => without.clone().because("this protocol has none"),
+                [] => without.clone().because("this protocol does not define any buggify sites"),
                 _ => meant(text, sites.iter().copied(), "The sites are"),
             };
-            check.error(&name.span, format!("there is no buggify site `{text}`"), help);
+            check.error(&name.span, format!("unknown buggify site `{text}`"), help);
         }
         found
     })

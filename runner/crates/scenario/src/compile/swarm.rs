@@ -63,8 +63,8 @@ pub(super) fn swarm(
     };
     if draws_nothing(spec, tree) {
         let help = set("network", "{ loss: 0%..20% }");
-        let help = help.or("add ranges under node_count, disk, clock, clients or faults");
-        check.error(&at.span, "this swarm has nothing to randomise", help);
+        let help = help.or("add ranges under `node_count`, `disk`, `clock`, `clients` or `faults`");
+        check.error(&at.span, "`swarm` does not specify anything to randomise", help);
     }
     Some(swarm)
 }
@@ -72,12 +72,14 @@ pub(super) fn swarm(
 fn keep_each(check: &mut Checker<'_>, at: &At<SwarmSpec>, spec: &SwarmSpec) -> Chance {
     match &spec.keep_each {
         None => {
-            let help = set("keep_each", "50%")
-                .because("each setting or fault is enabled in this share of the seeds");
-            check.error(&at.span, "this swarm is missing `keep_each`", help);
+            let help = set("keep_each", "50%").because(
+                "`keep_each` is the probability that each setting or fault is enabled in a \
+                 run",
+            );
+            check.error(&at.span, "`swarm` is missing `keep_each`", help);
         }
         Some(keep) if keep.value.is_some_and(Chance::is_never) => {
-            check.error(&keep.span, "`keep_each` must be more than 0%", write("50%"));
+            check.error(&keep.span, "`keep_each` must be greater than 0%", write("50%"));
         }
         Some(_) => {}
     }
@@ -106,7 +108,7 @@ fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Opt
     if spec.shape.is_none() {
         check.error(&at.span, "`partition` is missing `shape`", set("shape", listed(&Shape::ALL)));
     }
-    let unknown = |text: &str| format!("there is no partition shape `{text}`");
+    let unknown = |text: &str| format!("unknown partition shape `{text}`");
     let shapes = choices(check, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
     let (every, lasting) = rhythm?;
     Some(Partitions { every, lasting, shapes })
@@ -122,7 +124,7 @@ fn choices<T: Copy>(
 ) -> Vec<T> {
     let Some(At { span, value: Some(OneOrMore(names)) }) = list else { return Vec::new() };
     if names.is_empty() {
-        check.error(span, format!("`{key}` is empty"), write(listed(all)));
+        check.error(span, format!("`{key}` must not be empty"), write(listed(all)));
     }
     names.iter().filter_map(|name| named(check, name, all, they_are, &unknown)).collect()
 }
@@ -153,7 +155,7 @@ fn crashes(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Option
     let at = faults.crash.as_ref()?;
     let spec = at.value.as_ref()?;
     let outages = outages(check, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
-    let unknown = |text: &str| format!("there is no crash target `{text}`");
+    let unknown = |text: &str| format!("unknown crash target `{text}`");
     let aims = choices(check, ("aim", &spec.aim), &Aim::ALL, "The choices are", unknown);
     let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
     let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
@@ -215,18 +217,19 @@ fn priorities(
     let SwarmPriorities { latency, changes } = priorities;
     if latency.is_none() {
         let help = set("latency", "1ms..400ms")
-            .because("these are the latencies of the highest and the lowest priority");
+            .because("the two bounds are the latencies at the highest and the lowest priority");
         check.error(&at.span, "`priorities` is missing `latency`", help);
     }
     let Some(changes) = changes else {
-        let help = set("changes", "2").because("this is how many times a priority changes");
+        let help =
+            set("changes", "2").because("`changes` is the number of priority changes in a run");
         check.error(&at.span, "`priorities` is missing `changes`", help);
         return None;
     };
     if changes.value.is_some_and(|changes| changes > MOST_CHANGES) {
         let help = write("10")
             .because(format!("the limit is {MOST_CHANGES}, and a small number is usually enough"));
-        check.error(&changes.span, "too many changes", help);
+        check.error(&changes.span, "`changes` is too large", help);
         return None;
     }
     Some(Priorities { latency: span(latency)?, changes: changes.value? })
@@ -243,7 +246,7 @@ fn think(
     let at = spec.think.as_ref()?;
     if section(&document.clients).is_none_or(|clients| clients.think.is_none()) {
         let help = set_at(["clients", "think"], "10ms..20ms").and(remove_at(["clients", "rate"]));
-        check.error(&at.span, "`clients` has no `think` to vary", help);
+        check.error(&at.span, "cannot vary `think`: it is not set under `clients`", help);
     }
     span(&spec.think)
 }
@@ -252,14 +255,14 @@ fn think(
 fn keys(check: &mut Checker<'_>, spec: &SwarmClients) -> Vec<u32> {
     let list = section(&spec.keys).map_or(&[][..], |list| &list.0);
     for zero in list.iter().filter(|count| count.value == Some(0)) {
-        check.error(&zero.span, "there must be at least one key", write("1"));
+        check.error(&zero.span, "`keys` must be at least 1", write("1"));
     }
     list.iter().filter_map(|count| count.value).filter(|count| *count > 0).collect()
 }
 
 /// Whether a seed's clients use only some of their operations.
 fn mix(check: &mut Checker<'_>, spec: &SwarmClients) -> bool {
-    let unknown = |text: &str| format!("`{text}` is not a valid mix for a swarm");
+    let unknown = |text: &str| format!("`{text}` is not a valid value for `mix` in a swarm");
     let mix = spec.mix.as_ref();
     mix.and_then(|mix| named(check, mix, &[("some", true)], "The only choice is", unknown))
         .unwrap_or(false)
@@ -336,7 +339,8 @@ fn how_often<T>(
     let range = field.value?;
     let most = range.from.as_nanos().saturating_mul(MOST_FAULTS);
     if most < chaos.as_nanos() || range.from.is_zero() {
-        let what = format!("every {} is too often for a run of {chaos:?}", range.from);
+        let what =
+            format!("an interval of {} is too short for a chaos phase of {chaos:?}", range.from);
         check.error(
             &field.span,
             what,

@@ -68,7 +68,9 @@ pub(super) fn timeline(
                 Err(_) if *regardless => {}
                 Err((what, help)) => {
                     let name = topology.names.node(NodeId(seat.0));
-                    check.error(span, format!("at {:?} `{name}` {what}", change.time), help);
+                    let (verb, at) = (verb(fault.kind.family()), change.time);
+                    let what = format!("cannot {verb} `{name}` at {at:?}: the node {what}");
+                    check.error(span, what, help);
                 }
             }
         }
@@ -87,6 +89,19 @@ pub(super) fn timeline(
     }
 }
 
+/// What a fault does to a node, to complete "cannot ... `A`".
+const fn verb(family: Family) -> &'static str {
+    match family {
+        Family::Start => "start",
+        Family::Crash => "crash",
+        Family::Restart => "restart",
+        Family::Upgrade => "upgrade",
+        Family::Pause => "pause",
+        Family::Resume => "resume",
+        _ => "apply this fault to",
+    }
+}
+
 /// The state of a node after a fault has begun, or why it cannot begin.
 fn begin(state: State, fault: &Fault, unplanned: bool) -> Result<State, (String, Remedy)> {
     let wrong = |what: &str, or: &str| Err((what.to_owned(), cut_entry().because(or)));
@@ -94,12 +109,12 @@ fn begin(state: State, fault: &Fault, unplanned: bool) -> Result<State, (String,
         || set("regardless", "true").because("this allows outages of the same node to overlap");
     match (state, fault.kind.family()) {
         (State::Gone(when), _) => Err((
-            format!("is no longer in the cluster: it left at {when:?}"),
-            cut_entry().because("a node that has left cannot come back"),
+            format!("left the cluster at {when:?}"),
+            cut_entry().because("a node that has left the cluster cannot rejoin it"),
         )),
         (State::NotStarted, Family::Start) => Ok(State::Up),
         (State::NotStarted, _) => {
-            wrong("has not started yet", "alternatively, move its `start` earlier")
+            wrong("has not started yet", "alternatively, start the node earlier")
         }
         (_, Family::Start) => {
             wrong("is already up", "only a node with `start: later` in `nodes` can be started")
@@ -116,23 +131,21 @@ fn begin(state: State, fault: &Fault, unplanned: bool) -> Result<State, (String,
         (_, Family::Crash | Family::Upgrade) => Ok(State::Down(fault.until)),
         (_, Family::Pause) => Ok(State::Paused(fault.until)),
         (State::Down(Some(until)), Family::Restart) => Err((
-            format!("would restart twice: it is already due to restart at {until:?}"),
-            cut_entry().or("remove that `until`"),
+            format!("is already scheduled to restart at {until:?}"),
+            cut_entry().or("remove `until` from the earlier fault"),
         )),
         (State::Down(None), Family::Restart) => Ok(State::Up),
-        (_, Family::Restart) if !unplanned => wrong(
-            "is not down, so it cannot restart",
-            "alternatively, add an earlier `crash` without `until`",
-        ),
+        (_, Family::Restart) if !unplanned => {
+            wrong("is not down", "alternatively, add an earlier `crash` without `until`")
+        }
         (State::Paused(Some(until)), Family::Resume) => Err((
-            format!("would resume twice: it is already due to resume at {until:?}"),
-            cut_entry().or("remove that `until`"),
+            format!("is already scheduled to resume at {until:?}"),
+            cut_entry().or("remove `until` from the earlier fault"),
         )),
         (State::Paused(None), Family::Resume) => Ok(State::Up),
-        (_, Family::Resume) if !unplanned => wrong(
-            "is not paused, so it cannot resume",
-            "alternatively, add an earlier `pause` without `until`",
-        ),
+        (_, Family::Resume) if !unplanned => {
+            wrong("is not paused", "alternatively, add an earlier `pause` without `until`")
+        }
         (_, Family::Leave) => Ok(State::Gone(fault.at)),
         (state, _) => Ok(state),
     }
@@ -151,5 +164,5 @@ fn end(state: State, change: &Change<'_>) -> State {
 }
 
 fn until_when(until: Option<Time>) -> String {
-    until.map_or_else(String::new, |until| format!(", until {until:?}"))
+    until.map_or_else(String::new, |until| format!(" (until {until:?})"))
 }

@@ -83,12 +83,12 @@ impl Topology {
     fn add_nodes(&mut self, check: &mut Checker<'_>, document: &Document) {
         let Some(nodes) = &document.nodes else {
             let help = set_at(["nodes"], "[A, B, C]").or(set_at(["nodes"], "3"));
-            return check.missing("the scenario has no `nodes`", help);
+            return check.missing("missing required key `nodes`", help);
         };
         match &nodes.value {
             None => {}
             Some(Nodes::Count(0)) => {
-                check.error(&nodes.span, "there are no nodes", write("3"));
+                check.error(&nodes.span, "a cluster must contain at least one node", write("3"));
             }
             Some(Nodes::Count(count)) if *count > MOST_NODES => {
                 check.error(&nodes.span, format!("too many nodes: {count}"), most_nodes());
@@ -98,7 +98,11 @@ impl Topology {
                 self.names = Names::letters(*count);
             }
             Some(Nodes::List(list)) if list.is_empty() => {
-                check.error(&nodes.span, "there are no nodes", write("[A, B, C]"));
+                check.error(
+                    &nodes.span,
+                    "a cluster must contain at least one node",
+                    write("[A, B, C]"),
+                );
             }
             Some(Nodes::List(list)) => self.add_named(check, list),
         }
@@ -129,7 +133,7 @@ impl Topology {
                 self.add_details(check, id, full);
                 let Some(name) = &full.name else {
                     let help = set("name", unused(before));
-                    return check.reject(&node.span, "this node has no name", help);
+                    return check.reject(&node.span, "this node is missing `name`", help);
                 };
                 (name.value.as_ref()?, &name.span)
             }
@@ -140,7 +144,7 @@ impl Topology {
         check_name(check, name, span);
         if before.contains(name) {
             let help = write(unused(before)).because("node names must be unique");
-            return check.reject(span, format!("there is already a node named `{name}`"), help);
+            return check.reject(span, format!("duplicate node name `{name}`"), help);
         }
         Some(name)
     }
@@ -176,8 +180,8 @@ impl Topology {
             check_name(check, text, &name.span);
             if self.names.find(text).is_some() {
                 let what = format!("`{text}` is already the name of a node");
-                let help =
-                    write(format!("group_{text}")).because("a group needs a name of its own");
+                let help = write(format!("group_{text}"))
+                    .because("a group cannot have the same name as a node");
                 check.error(&name.span, what, help);
             }
             let nodes = members.value.as_ref().map(|list| self.nodes(check, list));
@@ -259,7 +263,7 @@ impl Topology {
         match ends[..] {
             [Endpoint::Seat(seat)] => Some(NodeId(seat.0)),
             _ => {
-                let what = format!("`{}` is not a single node", word.text);
+                let what = format!("expected a single node, found `{}`", word.text);
                 check.reject(&word.span, what, self.known())
             }
         }
@@ -273,7 +277,7 @@ impl Topology {
                 0 => set_at(["clients"], "{ count: 1, timeout: 1s }"),
                 count => one_client(count),
             };
-            check.error(&word.span, format!("there is no client `{}`", word.text), help);
+            check.error(&word.span, format!("unknown client `{}`", word.text), help);
         }
         number.map(|number| ClientId(number - 1))
     }
@@ -308,7 +312,7 @@ impl Topology {
     ) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let sides = word.split("->");
         let [from, to] = &sides[..] else {
-            let what = format!("`{}` is not a link", word.text);
+            let what = format!("`{}` is not a valid link", word.text);
             let ends: Vec<&str> =
                 word.text.split(['|', ',', ' ']).filter(|end| !end.is_empty()).collect();
             let help = match ends[..] {
@@ -318,7 +322,7 @@ impl Topology {
             return check.reject(&word.span, what, help);
         };
         if from.text.ends_with('<') {
-            let what = "a link has only one direction";
+            let what = "a link can have only one direction";
             let help = write(word.text.replace("<->", "->"));
             return check.reject(
                 &word.span,
@@ -328,7 +332,7 @@ impl Topology {
         }
         let (from, to) = (self.endpoints(check, from), self.endpoints(check, to));
         if let Some(both) = from.iter().find(|end| to.contains(end)) {
-            let what = format!("`{}` is on both sides", self.name(*both));
+            let what = format!("`{}` appears at both ends of the link", self.name(*both));
             return check.reject(&word.span, what, "a link must connect two different nodes");
         }
         (!from.is_empty() && !to.is_empty()).then_some((from, to))
@@ -336,7 +340,7 @@ impl Topology {
 
     fn ends(&self, check: &mut Checker<'_>, word: &Word<'_>) -> Option<Vec<Endpoint>> {
         if word.text.is_empty() {
-            return check.reject(&word.span, "a name is missing here", self.known());
+            return check.reject(&word.span, "expected a node name here", self.known());
         }
         if let Some(seat) = self.placeholder(word.text) {
             return Some(vec![Endpoint::Seat(seat)]);
@@ -345,8 +349,9 @@ impl Topology {
             && self.roles.contains(&word.text)
             && !self.has(word.text)
         {
-            let what =
-                format!("a fault can name only one role, and this one already names `{first}`");
+            let what = format!(
+                "a fault can target only one role, and this fault already targets `{first}`"
+            );
             let help = write("rest").or(format!("add a separate fault for the {}", word.text));
             return check.reject(&word.span, what, help);
         }
@@ -363,7 +368,7 @@ impl Topology {
             if (1..=self.clients).contains(&number) {
                 return Some(vec![Endpoint::Client(ClientId(number - 1))]);
             }
-            let what = format!("there is no client `{}`", word.text);
+            let what = format!("unknown client `{}`", word.text);
             let help = match self.clients {
                 0 => set_at(["clients"], "{ count: 1, rate: 10/s }"),
                 count => one_client(count),
@@ -372,7 +377,7 @@ impl Topology {
         }
         // A scenario without nodes is reported already.
         if self.count > 0 {
-            let what = format!("there is no node `{}`", word.text);
+            let what = format!("unknown node `{}`", word.text);
             check.error(&word.span, what, self.meant(word.text));
         }
         None
@@ -383,7 +388,7 @@ impl Topology {
         let exists = node.0 < self.fewest;
         if !exists {
             let name = self.names.node(node);
-            let what = format!("`{name}` does not exist in every seed");
+            let what = format!("node `{name}` does not exist in every run");
             let fewest =
                 format!("`node_count` can produce clusters with as few as {} nodes", self.fewest);
             let help = write(self.first()).because(fewest);
@@ -429,16 +434,16 @@ impl Topology {
         let words = ["it", "another", "rest", "receiver"];
         if self.roles.contains(&word) && self.placeholders.is_some() {
             let help = format!(
-                "`{word}` is a role, but a fault with `when` refers to nodes by their part in \
-                 the trigger: `it` triggers the fault, `receiver` receives the message, and \
-                 `another` and `rest` are other nodes"
+                "`{word}` is a role, which a fault with `when` cannot target. Use `it` (the \
+                 node that triggers the fault), `receiver` (the node that receives the \
+                 message), `another` (one other node) or `rest` (all other nodes)"
             );
             return choose(words, help);
         }
         if self.roles.contains(&word) {
             let help = format!(
-                "`{word}` is a role, but a node name is needed here. Roles are accepted by \
-                 partitions, links, crashes, pauses, and clock and disk faults"
+                "`{word}` is a role, but a node name is required here. Roles can be used in \
+                 partitions, crashes, pauses, and link, clock and disk faults"
             );
             return choose(self.named(), help);
         }
@@ -446,14 +451,15 @@ impl Topology {
             return match self.placeholders {
                 None => {
                     let help = format!(
-                        "name a node, or use `when` instead of `at`: `{word}` only has a meaning \
-                         with `when`"
+                        "specify a node, or use `when` instead of `at`: `{word}` can only be \
+                         used in a fault with `when`"
                     );
                     choose(self.named(), help)
                 }
                 Some(_) => choose(
                     words,
-                    "there is only a receiver if the trigger is a message: `when: { message: … }`"
+                    "`receiver` can only be used if the trigger is a message: `when: { \
+                     message: … }`"
                         .into(),
                 ),
             };
@@ -473,7 +479,9 @@ fn drawn_counts(check: &mut Checker<'_>, document: &Document) -> Vec<u32> {
     let mut drawn = Vec::new();
     for count in counts {
         match count.value {
-            Some(0) => check.error(&count.span, "a cluster needs at least one node", write("3")),
+            Some(0) => {
+                check.error(&count.span, "a cluster must contain at least one node", write("3"))
+            }
             Some(many) if many > MOST_NODES => {
                 check.error(&count.span, format!("too many nodes: {many}"), most_nodes());
             }
@@ -484,7 +492,7 @@ fn drawn_counts(check: &mut Checker<'_>, document: &Document) -> Vec<u32> {
     if counts.is_empty()
         && let Some(span) = span(&swarm.node_count)
     {
-        check.error(&span, "`node_count` is empty", write("[3, 5, 7]"));
+        check.error(&span, "`node_count` must not be empty", write("[3, 5, 7]"));
     }
     drawn
 }
@@ -509,14 +517,15 @@ fn check_name(check: &mut Checker<'_>, name: &str, span: &Range<usize>) {
         let near = parts.join("_");
         let near = near.trim_start_matches('-');
         let near = if near.is_empty() { "A" } else { near };
-        let help = write(near).because("a name may contain only letters, digits, _ and -");
+        let help =
+            write(near).because("a name may contain only letters, digits, underscores and hyphens");
         check.error(span, format!("`{name}` is not a valid name"), help);
     } else if client_number(name).is_some() {
         let help = write(format!("node{}", &name[1..]));
-        check.error(span, format!("`{name}` is the name of a client"), help);
+        check.error(span, format!("the name `{name}` is reserved for a client"), help);
     } else if name.chars().count() > LONGEST_NAME {
         let help = write(name.chars().take(LONGEST_NAME).collect::<String>());
-        let help = help.because("names must fit the columns of a trace");
+        let help = help.because("names must fit in the columns of a trace");
         check.error(span, "this name is too long", help);
     }
 }

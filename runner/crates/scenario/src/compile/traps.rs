@@ -28,7 +28,8 @@ pub(super) fn trap(
     end: Time,
 ) -> Option<Trap> {
     if let Some(span) = span(&keys.regardless) {
-        let help = remove("regardless").because("a fault with `when` may always overlap others");
+        let help = remove("regardless")
+            .because("a fault with `when` is always allowed to overlap other faults");
         check.warn(&span, "`regardless` has no effect together with `when`", help);
     }
     let (kind, at) = (named.kind, keys.when.as_ref()?);
@@ -36,8 +37,8 @@ pub(super) fn trap(
     for (key, span) in [("at", span(&keys.at)), ("until", span(&keys.until))] {
         if let Some(span) = span {
             let what = format!("a fault with `when` does not accept `{key}`");
-            let help =
-                "it starts when it is triggered, and `lasting: 50ms..400ms` sets its duration";
+            let help = "the fault starts when it is triggered; to set its duration, use `lasting: \
+                 50ms..400ms`";
             check.error(&span, what, remove(key).because(help));
         }
     }
@@ -78,15 +79,25 @@ pub(super) fn drawn(
     let at = faults.traps.as_ref()?;
     let SwarmTraps { at: moments, count, after, lasting } = at.value.as_ref()?;
     let missing = [
-        (moments.is_none(), "at", MESSAGES, "roles and coverage points can be triggers too"),
-        (count.is_none(), "count", "3", "this is the maximum number of traps in a run"),
+        (
+            moments.is_none(),
+            "at",
+            MESSAGES,
+            "roles and coverage points can also be used as triggers",
+        ),
+        (
+            count.is_none(),
+            "count",
+            "3",
+            "`count` is the maximum number of triggered faults in a run",
+        ),
         (
             after.is_none(),
             "after",
             "0ms..150ms",
-            "this is the delay between the trigger and the fault",
+            "`after` is the delay between the trigger and the fault",
         ),
-        (lasting.is_none(), "lasting", "50ms..400ms", "this is how long each fault lasts"),
+        (lasting.is_none(), "lasting", "50ms..400ms", "`lasting` is the duration of each fault"),
     ];
     for (_, key, example, why) in missing.into_iter().filter(|(is_missing, ..)| *is_missing) {
         let help = set(key, example).because(why);
@@ -94,11 +105,11 @@ pub(super) fn drawn(
     }
     if let Some(At { value: Some(number), span }) = count {
         match *number {
-            0 => check.error(span, "there must be at least one trap", write("1")),
+            0 => check.error(span, "`traps.count` must be at least 1", write("1")),
             1..=MOST => {}
             many => {
                 let help = limit(MOST.to_string());
-                check.error(span, format!("too many traps: {many}"), help);
+                check.error(span, format!("`traps.count` is too large: {many}"), help);
             }
         }
     }
@@ -130,7 +141,7 @@ fn moments_of(check: &mut Checker<'_>, words: &Vocabulary, name: &At<String>) ->
     if known.is_none() {
         let all = words.roles.iter().chain(&words.points).copied().chain([MESSAGES]);
         let help = meant(text, all, "The possible triggers are");
-        check.error(&name.span, format!("there is no role or coverage point `{text}`"), help);
+        check.error(&name.span, format!("unknown role or coverage point `{text}`"), help);
     }
     known.into_iter().collect()
 }
@@ -161,14 +172,18 @@ pub(super) fn a_message(words: &Vocabulary) -> Remedy {
 
 fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, when: &TriggerSpec) {
     if when.message.is_none() {
-        check.error(&named.span, format!("`{}` needs a message", named.kind.key), a_message(words));
+        check.error(
+            &named.span,
+            format!("`{}` requires a message trigger in `when`", named.kind.key),
+            a_message(words),
+        );
     }
     if let Some(span) = span(&when.after) {
         let what = format!("{} does not accept `after`", named.kind.one());
         check.error(
             &span,
             what,
-            remove("after").because("it modifies the triggering message itself"),
+            remove("after").because("this fault acts directly on the message that triggers it"),
         );
     }
 }
@@ -190,7 +205,7 @@ fn trigger(
         if !check.has_error_in(&at.span) {
             let role = words.roles.first().copied().unwrap_or("…");
             let help = set("role", role).or("add `reached`, `message` or `step`");
-            check.error(&at.span, "`when` has no trigger", help);
+            check.error(&at.span, "`when` does not specify a trigger", help);
         }
         return None;
     };
@@ -223,7 +238,7 @@ fn named(
     let found = known.iter().copied().find(|known| *known == text);
     if found.is_none() {
         let help = meant(text, known.iter().copied(), &format!("The {what}s are"));
-        check.error(&field.span, format!("there is no {what} `{text}`"), help);
+        check.error(&field.span, format!("unknown {what} `{text}`"), help);
     }
     found
 }
@@ -235,7 +250,7 @@ fn nth(check: &mut Checker<'_>, when: &TriggerSpec) -> Option<u64> {
     }
     if let Some(span) = span(&when.times) {
         let help = remove("times").or(remove("nth")).because("`nth` triggers the fault only once");
-        check.error(&span, "use either `nth` or `times`", help);
+        check.error(&span, "cannot specify both `nth` and `times`", help);
     }
     at.value
 }
@@ -243,7 +258,7 @@ fn nth(check: &mut Checker<'_>, when: &TriggerSpec) -> Option<u64> {
 fn chance(check: &mut Checker<'_>, when: &TriggerSpec) -> Chance {
     let Some(at) = &when.chance else { return Chance::ALWAYS };
     if at.value.is_some_and(Chance::is_never) {
-        check.error(&at.span, "`chance` must be more than 0%", write("80%"));
+        check.error(&at.span, "`chance` must be greater than 0%", write("80%"));
     }
     at.value.unwrap_or(Chance::ALWAYS)
 }
@@ -271,7 +286,10 @@ fn window(
     let until = check.instant(&when.until).unwrap_or(end);
     if from >= until {
         let at = when.from.as_ref().or(when.until.as_ref()).map_or(&fault.span, |at| &at.span);
-        let what = format!("the trigger window from {from:?} until {until:?} is empty");
+        let what = format!(
+            "this fault can never be triggered: the interval from {from:?} to {until:?} is \
+         empty"
+        );
         let length = given(&when.until).unwrap_or(Duration::ZERO).max(Duration::from_secs(1));
         let later = (from + length).since(Time::ZERO).to_string();
         let help = match when.until {
@@ -298,7 +316,7 @@ fn warn_if_cut_short(
         let what = format!("this fault ends at {until:?}, before `lasting` has elapsed");
         let help = set("until", (ends + Duration::from_millis(1)).since(Time::ZERO).to_string());
         let help = help
-            .because("`until` also ends the fault; use `times: 1` if it should trigger only once");
+            .because("`until` also ends the fault; to trigger the fault only once, use `times: 1`");
         check.warn(&at.span, what, help);
     }
 }

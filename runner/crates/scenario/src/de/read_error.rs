@@ -20,7 +20,7 @@ impl de::Error for ReadError {
 
     fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
         let found = match found {
-            Unexpected::Unit => "the value is missing".into(),
+            Unexpected::Unit => "missing value".into(),
             Unexpected::Seq => "a list is not allowed here".into(),
             Unexpected::Map => "a map is not allowed here".into(),
             Unexpected::Str(text) => format!("`{text}` is not allowed here"),
@@ -30,7 +30,7 @@ impl de::Error for ReadError {
             Unexpected::Float(number) => format!("`{number}` is not allowed here"),
             other => format!("{other} is not allowed here"),
         };
-        let help = Remedy::from_text(&format!("this must be {}", in_words(expected)));
+        let help = Remedy::from_text(&format!("expected {}", in_words(expected)));
         Self(Box::new(Problem::new(found).help(help)))
     }
 
@@ -45,12 +45,12 @@ impl de::Error for ReadError {
     }
 
     fn unknown_field(field: &str, expected: &'static [&'static str]) -> Self {
-        let help = meant(field, expected.iter().copied(), "The keys are");
-        Self(Box::new(Problem::new(format!("there is no key `{field}` here")).help(help)))
+        let help = meant(field, expected.iter().copied(), "The valid keys are");
+        Self(Box::new(Problem::new(format!("unknown key `{field}`")).help(help)))
     }
 
     fn missing_field(field: &'static str) -> Self {
-        Self(Box::new(Problem::new(format!("`{field}` is missing"))))
+        Self(Box::new(Problem::new(format!("missing required key `{field}`"))))
     }
 
     fn duplicate_field(field: &'static str) -> Self {

@@ -31,7 +31,7 @@ pub(super) fn misplaced(
             let rest = text.get(span.start..)?.split_once(':')?.0;
             let is_cut = rest[key.len()..].starts_with(',') && rest.contains("->");
             let quoted = replace(span.start..span.start + rest.len(), &format!("\"{rest}\""));
-            is_cut.then(|| ("inside { }, a comma ends the key".into(), quoted))
+            is_cut.then(|| ("an unquoted key inside `{ }` cannot contain a comma".into(), quoted))
         }
         ["faults", _] => of_a_fault(map, key, value),
         ["faults", _, "when"] if key == "receiver" => {
@@ -40,13 +40,13 @@ pub(super) fn misplaced(
             let help = format!(
                 "use `crash: receiver` to crash the node that receives the message; {link}"
             );
-            Some((String::from("`when` has no key `receiver`"), help.into()))
+            Some((String::from("unknown key `receiver` in `when`"), help.into()))
         }
         _ => {
             let names =
                 NAMES.iter().find(|(section, theirs, _)| above == *section && *theirs == key);
             if let Some((.., ours)) = names {
-                return Some((format!("there is no key `{key}`"), called(ours)));
+                return Some((format!("unknown key `{key}`"), called(ours)));
             }
             elsewhere(&above, key, text.get(value.span.clone()).filter(|_| value.text().is_some()))
         }
@@ -73,11 +73,11 @@ const FAULTS: [(&str, &str); 5] = [
 ];
 
 fn called(name: &str) -> Remedy {
-    write(name).in_words(format!("the key is called `{name}`"))
+    write(name).in_words(format!("use `{name}` instead"))
 }
 
 fn of_a_fault(fault: &Node, key: &str, value: &Node) -> Option<(String, Remedy)> {
-    let what = format!("a fault has no key `{key}`");
+    let what = format!("unknown key `{key}` in a fault");
     if let Some((_, here)) = FAULTS.iter().find(|(theirs, _)| *theirs == key) {
         return Some((what, called(here)));
     }
@@ -112,7 +112,7 @@ fn elsewhere(here: &[&str], key: &str, written: Option<&str>) -> Option<(String,
     if is_known {
         return None;
     }
-    let what = format!("`{key}` belongs under `{section}`");
+    let what = format!("`{key}` must be set under `{section}`");
     let Some(written) = written else { return Some((what, "move it there".into())) };
     let there = set_at([section, key], written);
     let words = there.to_string();
