@@ -67,7 +67,7 @@ impl Invariant<BenOr> for OneVote {
             if other != value {
                 let node = step.node;
                 return Err(format!(
-                    "round {round}: {first} votes for {other}, {node} votes for {value}"
+                    "in round {round}, {first} voted for {other}, but {node} voted for {value}"
                 ));
             }
         }
@@ -129,8 +129,8 @@ impl Invariant<BenOr> for TimeoutsGrow {
             {
                 let was = if suspected { "was" } else { "was not" };
                 return Err(format!(
-                    "{node} had a timeout of {before} for {other}, which {was} \
-                     suspected, and the timeout is now {now}"
+                    "{node}'s timeout for {other} was {before} and is now {now}, \
+                     although {other} {was} suspected"
                 ));
             }
         }
@@ -187,7 +187,7 @@ mod tests {
         let mut check = OneVote::default();
         assert_eq!(check.observe(&step(1, 0, &votes(0, Value::Zero))), Ok(()));
         let error = check.observe(&step(1, 1, &votes(1, Value::One)));
-        assert_eq!(error, Err("round 1: n0 votes for 0, n1 votes for 1".into()));
+        assert_eq!(error, Err("in round 1, n0 voted for 0, but n1 voted for 1".into()));
     }
 
     #[test]
@@ -210,11 +210,10 @@ mod tests {
         node.on_message(&mut cx, NodeId(1), Message::Alive);
         let waits_longer = (node, cx.take_effects());
         assert_eq!(check.observe(&step(1, 0, &trusts)), Ok(()));
-        let error = "n0 had a timeout of 50ms for n1, which was not suspected, and the timeout is now 100ms";
+        let error = "n0's timeout for n1 was 50ms and is now 100ms, although n1 was not suspected";
         assert_eq!(check.clone().observe(&step(2, 0, &waits_longer)), Err(error.into()));
         assert_eq!(check.observe(&step(2, 0, &suspects)), Ok(()));
-        let error =
-            "n0 had a timeout of 50ms for n1, which was suspected, and the timeout is now 50ms";
+        let error = "n0's timeout for n1 was 50ms and is now 50ms, although n1 was suspected";
         assert_eq!(check.clone().observe(&step(3, 0, &trusts)), Err(error.into()));
         assert_eq!(check.observe(&step(3, 0, &waits_longer)), Ok(()));
     }

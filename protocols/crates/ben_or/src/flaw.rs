@@ -20,7 +20,7 @@ pub enum Flaw {
     #[breaks(agreement)]
     #[flaw(trigger = "took_up", scenario = "ben_or/poll")]
     DecidesByOneVote,
-    /// A majority of the reports received is treated as a majority of all nodes.
+    /// A node counts a majority of the reports that it has received as a majority of all nodes.
     #[breaks(one_vote)]
     #[flaw(trigger = "no_majority", scenario = "ben_or/poll")]
     MostOfThoseHeard,
@@ -40,7 +40,7 @@ pub enum Flaw {
     #[breaks(decides)]
     #[flaw(trigger = "tossed", scenario = "ben_or/coin", no_swarm)]
     CoinIgnored,
-    /// Two reports out of four count as a majority, so both values can have a majority.
+    /// Two reports out of four count as a majority, which lets both values win the same round.
     ///
     /// Half of an even number of nodes counts as a majority.
     #[breaks(one_vote, agreement)]

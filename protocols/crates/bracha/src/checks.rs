@@ -38,7 +38,7 @@ impl Invariant<Bracha> for Agreement {
             let (first, other) = *self.delivered.entry(id).or_insert((step.node, value));
             if other != value {
                 return Err(format!(
-                    "broadcast {id}: {first} delivered {other}, {} delivered {value}",
+                    "for broadcast {id}, {first} delivered {other}, but {} delivered {value}",
                     step.node
                 ));
             }
@@ -51,7 +51,7 @@ impl Invariant<Bracha> for Agreement {
     }
 }
 
-/// `one_ready_value`: no two honest nodes are ready for different values in the same broadcast.
+/// `one_ready_value`: no two honest nodes send `Ready` for different values in the same broadcast.
 ///
 /// See Bracha 1987, Lemma 2.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -67,7 +67,8 @@ impl Invariant<Bracha> for OneReadyValue {
             if other != *value {
                 let node = step.node;
                 return Err(format!(
-                    "broadcast {id}: {first} is ready for {other}, {node} for {value}"
+                    "for broadcast {id}, {first} was ready to deliver {other}, but \
+                     {node} was ready to deliver {value}"
                 ));
             }
         }
@@ -79,8 +80,8 @@ impl Invariant<Bracha> for OneReadyValue {
     }
 }
 
-/// `integrity`: honest nodes deliver a broadcast at most once, and if its sender is honest, only
-/// with the value that it sent.
+/// `integrity`: honest nodes deliver each broadcast at most once, and never alter the value of an
+/// honest sender.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Integrity {
     begun: BTreeMap<Id, Value>,
@@ -186,7 +187,7 @@ impl Deliveries {
     fn waiting_for(&self) -> String {
         let lacking = self.due.iter().find_map(|(id, nodes)| {
             let node = self.present.iter().find(|node| !nodes.contains(*node))?;
-            Some(format!("{node} has not delivered {id}"))
+            Some(format!("{node} has not delivered broadcast {id}"))
         });
         let (all, none) =
             ("the last broadcast was not delivered everywhere until", "nothing was delivered");
@@ -295,7 +296,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, 0, &delivered(0, 7))), Ok(()));
         assert_eq!(check.observe(&step(1, 2, &delivered(2, 7))), Ok(()));
         let error = check.observe(&step(1, 3, &delivered(3, 8))).expect_err("another");
-        assert_eq!(error, "broadcast n1/1: n0 delivered 7, n3 delivered 8");
+        assert_eq!(error, "for broadcast n1/1, n0 delivered 7, but n3 delivered 8");
         let mut ready = OneReadyValue::default();
         assert_eq!(ready.observe(&step(1, 0, &delivered(0, 7))), Ok(()));
         assert!(ready.observe(&step(1, 3, &delivered(3, 8))).is_err());
@@ -323,7 +324,7 @@ mod tests {
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
         goal.observe(&step(2, 2, &nothing));
         assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "n2 has not delivered n1/1");
+        assert_eq!(goal.waiting_for(), "n2 has not delivered broadcast n1/1");
         goal.observe(&step(3, 2, &delivered(2, 7)));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));
         goal.observe(&step(4, 3, &nothing));
@@ -348,7 +349,7 @@ mod tests {
         goal.observe(&step(1, 0, &delivered(0, 7)));
         assert_eq!(goal.met_since(), None, "no node broadcast it");
         goal.observe(&step(2, 1, &begun()));
-        assert_eq!(goal.waiting_for(), "n0 has not delivered n1/1");
+        assert_eq!(goal.waiting_for(), "n0 has not delivered broadcast n1/1");
         goal.observe(&step(3, 0, &delivered(0, 7)));
         goal.observe(&step(3, 1, &delivered(1, 7)));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));

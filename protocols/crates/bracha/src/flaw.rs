@@ -12,8 +12,8 @@ pub enum Flaw {
     #[breaks(one_ready_value)]
     #[flaw(trigger = "Echo", scenario = "bracha/equivocation")]
     EchoByMajority,
-    /// A node does not send `Ready` after f + 1 others have, so one honest node may deliver while
-    /// the rest never do.
+    /// Receiving `Ready` from f + 1 nodes does not make a node send its own, so some honest nodes
+    /// may never deliver.
     #[breaks(totality)]
     #[flaw(trigger = "joined_the_ready", scenario = "bracha/mute_towards_some")]
     NoAmplification,
@@ -21,15 +21,14 @@ pub enum Flaw {
     #[breaks(one_ready_value, integrity)]
     #[flaw(trigger = "copied_echo", scenario = "bracha/equivocation_and_replay")]
     DuplicateEchoesCounted,
-    /// A node accepts an initial value without checking that it came from the origin of the
-    /// broadcast.
+    /// A node accepts an initial value for a broadcast without verifying who sent it.
     ///
     /// Any node can begin a broadcast in the name of another.
     #[breaks(integrity)]
     #[flaw(trigger = "false_name", scenario = "bracha/in_anothers_name")]
     SenderNotChecked,
-    /// The echo quorum is 2f + 1 whatever the cluster size, so with six nodes two values can both
-    /// reach a quorum.
+    /// The echo quorum is always 2f + 1, which lets two values reach a quorum in a six-node
+    /// cluster.
     ///
     /// A value needs 2f + 1 echoes, whatever the number of nodes.
     #[breaks(one_ready_value, agreement)]

@@ -56,7 +56,7 @@ const POINTS: &[Point] = &[
     point("delivered", "a node delivered a broadcast"),
     point(
         "joined_the_ready",
-        "a node became ready because f + 1 others were, without a quorum of echoes",
+        "a node sent `Ready` without a quorum of echoes, because f + 1 other nodes had sent it",
     ),
     point(
         "false_name",

@@ -21,7 +21,7 @@ impl Invariant<General> for SameOrder {
         if other == order {
             return Ok(());
         }
-        Err(format!("{first} obeys `{other}`, but {} obeys `{order}`", step.node))
+        Err(format!("{first} decided to {other}, but {} decided to {order}", step.node))
     }
 
     fn corrupted(&mut self, node: NodeId) {
@@ -45,7 +45,7 @@ impl Invariant<General> for LoyalCommanderObeyed {
         }
         match (self.ordered, obeyed(step)) {
             (Some(ordered), Some(order)) if ordered != order => Err(format!(
-                "the loyal commander ordered `{ordered}`, but {} obeys `{order}`",
+                "the loyal commander gave the order to {ordered}, but {} decided to {order}",
                 step.node
             )),
             _ => Ok(()),
@@ -111,7 +111,9 @@ impl Invariant<General> for RelaysAreSound {
             }
         };
         let unsound = step.messages().find(|message| !is_sound(message));
-        unsound.map_or(Ok(()), |message| Err(format!("{} relays {message:?}", step.node)))
+        unsound.map_or(Ok(()), |message| {
+            Err(format!("{} relayed an invalid order: {message:?}", step.node))
+        })
     }
 }
 
@@ -140,7 +142,7 @@ mod tests {
             "the commander is judged by another invariant"
         );
         assert_eq!(check.observe(&step(1, &attacks, &[])), Ok(()));
-        let error = Err("n1 obeys `attack`, but n2 obeys `retreat`".into());
+        let error = Err("n1 decided to attack, but n2 decided to retreat".into());
         assert_eq!(check.observe(&step(2, &retreats, &[])), error);
         check.corrupted(NodeId(1));
         assert_eq!(check.observe(&step(2, &retreats, &[])), Ok(()));
@@ -153,7 +155,8 @@ mod tests {
         let retreats = obeying(Some(Order::Retreat));
         let mut check = LoyalCommanderObeyed::default();
         assert_eq!(check.observe(&step(0, &commander, &[])), Ok(()));
-        let error = Err("the loyal commander ordered `attack`, but n2 obeys `retreat`".into());
+        let error =
+            Err("the loyal commander gave the order to attack, but n2 decided to retreat".into());
         assert_eq!(check.observe(&step(2, &retreats, &[])), error);
         check.corrupted(COMMANDER);
         assert_eq!(check.observe(&step(2, &retreats, &[])), Ok(()), "a traitor gives any order");
@@ -177,11 +180,20 @@ mod tests {
         let order = Order::Attack;
         let oral = |path: [u32; 3]| relays(Message::Oral { path: path.map(NodeId).into(), order });
         assert_eq!(oral([0, 2, 1]), Ok(()));
-        assert_eq!(oral([3, 2, 1]), Err("n1 relays Oral(attack by n3, n2, n1)".into()));
-        assert_eq!(oral([0, 1, 1]), Err("n1 relays Oral(attack by n0, n1, n1)".into()));
+        assert_eq!(
+            oral([3, 2, 1]),
+            Err("n1 relayed an invalid order: Oral(attack by n3, n2, n1)".into())
+        );
+        assert_eq!(
+            oral([0, 1, 1]),
+            Err("n1 relayed an invalid order: Oral(attack by n0, n1, n1)".into())
+        );
         let signs =
             |own| relays(Message::Written([signed(&[0], order), signed(&[1], own)].concat()));
         assert_eq!(signs(order), Ok(()));
-        assert_eq!(signs(order.other()), Err("n1 relays Written(attack by n0, n1)".into()));
+        assert_eq!(
+            signs(order.other()),
+            Err("n1 relayed an invalid order: Written(attack by n0, n1)".into())
+        );
     }
 }

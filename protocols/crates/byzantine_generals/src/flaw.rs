@@ -7,17 +7,17 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "byzantine_generals/swarm_of_seven")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Only the last message from each general is kept, regardless of the path that it took.
+    /// A general keeps only the last message from each sender, even if earlier ones were relayed
+    /// along different paths.
     #[breaks(loyal_commander_obeyed, same_order)]
     #[flaw(trigger = "relayed_twice", scenario = "byzantine_generals/seven")]
     OverwritesRelays,
-    /// The number of tolerated traitors is derived from the number of generals, so three generals
-    /// tolerate none.
+    /// The number of traitors to tolerate is computed from the number of generals, which yields
+    /// zero for three generals.
     #[breaks(same_order)]
     #[flaw(trigger = "traitor_proven", scenario = "byzantine_generals/signed_by_three", no_swarm)]
     TraitorsByNumber,
-    /// A general accepts a relayed order without checking that the sender is who the message
-    /// claims.
+    /// A general accepts a relayed order without verifying who sent it.
     ///
     /// Any general can relay an order in the name of another.
     #[breaks(loyal_commander_obeyed, same_order)]

@@ -20,8 +20,8 @@ impl Subject for ByzantineGenerals {
     type Client = OneReply<General>;
 
     const NAME: &'static str = "byzantine_generals";
-    const PROMISE: &'static str = "despite traitors, all loyal lieutenants obey the same order, \
-         which is the commander's if he is loyal";
+    const PROMISE: &'static str = "despite traitors, all loyal lieutenants obey the same order: the \
+                                   commander's order, if he is loyal";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["commander", "lieutenant"];

@@ -35,7 +35,9 @@ impl Invariant<Cache> for ServedInTime {
             if age.as_nanos() > ttl.as_nanos() / 1_000 * 1_001 {
                 let node = step.node;
                 return Err(format!(
-                    "{node} serves {key:?} = {row:?} as late as {age} after the database sent it"
+                    "{node} served an expired copy of {key:?} (version {}) {age} \
+                     after the database sent it",
+                    row.version
                 ));
             }
         }
@@ -53,9 +55,10 @@ impl Invariant<Cache> for ServedIsCommitted {
         let is_known =
             |(key, row): &(Key, Row)| self.0.get(&(*key, row.version)) == Some(&row.value);
         match served(step).filter(|copy| !is_known(copy)) {
-            Some((key, row)) => {
-                Err(format!("{} serves {key:?} = {row:?}, which the database never had", step.node))
-            }
+            Some((key, row)) => Err(format!(
+                "{} served {key:?} = {row:?}, which was never written to the database",
+                step.node
+            )),
             None => Ok(()),
         }
     }
@@ -73,7 +76,9 @@ impl Invariant<Cache> for InvalidationIsFinal {
                 self.0.get(&(node, key)).filter(|version| row.version < **version)
         {
             return Err(format!(
-                "{node} serves {key:?} = {row:?} after it acknowledged version {version}"
+                "{node} served version {} of {key:?} after acknowledging that \
+                 version {version} had replaced it",
+                row.version
             ));
         }
         for message in step.messages() {
@@ -99,8 +104,8 @@ impl Invariant<Cache> for LeasesAreNew {
         let given = before.filter(|(incarnation, _)| *incarnation != step.incarnation);
         match given.filter(|(_, given)| given.0 > node.lease.0) {
             Some((_, given)) => Err(format!(
-                "{} restarted its lease counter at {:?}, but had issued \
-                 lease {given:?} before the restart",
+                "{} reset its lease counter to {:?} in a restart, although the \
+                 counter had already reached {given:?}",
                 step.node, node.lease
             )),
             None => Ok(()),
@@ -139,7 +144,8 @@ impl Invariant<Cache> for OnItsReplicas {
             {
                 let (node, replicas) = (step.node, self.ring.replicas(place(key), self.replicas));
                 return Err(format!(
-                    "{node} treats {to} as a replica of {key:?}, but its replicas are {}",
+                    "{node} treated {to} as a replica of {key:?}, but the replicas of \
+                     that key are {}",
                     names(&replicas)
                 ));
             }
@@ -198,7 +204,8 @@ impl Goal<Cache> for CopiesAgree {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self.stale().map(|(node, key, row)| format!("{node} has {key:?} = {row:?}"));
+        let mut told =
+            self.stale().map(|(node, key, row)| format!("{node} still caches {key:?} = {row:?}"));
         told.join("; ")
     }
 }
@@ -231,7 +238,7 @@ mod tests {
         let (database, node) = (node(0, None), serves(None));
         let mut check = ServedIsCommitted::default();
         let error = check.clone().observe(&step(1, &node, &[])).expect_err("unknown");
-        assert_eq!(error, "n1 serves x = 7 (version 1), which the database never had");
+        assert_eq!(error, "n1 served x = 7 (version 1), which was never written to the database");
         let sent = sends(Message::Row(request(1), X, row(1, 7), Rc::default()));
         assert_eq!(check.observe(&step(0, &database, &sent)), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &[])), Ok(()));
@@ -240,7 +247,10 @@ mod tests {
         assert_eq!(check.observe(&step(1, &node, &sends(Message::Ack(request(1), X, 1)))), Ok(()));
         assert_eq!(check.observe(&step(1, &node, &sends(Message::Ack(request(1), X, 2)))), Ok(()));
         let error = check.observe(&step(1, &node, &[])).expect_err("older");
-        assert_eq!(error, "n1 serves x = 7 (version 1) after it acknowledged version 2");
+        assert_eq!(
+            error,
+            "n1 served version 1 of x after acknowledging that version 2 had replaced it"
+        );
     }
 
     #[test]
@@ -260,7 +270,7 @@ mod tests {
         let (mut database, node) = (node(0, None), serves(None));
         let goal: &mut dyn Goal<Cache> = &mut CopiesAgree::default();
         goal.observe(&step(1, &node, &[]));
-        assert_eq!(goal.waiting_for(), "n1 has x = 7 (version 1)");
+        assert_eq!(goal.waiting_for(), "n1 still caches x = 7 (version 1)");
         database.hears(1, Message::Write(request(1), PUT));
         goal.observe(&step(0, &database, &[]));
         assert!(goal.met_since().is_some());

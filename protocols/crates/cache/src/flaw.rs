@@ -15,13 +15,14 @@ pub enum Flaw {
     #[breaks(linearizable)]
     #[flaw(trigger = "Row", scenario = "cache/lossy")]
     InvalidatesLater,
-    /// Fills need no lease, so a delayed fill restores a value that has since been overwritten.
+    /// Cache fills are accepted without a lease, so a delayed fill can restore an overwritten
+    /// value.
     ///
     /// See Nishtala et al. 2013.
     #[breaks(invalidation_is_final, served_in_time, linearizable)]
     #[flaw(trigger = "late_fill", scenario = "cache/lossy")]
     FillsWithoutLease,
-    /// A client gets a new value while a majority of the replicas still has the old one.
+    /// A read returns a new value while a majority of the replicas still hold the old one.
     #[breaks(linearizable)]
     #[flaw(trigger = "Row", scenario = "cache/half_written")]
     RepliesBeforeFilling,
@@ -29,7 +30,8 @@ pub enum Flaw {
     #[breaks(served_is_committed, linearizable)]
     #[flaw(trigger = "Write", scenario = "cache/lossy")]
     CachesUncommitted,
-    /// The TTL starts when the copy arrives, rather than when the database was read.
+    /// The TTL is counted from when a copy reaches the cache, not from when it was read from the
+    /// database.
     #[breaks(served_in_time)]
     #[flaw(trigger = "Fill", scenario = "cache/short_lived")]
     CountsFromCopy,
@@ -46,7 +48,7 @@ pub enum Flaw {
     #[breaks(linearizable)]
     #[flaw(trigger = "Miss", scenario = "cache/lossy")]
     IgnoresMisses,
-    /// A read at the strong level consults only one replica.
+    /// A strongly consistent read consults only one replica.
     #[breaks(linearizable)]
     #[flaw(trigger = "Hit", scenario = "cache/lossy")]
     ReadsOneCopy,
@@ -71,7 +73,7 @@ pub enum Flaw {
     #[breaks(on_its_replicas)]
     #[flaw(trigger = "Get", scenario = "cache/swarm")]
     HashesNoKey,
-    /// After a restart, a node reuses lease numbers and mistakes an old fill for a new one.
+    /// After a restart, a node reuses lease numbers and mistakes an old cache fill for a new one.
     #[breaks(leases_are_new, invalidation_is_final)]
     #[flaw(trigger = "late_fill", scenario = "cache/swarm")]
     RepeatsLeases,

@@ -39,7 +39,7 @@ impl Subject for DistributedCache {
 const POINTS: &[Point] = &[
     point("hit", "a read was served without querying the database"),
     point("invalidated", "a replica dropped a copy or a lease because a newer version existed"),
-    point("late_fill", "a replica received a fill for a lease that was no longer valid"),
+    point("late_fill", "a replica received a cache fill whose lease was no longer valid"),
     point("expired", "an entry reached the end of its TTL"),
     point("evicted", "a replica evicted an entry because its memory was full"),
     point("written_before", "a client retried a write that the database had already executed"),

@@ -49,8 +49,8 @@ impl Invariant<CausalMemory> for CausesFirst {
             if !known.covers(&write.after) || known.latest(by) + 1 != number {
                 let node = step.node;
                 return Err(format!(
-                    "{node} makes {write:?} visible without all of its \
-                     dependencies: it has applied only [{known:?}]"
+                    "{node} made a write visible before its dependencies: the write \
+                     was {write:?}, but {node} had applied only [{known:?}]"
                 ));
             }
             known.insert(write.dot);
@@ -115,7 +115,10 @@ impl Invariant<CausalMemory> for NothingUnseenIsLost {
         };
         let Some((key, dot)) = self.rule.differs(step, lost) else { return Ok(()) };
         let node = step.node;
-        Err(format!("{node} drops write {dot:?} of {key:?}, which no writer of the key had read"))
+        Err(format!(
+            "{node} discarded write {dot:?} to {key:?}, although no client \
+             had read and then overwritten it"
+        ))
     }
 }
 
@@ -137,8 +140,8 @@ impl Invariant<CausalMemory> for SeenIsReplaced {
         let Some((key, dot)) = self.rule.differs(step, left) else { return Ok(()) };
         let node = step.node;
         Err(format!(
-            "{node} keeps write {dot:?} of {key:?}, although a \
-             client read it and then overwrote it"
+            "{node} kept write {dot:?} to {key:?}, although a client had read \
+             and then overwritten it"
         ))
     }
 }
@@ -156,7 +159,8 @@ impl Invariant<CausalMemory> for OneWritePerDot {
             if first != write.id {
                 let (node, dot, id) = (step.node, write.dot, write.id);
                 return Err(format!(
-                    "{node} gives {id} the dot {dot:?}, which already belongs to {first}"
+                    "{node} assigned the write ID {dot:?} to {id}, but that ID \
+                     already belonged to {first}"
                 ));
             }
         }
@@ -174,7 +178,7 @@ impl Invariant<CausalMemory> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
         for write in writes(step).filter(|write| write.dot.by == step.node) {
             if !self.requests.insert(write.id) {
-                return Err(format!("{} executes write {} a second time", step.node, write.id));
+                return Err(format!("{} executed write {} a second time", step.node, write.id));
             }
         }
         Ok(())
@@ -196,7 +200,8 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
             if !state.known().covers(told) {
                 let (node, known) = (step.node, state.known());
                 return Err(format!(
-                    "{node} sent replies based on [{told:?}], but restarted with [{known:?}]"
+                    "{node} lost writes in a crash: its replies reflected [{told:?}], \
+                     but it recovered only [{known:?}]"
                 ));
             }
         }
@@ -207,7 +212,8 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
     }
 }
 
-/// `handed_over`: a node finishes retiring only when a node that is staying has all of its writes.
+/// `handed_over`: a node finishes retiring only after a remaining node has received all of its
+/// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HandedOver {
     applied: Applied,
@@ -232,7 +238,10 @@ impl Invariant<CausalMemory> for HandedOver {
             return Ok(());
         }
         let (node, known) = (step.node, state.known());
-        Err(format!("{node} has finished retiring, but no remaining node has all of [{known:?}]"))
+        Err(format!(
+            "{node} retired before any remaining node had received all of its \
+             writes: [{known:?}]"
+        ))
     }
 }
 
@@ -270,9 +279,10 @@ mod tests {
     fn a_write_replaces_what_its_client_had_read_and_nothing_else() {
         assert_eq!(conflict::<NothingUnseenIsLost>(None), Ok(()));
         assert_eq!(conflict::<SeenIsReplaced>(None), Ok(()));
-        let lost = "n0 drops write 1/n0 of x, which no writer of the key had read";
+        let lost = "n0 discarded write 1/n0 to x, although no client had read and \
+                    then overwritten it";
         assert_eq!(conflict::<NothingUnseenIsLost>(Some(Flaw::LastArrivalWins)), Err(lost.into()));
-        let kept = "n0 keeps write 1/n0 of x, although a client read it and then overwrote it";
+        let kept = "n0 kept write 1/n0 to x, although a client had read and then overwritten it";
         assert_eq!(conflict::<SeenIsReplaced>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
     }
 
@@ -294,7 +304,8 @@ mod tests {
         assert_eq!(sees(&reborn, &effects), Ok(()));
         let mut cx = Context::bare(NodeId(0), 3);
         reborn.on_message(&mut cx, NodeId(1), Message::Writes([second].into()));
-        let lost = "n0 drops write 1/n0 of x, which no writer of the key had read";
+        let lost = "n0 discarded write 1/n0 to x, although no client had read and \
+                    then overwritten it";
         assert_eq!(sees(&reborn, cx.effects()), Err(lost.into()));
     }
 
@@ -306,7 +317,13 @@ mod tests {
         assert_eq!(does(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
         assert_eq!(does(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
         let last = Rc::clone(here.log.values().next_back().expect("two"));
-        for (node, says) in [(&mut there, None), (&mut fresh, Some("n2 makes y = 2 (2/n0)"))] {
+        for (node, says) in [
+            (&mut there, None),
+            (
+                &mut fresh,
+                Some("n2 made a write visible before its dependencies: the write was y = 2 (2/n0)"),
+            ),
+        ] {
             let mut cx = Context::bare(node.me, 3);
             node.on_message(&mut cx, NodeId(0), Message::Writes([last.clone()].into()));
             let observed = causes.observe(&step(node.me.0, node, cx.effects()));
@@ -328,7 +345,7 @@ mod tests {
         Client::default().does(&mut again, "get x");
         let second = Client { id: 7, ..Client::default() }.effects(&mut again, "put x 2");
         let error = one.observe(&step(0, &again, &second)).expect_err("the dot is taken");
-        assert!(error.contains("the dot 1/n0, which already belongs to"), "{error}");
+        assert!(error.contains("but that ID already belonged to"), "{error}");
     }
 
     #[test]
@@ -339,7 +356,8 @@ mod tests {
             kept.observe(&Step { incarnation: 1, ..step(0, &**node, &[]) })
         };
         assert_eq!(restarts(&mut kept.clone(), &node), Ok(()));
-        let error = "n0 sent replies based on [1/n0], but restarted with []";
+        let error = "n0 lost writes in a crash: its replies reflected [1/n0], but it \
+                     recovered only []";
         assert_eq!(restarts(&mut kept, &fresh), Err(error.into()));
     }
 
@@ -348,7 +366,7 @@ mod tests {
         let (mut handed, mut node) = (HandedOver::default(), node(0, Some(Flaw::RetiresAtOnce)));
         let mut ann = Client::default();
         assert_eq!(does(&mut handed, &mut node, &mut ann, "put x 1"), Ok(()));
-        let error = "n0 has finished retiring, but no remaining node has all of [1/n0]";
+        let error = "n0 retired before any remaining node had received all of its writes: [1/n0]";
         assert_eq!(does(&mut handed.clone(), &mut node, &mut ann, "retire"), Err(error.into()));
         // Another node has applied the write.
         handed.applied.nodes.insert(NodeId(1), (0, node.known().clone()));

@@ -8,15 +8,15 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "causal_memory/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Writes are ordered only per key, so a reader can see an answer without the question that
-    /// caused it.
+    /// Writes are ordered only per key, so a reader can see a write without the writes to other
+    /// keys that it depends on.
     ///
     /// A write does not name the writes that led to it.
     #[breaks(same_copies, causal)]
     #[flaw(trigger = "early", scenario = "causal_memory/moving")]
     ForgetsTheCauses,
-    /// Writes are ordered only per origin node, so a node can expose an answer before the question,
-    /// and its readers must wait.
+    /// Writes are ordered only per origin node, so a write can become visible before its
+    /// dependencies from other nodes.
     ///
     /// A write waits only for the earlier ones of its node.
     #[breaks(causes_first)]
@@ -26,8 +26,8 @@ pub enum Flaw {
     #[breaks(causes_first)]
     #[flaw(trigger = "early", scenario = "causal_memory/lossy")]
     ShowsAtOnce,
-    /// A node serves a client that has moved from another node before it has the writes that the
-    /// client has seen.
+    /// When a client switches nodes, the new node serves it without waiting for the writes that the
+    /// client has already seen.
     ///
     /// A node serves a client that knows more writes than it has.
     #[breaks(causes_first, read_your_writes, monotonic_reads, causal)]
@@ -40,14 +40,14 @@ pub enum Flaw {
     #[breaks(nothing_unseen_is_lost, seen_is_replaced)]
     #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
     ReplacesItsPast,
-    /// A write does not replace the siblings that its client has read, so conflicts accumulate.
+    /// A write does not replace the concurrent values that its client has read, so conflicts
+    /// accumulate.
     ///
     /// A write replaces nothing.
     #[breaks(seen_is_replaced)]
     #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
     KeepsTheSeen,
-    /// A write fails to remove the value that it replaces if that value was written at another
-    /// node.
+    /// An overwritten value is not removed if it was originally written at another node.
     #[breaks(seen_is_replaced)]
     #[flaw(trigger = "Writes", scenario = "causal_memory/lossy")]
     KeepsTheReceived,
@@ -57,8 +57,8 @@ pub enum Flaw {
     #[breaks(nothing_unseen_is_lost, same_copies)]
     #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
     LastArrivalWins,
-    /// When it replies, a node stores the resolved value of a conflict under the dot of one of the
-    /// conflicting writes.
+    /// A node that resolves a conflict for a reply also stores the result, under the ID of one of
+    /// the conflicting writes.
     ///
     /// A node stores the result of concurrent writes when it replies, as if it had been written.
     #[breaks(nothing_unseen_is_lost, same_copies)]
@@ -68,7 +68,7 @@ pub enum Flaw {
     #[breaks(written_once)]
     #[flaw(trigger = "asked_again", scenario = "causal_memory/lossy")]
     WritesAgain,
-    /// A node sends a write before it is durable, loses it in a crash, and reuses its dot for the
+    /// A node sends a write before it is durable, loses it in a crash, and reuses its ID for the
     /// next write.
     ///
     /// A node sends a write before it is on disk.

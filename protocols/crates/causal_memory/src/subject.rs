@@ -78,9 +78,13 @@ pub(super) fn parse(text: &str, _: NodeByName<'_>) -> Result<Command, String> {
 
 const POINTS: &[Point] = &[
     point("early", "a node received a write before one of its dependencies"),
-    point("behind", "a client had seen a write that its node did not have yet"),
+    point(
+        "behind",
+        "a client contacted a node that had not yet received a write that \
+         the client had seen",
+    ),
     point("side_by_side", "a key had several values after concurrent writes"),
-    point("clock_behind", "a write got a timestamp ahead of its node's clock"),
+    point("clock_behind", "a write was assigned a timestamp ahead of its node's clock"),
     point("asked_again", "a client retried a write that had already been executed"),
 ];
 

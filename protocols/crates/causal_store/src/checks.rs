@@ -58,7 +58,8 @@ impl Invariant<CausalStore> for NothingUnseenIsLost {
             if let Some(dot) = history.standing.iter().find(is_lost) {
                 let node = step.node;
                 return Err(format!(
-                    "{node} drops write {dot:?} of {key:?}, which no later write had seen"
+                    "{node} discarded write {dot:?} to {key:?}, although no later \
+                     write had superseded it"
                 ));
             }
         }
@@ -90,8 +91,8 @@ impl Invariant<CausalStore> for OverwrittenStaysAway {
             if let Some(dot) = now.values.keys().find(is_back) {
                 let (node, value) = (step.node, now.values[dot]);
                 return Err(format!(
-                    "{node} has {key:?} = {value} again ({dot:?}), although it \
-                     knew that this value was overwritten"
+                    "{node} restored {key:?} = {value} (write {dot:?}) after learning \
+                     that this value had been overwritten"
                 ));
             }
             before.clone_from(now);
@@ -115,8 +116,8 @@ impl Invariant<CausalStore> for OneValuePerDot {
                 if first != value {
                     let node = step.node;
                     return Err(format!(
-                        "{node} has {key:?} = {value} with dot {dot:?}, which \
-                         earlier had the value {first}"
+                        "{node} stored {key:?} = {value} under the write ID {dot:?}, \
+                         which was already used for the value {first}"
                     ));
                 }
             }
@@ -135,7 +136,7 @@ impl Invariant<CausalStore> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for write in step.records().filter_map(|record| record.write.as_ref()) {
             if !self.written.insert(write.id) {
-                return Err(format!("{} executes write {} a second time", step.node, write.id));
+                return Err(format!("{} executed write {} a second time", step.node, write.id));
             }
         }
         Ok(())
@@ -158,7 +159,8 @@ impl Invariant<CausalStore> for AnsweredIsKept {
                 if !state.copy_of(key).seen.covers(told) {
                     let node = step.node;
                     return Err(format!(
-                        "{node} lost acknowledged writes of {key:?} in a crash: it had {told:?}"
+                        "{node} lost acknowledged writes to {key:?} in a crash (it had \
+                         acknowledged {told:?})"
                     ));
                 }
             }
@@ -185,8 +187,8 @@ impl Judge<Request, Told> for ShowsWhatWasSeen {
             if command.is_read() && !told.seen.covers(seen) {
                 let (id, knows) = (operation.id, &told.seen);
                 return Judgement::Violated(format!(
-                    "{id} {command:?} returned {told:?} as of [{knows:?}], but \
-                     its client had already seen [{seen:?}]"
+                    "{id} {command:?} returned a stale result ({told:?}): it \
+                     reflected the writes [{knows:?}], but the client had already seen [{seen:?}]"
                 ));
             }
         }

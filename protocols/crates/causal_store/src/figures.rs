@@ -63,8 +63,8 @@ const HASH: u64 = 16;
 pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
     Quantity {
         name: "copies_sent",
-        about: "the copies sent by anti-entropy, as a fraction of what \
-             sending every copy each time would take",
+        about: "the number of copies sent by anti-entropy, relative to sending \
+                every copy in every exchange",
         gauge: Gauge::Share(|run| share(run, |node| [node.figures.sent, node.figures.full])),
     },
     Quantity {

@@ -7,12 +7,12 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "causal_store/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A write replaces all the values on its node, including those that its client had not seen.
+    /// A write replaces all stored values of its key, including those that its client had not seen.
     #[breaks(nothing_unseen_is_lost)]
     #[flaw(trigger = "side_by_side", scenario = "causal_store/offline")]
     OverwritesUnseen,
-    /// When two nodes differ, the one that has seen more writes wins, and the other's values are
-    /// lost.
+    /// When two replicas of a key differ, the replica that has seen fewer writes is discarded
+    /// instead of merged.
     #[breaks(nothing_unseen_is_lost, overwritten_stays_away, same_copies)]
     #[flaw(trigger = "met", scenario = "causal_store/offline")]
     MoreWins,
@@ -36,7 +36,7 @@ pub enum Flaw {
     #[breaks(written_once)]
     #[flaw(trigger = "asked_again", scenario = "causal_store/lossy")]
     WritesAgain,
-    /// A node sends a write before it is durable, loses it in a crash, and reuses its dot for the
+    /// A node sends a write before it is durable, loses it in a crash, and reuses its ID for the
     /// next write.
     ///
     /// A node sends a write before it is on disk.

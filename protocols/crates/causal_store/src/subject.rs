@@ -75,7 +75,7 @@ fn reading(command: &Command, told: Option<&Told>) -> Reading {
 
 /// Replies that no property judges, each with the reason.
 const UNJUDGED: &[Point] = &[
-    point("get", "a client that sends no causal context may be returned any earlier values"),
+    point("get", "a client that sends no causal context may receive any earlier values"),
     point("put", "the reply lists the values on one replica, which may be missing any other write"),
     point(
         "put seen",
@@ -92,10 +92,20 @@ const UNJUDGED: &[Point] = &[
 ];
 
 const POINTS: &[Point] = &[
-    point("side_by_side", "a write became a sibling of a value that its client had not seen"),
+    point(
+        "side_by_side",
+        "a write was stored alongside a concurrent value that its client had not seen",
+    ),
     point("met", "a node received a value that was written concurrently with its own"),
-    point("overwritten_again", "a node received a value that it knew to be overwritten"),
-    point("behind", "a client had seen a write that its node did not have yet"),
+    point(
+        "overwritten_again",
+        "a node received a value that it had already recorded as overwritten",
+    ),
+    point(
+        "behind",
+        "a client contacted a node that had not yet received a write that \
+         the client had seen",
+    ),
     point("asked_again", "a client retried a write that had already been executed"),
 ];
 

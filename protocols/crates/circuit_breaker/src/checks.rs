@@ -39,7 +39,9 @@ impl Invariant<Shielded> for PaidOnce {
     fn observe(&mut self, step: &Step<'_, Shielded>) -> Result<(), String> {
         for Record::Paid(id) in step.records() {
             if self.confirmed.contains(id) {
-                return Err(format!("{id} was already paid and confirmed, but is paid again"));
+                return Err(format!(
+                    "{id} was paid a second time after the first payment had been confirmed"
+                ));
             }
         }
         self.confirmed.extend(answered(step).map(|attempt| attempt.id));
@@ -102,7 +104,8 @@ impl Invariant<Shielded> for LeftAlone {
             // The caller measures the rest by its own clock, which may run a little fast.
             if waited < Duration::from_nanos(rest.as_nanos() / 100 * 99) {
                 return Err(format!(
-                    "{} called the service after {waited}, but the cool-down period is {rest}",
+                    "{} waited only {waited} before calling the service, but the \
+                     cool-down period is {rest}",
                     step.node
                 ));
             }
@@ -132,7 +135,7 @@ impl Invariant<Shielded> for ClosesWhenAnswered {
             Some(call) => {
                 Err(format!("{node} closed its circuit, but its call ({call:?}) was not answered"))
             }
-            None => Err(format!("{node} closed its circuit without a call to the service")),
+            None => Err(format!("{node} closed its circuit without first probing the service")),
         }
     }
 }
@@ -168,7 +171,8 @@ impl Invariant<Shielded> for OpensForAReason {
         if was_closed && is_open && failed < needed {
             let node = step.node;
             return Err(format!(
-                "{node} opened its circuit after {failed} failures, but the threshold is {needed}"
+                "{node} opened its circuit at a failure count of {failed}, but \
+                 the threshold is {needed}"
             ));
         }
         Ok(())
@@ -194,7 +198,8 @@ impl Invariant<Shielded> for BacksOff {
                 let due = caller.config.back_off(failed);
                 if *delay != due && !caller.config.pause.is_zero() {
                     return Err(format!(
-                        "{id} backs off for {delay:?} after {failed} calls, instead of {due:?}"
+                        "the back-off after attempt {failed} of {id} was {delay:?}, but \
+                         should have been {due:?}"
                     ));
                 }
                 self.pausing.insert((step.node, *id));
@@ -204,7 +209,7 @@ impl Invariant<Shielded> for BacksOff {
         self.called.insert((step.node, id), number);
         // A caller that has crashed begins anew.
         if !self.pausing.remove(&(step.node, id)) && number > 1 {
-            return Err(format!("{} retries {id} without backing off", step.node));
+            return Err(format!("{} retried {id} without backing off", step.node));
         }
         Ok(())
     }
@@ -234,7 +239,7 @@ impl Invariant<Shielded> for OutcomeIsTrue {
             };
             if !is_true {
                 return Err(format!(
-                    "{node} replies {outcome:?} to {id}, which is not what happened"
+                    "{node} replied `{outcome:?}` to {id}, but that was not the actual outcome"
                 ));
             }
         }
@@ -351,7 +356,7 @@ mod tests {
         assert_eq!(sees(&confirms), Ok(()));
         assert_eq!(
             sees(&pays),
-            Err("c1#1 was already paid and confirmed, but is paid again".into())
+            Err("c1#1 was paid a second time after the first payment had been confirmed".into())
         );
     }
 
@@ -362,7 +367,11 @@ mod tests {
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(500, &mut check, &node, &calls), Ok(()));
         let error = at(600, &mut check, &node, &calls).expect_err("one is enough");
-        assert_eq!(error, "n1 called the service after 100ms, but the cool-down period is 500ms");
+        assert_eq!(
+            error,
+            "n1 waited only 100ms before calling the service, but the \
+             cool-down period is 500ms"
+        );
     }
 
     #[test]
@@ -376,7 +385,7 @@ mod tests {
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(0, &mut other, &closed, &answered), Ok(()));
         let error = at(0, &mut other, &node, &failed).expect_err("one in between was answered");
-        assert_eq!(error, "n1 opened its circuit after 1 failures, but the threshold is 3");
+        assert_eq!(error, "n1 opened its circuit at a failure count of 1, but the threshold is 3");
     }
 
     #[test]
@@ -386,7 +395,7 @@ mod tests {
         let calls = [sends(SERVICE, Message::Pay(attempt(2)))];
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         let error = at(1, &mut check.clone(), &closed, &[]).expect_err("by what?");
-        assert_eq!(error, "n1 closed its circuit without a call to the service");
+        assert_eq!(error, "n1 closed its circuit without first probing the service");
         assert_eq!(at(500, &mut check, &node, &calls), Ok(()));
         let error = at(501, &mut check.clone(), &closed, &[]).expect_err("too early");
         assert_eq!(error, "n1 closed its circuit, but its call (c1#1, 2) was not answered");

@@ -7,8 +7,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "circuit_breaker/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A successful call does not reset the failure count, so the circuit to a healthy service
-    /// opens.
+    /// A successful call does not reset the failure count, so occasional failures eventually open
+    /// the circuit.
     ///
     /// An answered call does not reset the count of failures.
     #[breaks(opens_for_a_reason)]
@@ -37,7 +37,7 @@ pub enum Flaw {
     #[breaks(left_alone, recovers)]
     #[flaw(trigger = "opened", scenario = "circuit_breaker/wrong_clocks", no_swarm)]
     RestsByWallClock,
-    /// A call that is retried because its answer was lost makes the payment twice.
+    /// If a reply is lost and the call is retried, the service makes the payment twice.
     ///
     /// The service makes a payment again for each retried call.
     #[breaks(paid_once)]

@@ -17,7 +17,8 @@ fn grows<T: Copy + PartialOrd + fmt::Debug>(
             Some(cause) => {
                 let (cause, earlier) = (cause.event.id, time_of(&cause.event.stamp));
                 Err(format!(
-                    "{id:?} has time {time:?}, but its cause {cause:?} has time {earlier:?}"
+                    "event {id:?} was stamped {time:?}, which is not later than the \
+                     timestamp of its causal predecessor {cause:?} ({earlier:?})"
                 ))
             }
             None => Ok(()),
@@ -69,7 +70,8 @@ impl Invariant<Clocks> for VectorOrder {
             }
             let (id, vector) = (event.id, &event.stamp.vector);
             Err(format!(
-                "{id:?} has the vector {vector:?}, but its causal history gives {counts:?}"
+                "event {id:?} has the vector clock {vector:?}, but its causal \
+                 history implies {counts:?}"
             ))
         })
     }
@@ -124,14 +126,14 @@ impl Invariant<Clocks> for HybridIsLatestReading {
             let Reading { latest, chain } = reading;
             if time.time != latest {
                 return Err(format!(
-                    "{id:?} has time {time:?}, but the latest wall-clock \
+                    "event {id:?} was stamped {time:?}, but the latest wall-clock \
                      reading in its causal history is {latest}"
                 ));
             }
             if time.counter > chain {
                 return Err(format!(
-                    "{id:?} has time {time:?}, but is only {chain} events \
-                     after that wall-clock reading"
+                    "event {id:?} was stamped {time:?}, but its logical counter \
+                     should be at most {chain}"
                 ));
             }
             Ok(reading)
@@ -169,13 +171,15 @@ impl Invariant<Clocks> for HybridNearWall {
             bound.latest = bound.latest.max(wall.saturating_add(bound.max_offset));
             if time.time < wall {
                 return Err(format!(
-                    "{id:?} has time {time:?}, which is behind its wall clock ({wall})"
+                    "event {id:?} was stamped {time:?}, which is behind its node's \
+                     wall clock ({wall})"
                 ));
             }
             if time.time > bound.latest {
                 let ahead = time.ahead_of(wall);
                 return Err(format!(
-                    "{id:?} has time {time:?}, which is {ahead} ahead of its wall clock"
+                    "event {id:?} was stamped {time:?}, which is {ahead} ahead of its \
+                     node's wall clock"
                 ));
             }
             Ok(())
@@ -207,7 +211,7 @@ impl Invariant<Clocks> for FinalStamps {
                 let (id, now, then) = (told.id, &told.stamp, &event.stamp);
                 return Err(format!(
                     "{request} returned {id:?} with the timestamp \
-                     {now:?}, but it was stamped {then:?}"
+                     {now:?}, but that event was originally stamped {then:?}"
                 ));
             }
         }
@@ -272,11 +276,18 @@ mod tests {
         assert_eq!(judge::<LamportOrder>(&right), Ok(()));
         assert_eq!(judge::<HybridOrder>(&right), Ok(()));
         let error = judge::<LamportOrder>(&pair(|stamp| stamp.lamport = Lamport(1)));
-        assert_eq!(error, Err("n1#1 has time 1, but its cause n0#1 has time 1".into()));
+        assert_eq!(
+            error,
+            Err("event n1#1 was stamped 1, which is not later than the timestamp \
+                 of its causal predecessor n0#1 (1)"
+                .into())
+        );
         let error = judge::<HybridOrder>(&pair(|stamp| stamp.hybrid.time = at(5)));
         assert_eq!(
             error,
-            Err("n1#1 has time 5.000ms+1, but its cause n0#1 has time 10.000ms+0".into())
+            Err("event n1#1 was stamped 5.000ms+1, which is not later than the \
+                 timestamp of its causal predecessor n0#1 (10.000ms+0)"
+                .into())
         );
     }
 
@@ -285,7 +296,7 @@ mod tests {
         assert_eq!(judge::<VectorOrder>(&pair(|_| {})), Ok(()));
         for vector in [vec![0, 1], vec![2, 1], vec![1, 1, 1]] {
             let error = judge::<VectorOrder>(&pair(|stamp| stamp.vector = Vector(vector)));
-            assert!(error.expect_err("wrong").ends_with("but its causal history gives [1, 1]"));
+            assert!(error.expect_err("wrong").ends_with("but its causal history implies [1, 1]"));
         }
     }
 
@@ -295,12 +306,14 @@ mod tests {
         let error = judge::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.time = at(11)));
         assert_eq!(
             error,
-            Err("n1#1 has time 11.000ms+1, but the latest wall-clock reading in its causal history is 10.000ms".into())
+            Err("event n1#1 was stamped 11.000ms+1, but the latest wall-clock \
+                 reading in its causal history is 10.000ms"
+                .into())
         );
         let error = judge::<HybridIsLatestReading>(&pair(|stamp| stamp.hybrid.counter = 2));
         assert_eq!(
             error,
-            Err("n1#1 has time 10.000ms+2, but is only 1 events after that wall-clock reading"
+            Err("event n1#1 was stamped 10.000ms+2, but its logical counter should be at most 1"
                 .into())
         );
     }
@@ -310,11 +323,14 @@ mod tests {
         let judged =
             |millis| judge::<HybridNearWall>(&pair(|stamp| stamp.hybrid.time = at(millis)));
         assert_eq!(judged(505), Ok(()));
-        let error = "n1#1 has time 506.000ms+1, which is 501ms ahead of its wall clock";
+        let error = "event n1#1 was stamped 506.000ms+1, which is 501ms ahead of its \
+                     node's wall clock";
         assert_eq!(judged(506), Err(error.into()));
         assert_eq!(
             judged(4),
-            Err("n1#1 has time 4.000ms+1, which is behind its wall clock (5.000ms)".into())
+            Err("event n1#1 was stamped 4.000ms+1, which is behind its node's \
+                 wall clock (5.000ms)"
+                .into())
         );
     }
 

@@ -14,13 +14,13 @@ pub enum Flaw {
     #[breaks(lamport_order)]
     #[flaw(trigger = "effect_before_cause", scenario = "clocks/which_came_first")]
     OrdersByWallClock,
-    /// Receiving a message does not advance the Lamport clock, so send and receive get the same
-    /// time.
+    /// Receiving a message does not advance the Lamport clock, so the send and receive events can
+    /// have the same timestamp.
     #[breaks(lamport_order)]
     #[flaw(trigger = "caught_up", scenario = "clocks/wrong_clocks")]
     ReceiptDoesNotTick,
-    /// Merging two vectors stops at the end of the shorter one, which drops the nodes that joined
-    /// later.
+    /// Merging two vector clocks truncates the longer one, which drops the entries of nodes that
+    /// joined later.
     #[breaks(vector_order)]
     #[flaw(trigger = "longer_vector", scenario = "clocks/nodes_join")]
     StopsAtShorterVector,
@@ -40,7 +40,7 @@ pub enum Flaw {
     #[breaks(hybrid_order, hybrid_is_latest_reading)]
     #[flaw(trigger = "own_time_later", scenario = "clocks/wrong_clocks")]
     KeepsSendersCounter,
-    /// After a crash, the hybrid clock restarts from the wall clock, which may be behind it.
+    /// After a crash, the hybrid clock is reset to the wall clock, which can move it backwards.
     #[breaks(hybrid_order, hybrid_is_latest_reading)]
     #[flaw(trigger = "wall_clock_behind", scenario = "clocks/restarts")]
     RestartsFromWallClock,

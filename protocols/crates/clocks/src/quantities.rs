@@ -24,7 +24,7 @@ pub(super) const QUANTITIES: &[Quantity<LogicalClocks>] = &[
     },
     Quantity {
         name: "hybrid_ahead",
-        about: "how far the hybrid time of an event is ahead of its wall clock",
+        about: "how far the hybrid time of an event is ahead of its node's wall clock",
         gauge: Gauge::Lengths(hybrid_ahead),
     },
 ];

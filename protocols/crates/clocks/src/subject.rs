@@ -23,7 +23,7 @@ impl Subject for LogicalClocks {
 
     const NAME: &'static str = "clocks";
     const PROMISE: &'static str =
-        "timestamps that respect causal order, whatever the wall clocks show";
+        "timestamps that respect causal order, even if the wall clocks are wrong";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
@@ -59,7 +59,10 @@ const POINTS: &[Point] = &[
     ),
     point("concurrent", "a node received a message that was concurrent with its latest event"),
     point("caught_up", "a message had a higher Lamport time than its receiver"),
-    point("longer_vector", "a message had a longer vector than its receiver"),
+    point(
+        "longer_vector",
+        "a message carried a vector clock with more entries than the receiver's",
+    ),
     point("wall_clock_behind", "a node's wall clock was not ahead of its hybrid clock"),
     point(
         "own_time_later",

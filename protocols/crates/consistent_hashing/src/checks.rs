@@ -35,7 +35,7 @@ impl Invariant<Keeper> for ReplicasDiffer {
     }
 }
 
-/// `moves_little`: adding or removing a server moves no copy between two other servers.
+/// `moves_little`: adding or removing a server never moves a key between two other servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MovesLittle(Option<Rc<Ring>>);
 
@@ -48,7 +48,8 @@ impl Invariant<Keeper> for MovesLittle {
             let to = is.iter().find(|it| !was.contains(it) && before.servers().contains_key(*it));
             if let Some((from, to)) = from.zip(to) {
                 return Err(format!(
-                    "key_{key} moves from {from} to {to}, although neither was added or removed"
+                    "key_{key} moved from {from} to {to}, although neither server was \
+                     added or removed"
                 ));
             }
         }
@@ -56,7 +57,7 @@ impl Invariant<Keeper> for MovesLittle {
     }
 }
 
-/// `counts_the_affected`: the reply to a change gives the number of keys whose servers changed.
+/// `counts_the_affected`: the reply to a membership change reports how many keys changed servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CountsTheAffected(Option<Rc<Ring>>);
 
@@ -71,10 +72,7 @@ impl Invariant<Keeper> for CountsTheAffected {
         if affected == *told {
             return Ok(());
         }
-        Err(format!(
-            "{id} changes the servers of {affected} keys, but \
-             {KEEPER} replies that it affects {told}"
-        ))
+        Err(format!("{id} changed the placement of {affected} keys, but {KEEPER} reported {told}"))
     }
 }
 
@@ -87,7 +85,7 @@ impl Invariant<Keeper> for ChangesOnce {
         step.records()
             .find(|Record(id, _)| !self.0.insert(*id))
             .map_or(Ok(()), |Record(id, request)| {
-                Err(format!("{KEEPER} executes {id} {request:?} a second time"))
+                Err(format!("{KEEPER} executed {id} {request:?} a second time"))
             })
     }
 }
@@ -122,7 +120,10 @@ impl Invariant<Keeper> for ChangesAreKept {
         if was.symmetric_difference(&is).count() <= in_doubt {
             return Ok(());
         }
-        Err(format!("{KEEPER} had the servers {before:?}, but has {now:?} after its restart"))
+        Err(format!(
+            "{KEEPER} listed the servers {before:?} before its restart, but \
+             {now:?} afterwards"
+        ))
     }
 }
 

@@ -12,20 +12,21 @@ pub enum Flaw {
     #[breaks(moves_little)]
     #[flaw(trigger = "added", scenario = "consistent_hashing/churn")]
     HashesModulo,
-    /// The replicas of a key are the next virtual nodes, even if two of them belong to the same
+    /// A key is replicated on the next virtual nodes on the ring, even if two of them belong to the
+    /// same
     /// server.
     #[breaks(replicas_differ)]
     #[flaw(trigger = "added", scenario = "consistent_hashing/churn")]
     CountsVirtualNodes,
-    /// A key that gains a server without losing one is not counted as affected.
+    /// The count of affected keys omits keys that gain a replica without losing one.
     #[breaks(counts_the_affected)]
     #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
     OverlooksNewCopies,
-    /// A delayed duplicate of a client's earlier change is executed again.
+    /// A delayed duplicate of an earlier request to change the ring is executed again.
     #[breaks(changes_once)]
     #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
     RepeatsOldChanges,
-    /// A change is acknowledged before it is durable.
+    /// A change to the ring is acknowledged before it is durable.
     #[breaks(changes_are_kept, changes_once, moves_little)]
     #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
     AnswersBeforeSync,

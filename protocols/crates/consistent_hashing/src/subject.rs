@@ -19,8 +19,8 @@ impl Subject for ConsistentHashing {
     type Client = OneReply<Keeper>;
 
     const NAME: &'static str = "consistent_hashing";
-    const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: a key's replicas are on \
-         distinct servers, and a change moves few keys";
+    const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: replicas are on distinct \
+                                   servers, and membership changes move few keys";
     const ROLES: &'static [&'static str] = &["keeper", "spare"];
     const OPERATIONS: OperationsOf<Self> = Operations {
         names: &["add", "remove", "replicas", "distribution"],

@@ -13,7 +13,8 @@ pub enum Flaw {
     #[breaks(counts_what_it_knows, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
     DecrementsInPlace,
-    /// A merge keeps the entry with the higher net balance, so decrements do not propagate.
+    /// Merging two counters keeps the higher net value for each replica, so decrements do not
+    /// propagate.
     #[breaks(counts_what_it_knows, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
     MergesBalances,
@@ -28,7 +29,8 @@ pub enum Flaw {
     #[breaks(nothing_is_forgotten, one_update_per_dot, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/offline")]
     AnswersBeforeSync,
-    /// Two replicas share one counter entry, so increments of 4 and 3 merge to 4 instead of 7.
+    /// Two replicas use the same counter entry, so concurrent increments of 4 and 3 yield 4 instead
+    /// of 7.
     #[breaks(one_update_per_dot, counts_what_it_knows)]
     #[flaw(trigger = "State", scenario = "crdt/eleven")]
     SharesAnIdentity,

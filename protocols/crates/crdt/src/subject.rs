@@ -145,7 +145,8 @@ const POINTS: &[Point] = &[
     point("heard_again", "a replica received a message with nothing new in it"),
     point(
         "sent_everything",
-        "a replica sent its full state because it had lost deltas in a crash or to a full buffer",
+        "a replica sent its full state because a crash or a buffer \
+         overflow had discarded its deltas",
     ),
     point("added_again", "an element was added to a set that already contained it"),
     point(
@@ -155,7 +156,7 @@ const POINTS: &[Point] = &[
     point("same_time", "a replica compared two writes with the same timestamp"),
     point(
         "clock_behind",
-        "a write on a node with a slow clock got a timestamp ahead of that clock",
+        "a write on a node with a slow clock was assigned a timestamp ahead of that clock",
     ),
 ];
 
@@ -174,8 +175,8 @@ const PROPERTIES: &[Property<ReplicatedData>] = &[
     ),
     Property::of_the_history(
         "within_what_was_asked",
-        "a counter read stays within the range that the increments \
-         and decrements requested so far allow",
+        "a counter's value is always within the bounds set by the \
+         increments and decrements requested so far",
         within_what_was_asked,
     ),
     Property::goal::<SameState>(),

@@ -76,7 +76,9 @@ impl<'de> Deserialize<'de> for Weight {
         #![expect(clippy::float_arithmetic, reason = "a factor of ten is exact enough to round")]
         let thousandths = f64::deserialize(deserializer)? * 1_000.0;
         if !(1.0..=1_000_000.0).contains(&thousandths) {
-            return Err(D::Error::custom("a weight is a number from 0.001 to 1000, such as 0.5"));
+            return Err(D::Error::custom(
+                "a weight must be a number from 0.001 to 1000, such as 0.5",
+            ));
         }
         Ok(Self(libm::round(thousandths) as u32))
     }

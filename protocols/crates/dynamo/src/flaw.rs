@@ -8,13 +8,13 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "dynamo/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The virtual node count of a low-weight node is rounded down to zero, so it is a member
-    /// without keys.
+    /// The virtual node count of a low-weight node is rounded down to zero, so the node owns no
+    /// keys.
     #[breaks(places_by_weight)]
     #[flaw(trigger = "Ring", scenario = "dynamo/weights", no_swarm)]
     RoundsPlacesDown,
-    /// Ring positions have only 16 bits, so when two nodes collide, the later one takes the other's
-    /// position.
+    /// Ring positions have only 16 bits, and a node that hashes to an occupied position displaces
+    /// its owner.
     #[breaks(places_by_weight)]
     #[flaw(trigger = "Ring", scenario = "dynamo/weights")]
     SharesPlaces,
@@ -22,8 +22,8 @@ pub enum Flaw {
     #[breaks(same_ring, up_to_date)]
     #[flaw(trigger = "Ring", scenario = "dynamo/lossy")]
     HashesByProcess,
-    /// Replicas are the next virtual nodes even if they belong to one node, so a whole quorum can
-    /// be on one disk.
+    /// A key's replicas may be virtual nodes of the same physical node, which can put a whole
+    /// quorum on one disk.
     ///
     /// A node that follows a key twice on the ring is two of its replicas.
     #[breaks(acknowledged_is_held, up_to_date, nothing_is_forgotten)]
@@ -42,7 +42,7 @@ pub enum Flaw {
     #[breaks(up_to_date)]
     #[flaw(trigger = "Read", scenario = "dynamo/lossy")]
     AnswersForOthers,
-    /// Versions do not include the node, so two nodes can give the same version to different
+    /// Versions do not include a node ID, so two nodes can give the same version to different
     /// writes.
     ///
     /// Versions are numbers without the name of the node that gave them.
@@ -53,33 +53,32 @@ pub enum Flaw {
     #[breaks(members_are_up)]
     #[flaw(trigger = "failed_over", scenario = "dynamo/failover", no_swarm)]
     NeverFailsOver,
-    /// A write that misses its quorum is reported as failed, but some replicas keep it and clients
+    /// A write that fails to reach a quorum is reported as failed, but some replicas keep it and
+    /// clients
     /// can read it.
     ///
     /// A write that too few replicas acknowledged in time is refused, and stays where it is.
     #[breaks(refused_has_no_effect)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     RefusesAfterWriting,
-    /// A write that misses its quorum is undone by deleting the key, which also destroys the
+    /// A write that fails to reach a quorum is undone by deleting the key, which also destroys the
     /// previous value.
     #[breaks(acknowledged_is_held, refused_has_no_effect, up_to_date)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     RollsBack,
-    /// Writes carry no causal context, so an overwritten value remains as a sibling of the new one.
+    /// Writes carry no causal context, so an overwritten value is kept alongside the new one.
     ///
     /// A write does not replace the values that its client had seen.
     #[breaks(up_to_date)]
     #[flaw(trigger = "Write", scenario = "dynamo/lossy")]
     IgnoresContext,
-    /// Of two concurrent writes, the one with the higher version wins and the other is silently
-    /// lost.
+    /// When two writes are concurrent, the one with the lower version is silently discarded.
     ///
     /// Of concurrent values a node keeps the one with the highest version.
     #[breaks(nothing_unseen_is_lost, up_to_date, replicated)]
     #[flaw(trigger = "side_by_side", scenario = "dynamo/lossy")]
     LastWriteWins,
-    /// There is no read repair, so a read can return a value that only one replica has and the next
-    /// read can miss it.
+    /// Read repair is disabled, so a value that one read returns can be missing from the next read.
     ///
     /// A read at quorum returns a value that few replicas have.
     #[breaks(up_to_date)]
@@ -89,7 +88,8 @@ pub enum Flaw {
     #[breaks(acknowledged_is_held, up_to_date)]
     #[flaw(trigger = "hinted", scenario = "dynamo/half_written")]
     CountsSubstitutes,
-    /// A hint is dropped as soon as it is sent, without waiting for an acknowledgement.
+    /// A hinted write is deleted as soon as it is handed off, without waiting for an
+    /// acknowledgement.
     ///
     /// A node drops the keys of others as soon as it has sent them.
     #[breaks(acknowledged_is_held, up_to_date, replicated)]

@@ -109,13 +109,17 @@ const UNJUDGED: &[Point] = &[
 ];
 
 const POINTS: &[Point] = &[
-    point("side_by_side", "a write became a sibling of a value that its client had not seen"),
+    point(
+        "side_by_side",
+        "a write was stored alongside a concurrent value that its client had not seen",
+    ),
     point("asked_again", "a client retried a request that had already completed"),
     point("repaired", "a read found a stale replica (read repair)"),
     point("hinted", "fallback nodes were asked to stand in for unresponsive replicas"),
     point(
         "handed_over",
-        "a node dropped a key that it does not own, once all the key's replicas had it",
+        "a node dropped a key that it did not own, after handing it over \
+         to all of the key's replicas",
     ),
     point("caught_up", "a node received writes that it had missed"),
     point("behind", "a replica rejected a coordinator that was using an older ring"),

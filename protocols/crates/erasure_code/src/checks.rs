@@ -36,8 +36,8 @@ impl Restorable {
         }
         let left = held(&version);
         Err(format!(
-            "only {left} of the {needed} shards needed to reconstruct \
-             {key:?} version {version:?} are left"
+            "cannot reconstruct version {version:?} of {key:?}: too few \
+             shards remain ({left} left, {needed} needed)"
         ))
     }
 }
@@ -85,7 +85,11 @@ mod tests {
         let mut told = has(1);
         told.acknowledged = Some((X, version(1, 1)));
         let error = check.clone().observe(&step(0, &told, &[])).expect_err("one shard");
-        assert_eq!(error, "only 1 of the 2 shards needed to reconstruct x version 1/n1 are left");
+        assert_eq!(
+            error,
+            "cannot reconstruct version 1/n1 of x: too few shards remain (1 \
+             left, 2 needed)"
+        );
         assert_eq!(check.observe(&step(1, &has(1), &[])), Ok(()));
         assert_eq!(check.observe(&step(0, &told, &[])), Ok(()));
         assert!(check.observe(&step(1, &has(2), &[])).is_err(), "one shard of each version");

@@ -22,7 +22,7 @@ impl Invariant<Gossip> for VersionsNeverRegress {
             let latest = self.latest.entry((node, item)).or_insert(stored);
             if stored.version < latest.version {
                 return Err(format!(
-                    "{node} had {item:?} = {latest:?}, but goes back to {stored:?}"
+                    "{node} reverted {item:?} from {latest:?} to an older version: {stored:?}"
                 ));
             }
             *latest = stored;
@@ -63,7 +63,7 @@ impl Invariant<Gossip> for WrittenOnce {
     fn observe(&mut self, step: &Step<'_, Gossip>) -> Result<(), String> {
         for id in step.records().filter_map(|record| record.written_for) {
             if !self.written.insert(id) {
-                return Err(format!("write {id} is executed a second time"));
+                return Err(format!("write {id} was executed a second time"));
             }
         }
         Ok(())
@@ -99,8 +99,7 @@ impl Invariant<Gossip> for AnsweredIsKept {
             {
                 let node = step.node;
                 return Err(format!(
-                    "{node} acknowledged the write of {item:?} with \
-                     version {version:?}, but has lost it"
+                    "{node} lost version {version:?} of {item:?} after acknowledging the write"
                 ));
             }
         }
@@ -119,7 +118,7 @@ impl Invariant<Gossip> for GossipsWithOthers {
             let Effect::Send { to: Destination::Many(others), message } = effect else { continue };
             let begins = matches!(message, Message::Digest { .. } | Message::Rumours(_));
             if begins && others.contains(step.node) {
-                return Err(format!("{} gossips with itself", step.node));
+                return Err(format!("{} gossiped with itself", step.node));
             }
         }
         Ok(())
@@ -184,7 +183,7 @@ impl Goal<Gossip> for SameCopies {
         let others = (0..).map(NodeId).take(self.nodes.len()).filter(is_other);
         let others: Vec<NodeId> = others.collect();
         let all = *count as usize + others.len();
-        format!("{count} of {all} nodes have the same values; the others are {}", names(&others))
+        format!("the values agree on only {count} of {all} nodes, and differ on {}", names(&others))
     }
 }
 
@@ -237,11 +236,14 @@ mod tests {
         assert_eq!(one.observe(&step(0, &node, &newer)), Ok(()));
         assert_eq!(once.observe(&step(0, &node, &newer)), Ok(()));
         let error = rise.observe(&step(0, &node, &writes(2, 0, None)));
-        assert_eq!(error, Err("n0 had x = 7 (2/n1), but goes back to deleted (2/n0)".into()));
+        assert_eq!(
+            error,
+            Err("n0 reverted x from 7 (2/n1) to an older version: deleted (2/n0)".into())
+        );
         let error = one.observe(&step(1, &node, &writes(2, 1, Some(8))));
         assert_eq!(error, Err("n1 has x = 8 (2/n1), but another node has 7 (2/n1)".into()));
         let error = once.observe(&step(1, &node, &newer));
-        assert_eq!(error, Err("write c1#1 is executed a second time".into()));
+        assert_eq!(error, Err("write c1#1 was executed a second time".into()));
     }
 
     #[test]
@@ -257,7 +259,7 @@ mod tests {
         }
         assert_eq!(check.clone().observe(&restarted(&kept)), Ok(()));
         let error = check.observe(&restarted(&fresh)).expect_err("nothing is there");
-        assert!(error.ends_with("the write of x with version 1/n0, but has lost it"), "{error}");
+        assert!(error.ends_with("lost version 1/n0 of x after acknowledging the write"), "{error}");
     }
 
     #[test]
@@ -269,7 +271,7 @@ mod tests {
         };
         assert_eq!(GossipsWithOthers.observe(&step(2, &node, &gossips(&[0, 1]))), Ok(()));
         let error = GossipsWithOthers.observe(&step(2, &node, &gossips(&[1, 2])));
-        assert_eq!(error, Err("n2 gossips with itself".into()));
+        assert_eq!(error, Err("n2 gossiped with itself".into()));
     }
 
     #[test]

@@ -8,7 +8,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "gossip/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// Versions do not include the node, so concurrent writes can tie and the nodes never converge.
+    /// Versions have no node ID to break ties, so replicas may never converge after concurrent
+    /// writes.
     #[breaks(same_copies, one_value_per_version)]
     #[flaw(trigger = "Delta", scenario = "gossip/exercise")]
     CounterOnly,
@@ -41,18 +42,18 @@ pub enum Flaw {
     #[breaks(gossips_with_others)]
     #[flaw(trigger = "Digest", scenario = "gossip/exercise")]
     PicksItself,
-    /// Each round waits for a reply to the previous one, so a node that is down stops others from
-    /// gossiping.
+    /// Each round waits for a reply to the previous one, so a crashed node blocks every node that
+    /// contacts it.
     ///
     /// The next round waits until another node has answered.
     #[breaks(same_copies)]
     #[flaw(trigger = "Digest", scenario = "gossip/one_down")]
     AwaitsAnswers,
-    /// A rumour is spread forever, even when all nodes know it.
+    /// A rumour is spread forever, even after every node has received it.
     #[breaks(rumours_end)]
     #[flaw(trigger = "lost_interest", scenario = "gossip/rumours")]
     NeverStops,
-    /// A node reads only the keys that it wrote itself, and reports all others as absent.
+    /// A node serves only the keys that were written through it, and reports all others as absent.
     #[breaks(reply_fits)]
     #[flaw(trigger = "Delta", scenario = "gossip/partition")]
     ReadsItsOwnWrites,

@@ -74,7 +74,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
 
 const POINTS: &[Point] = &[
     point("outdated", "a node received a write that was older than its own copy"),
-    point("buried", "a node learned that a key it held had been deleted"),
+    point("buried", "a node learned that one of its stored keys had been deleted"),
     point("tombstone_dropped", "a node dropped a tombstone after the grace period"),
     point("asked_again", "a client retried a write that had already been executed"),
     point("lost_interest", "a node stopped spreading a rumour"),

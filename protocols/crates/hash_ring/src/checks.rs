@@ -61,7 +61,10 @@ impl Invariant<HashRing> for OneAtATime {
         for key in keys.iter().filter(|key| place.answers_for(**key) && !is_old(**key)) {
             let mut others = self.nodes.iter().filter(|(other, _)| **other != step.node);
             if let Some((other, _)) = others.find(|(_, (_, theirs))| theirs.answers_for(*key)) {
-                return Err(format!("{} and {other} both serve {key:?}", step.node));
+                return Err(format!(
+                    "{} and {other} both served {key:?} at the same time",
+                    step.node
+                ));
             }
         }
         Ok(())
@@ -95,7 +98,8 @@ impl Invariant<HashRing> for MovesLittle {
                 if was != is && stayed(was) && stayed(is) {
                     let number = now.number;
                     return Err(format!(
-                        "ring {number} moves {key:?} from {was} to {is}, but both remain members"
+                        "version {number} of the ring moved {key:?} from {was} to {is}, \
+                         although neither node joined or left"
                     ));
                 }
             }
@@ -104,7 +108,7 @@ impl Invariant<HashRing> for MovesLittle {
     }
 }
 
-/// `settled`: each node has the keys that it owns, and no others.
+/// `settled`: each node stores exactly the keys that it owns.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Settled(Waiting<NodeSet>);
 
@@ -125,8 +129,9 @@ impl Goal<HashRing> for Settled {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told =
-            self.0.nodes().map(|(node, awaited)| format!("{node} is waiting for {awaited:?}"));
+        let mut told = self.0.nodes().map(|(node, awaited)| {
+            format!("{node} is still transferring keys to or from {awaited:?}")
+        });
         told.join("; ")
     }
 }

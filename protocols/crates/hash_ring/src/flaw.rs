@@ -26,8 +26,8 @@ pub enum Flaw {
     #[breaks(settled, linearizable)]
     #[flaw(trigger = "Parcel", scenario = "hash_ring/crashes")]
     ParcelUnwritten,
-    /// Client sessions are not transferred with their keys, so a retry at the new owner is applied
-    /// again.
+    /// Client sessions are not transferred with their keys, so the new owner executes a retried
+    /// request a second time.
     #[breaks(linearizable)]
     #[flaw(trigger = "asked_again", scenario = "hash_ring/busy")]
     LeavesSessionsBehind,

@@ -24,8 +24,14 @@ impl Invariant<Kademlia> for BucketsInOrder {
                 || contacts.iter().any(|seen| seen.contact == node.me)
         };
         let Some(bucket) = node.table.buckets().iter().find(is_wrong) else { return Ok(()) };
-        let mut list = bucket.contacts.iter().map(|it| format!("{} at {}", it.contact.node, it.at));
-        Err(format!("{} has an invalid bucket, with the contacts {}", step.node, list.join(", ")))
+        let mut list =
+            bucket.contacts.iter().map(|it| format!("{} seen at {}", it.contact.node, it.at));
+        Err(format!(
+            "{} has a bucket that is overfull, out of order or contains the \
+             node itself: {}",
+            step.node,
+            list.join(", ")
+        ))
     }
 }
 
@@ -71,7 +77,7 @@ impl Invariant<Kademlia> for SilentAreReplaced {
                     |it: &Seen| it.contact == *contact && it.at < lookup.began && !it.silent;
                 if bucket(node, *contact).iter().any(is_trusted) {
                     return Err(format!(
-                        "{me} treats {} as alive, although it did not answer",
+                        "{me} treated {} as alive, although that node had not answered",
                         contact.node
                     ));
                 }
@@ -89,14 +95,15 @@ impl Invariant<Kademlia> for SilentAreReplaced {
             let is_pinged = |it: &Seen| (it.contact, it.at) == (pinged.contact, pinged.at);
             if let Some(removed) = node.table.removed.filter(|it| !is_pinged(it)) {
                 return Err(format!(
-                    "{me} pinged {other} and evicts {}, which is alive",
+                    "{me} pinged {other} and then evicted {}, which was alive",
                     removed.contact.node
                 ));
             }
             let is_due = node.table.removed.is_some() || contacts.iter().any(is_pinged);
             if is_due && contacts.iter().all(|it| it.contact != newcomer) {
                 return Err(format!(
-                    "{me} got no answer to its ping of {other}, but does not add {}",
+                    "{me} did not add {} to its bucket, although its ping to {other} \
+                     went unanswered",
                     newcomer.node
                 ));
             }
@@ -152,7 +159,8 @@ impl Invariant<Kademlia> for LookupsAreServed {
                     due.truncate(node.config.k());
                     if **named != *due {
                         return Err(format!(
-                            "{me} returns {named:?} to {to}, but its closest contacts are {due:?}"
+                            "{me} returned the contacts {named:?} to {to}, but its closest \
+                             contacts were {due:?}"
                         ));
                     }
                     let (asker, k) = (Contact::from(*to), node.config.k());
@@ -191,7 +199,7 @@ fn by_distance(lookup: &Lookup) -> Vec<&Heard> {
     heard
 }
 
-/// `closest_are_asked`: a lookup ends only when the k closest nodes that it knows of have answered
+/// `closest_are_asked`: a lookup ends only when the k closest known nodes have answered
 /// or timed out.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct ClosestAreAsked;
@@ -234,7 +242,8 @@ impl Invariant<Kademlia> for StoredAtClosest {
             if asked.map_or(!others.is_empty(), |asked| *asked != others) {
                 let (me, asked) = (step.node, asked.cloned().unwrap_or_default());
                 return Err(format!(
-                    "{me} stores {document:?} on {asked:?}, but the closest nodes are {others:?}"
+                    "{me} stored document {document:?} on the nodes {asked:?}, but \
+                     the closest nodes were {others:?}"
                 ));
             }
         }
@@ -265,7 +274,7 @@ impl Judge<Request, Reply> for ReturnedWasStored {
                 let id = operation.id;
                 let why = if was_stored { "" } else { ", which no client had stored" };
                 return Judgement::Violated(format!(
-                    "{id} asked for {asked:?} and got {document:?}{why}"
+                    "{id} looked up document {asked:?} and received document {document:?}{why}"
                 ));
             }
         }
@@ -365,8 +374,10 @@ impl Goal<Kademlia> for Replicated {
     }
 
     fn waiting_for(&self) -> String {
-        let told =
-            self.lacking.iter().map(|(document, node)| format!("{node} is missing {document:?}"));
+        let told = self
+            .lacking
+            .iter()
+            .map(|(document, node)| format!("{node} is missing document {document:?}"));
         told.take(10).join("; ")
     }
 }
@@ -421,7 +432,7 @@ impl Goal<Kademlia> for Found {
 
     fn waiting_for(&self) -> String {
         self.missed.map_or_else(String::new, |(time, document)| {
-            format!("{document:?} was stored, but was not found at {time}")
+            format!("document {document:?} was stored, but a lookup at {time} did not find it")
         })
     }
 }
@@ -451,9 +462,12 @@ mod tests {
         assert_eq!(judged(&[store, (Request::Find(seven), Reply::Found(seven))]), Judgement::Holds);
         assert_eq!(judged(&[store, (Request::Find(eight), Reply::Nothing)]), Judgement::Holds);
         let other = judged(&[store, (Request::Find(eight), Reply::Found(seven))]);
-        assert_eq!(other, Judgement::Violated("c1#2 asked for 8 and got 7".into()));
+        assert_eq!(
+            other,
+            Judgement::Violated("c1#2 looked up document 8 and received document 7".into())
+        );
         let early = judged(&[(Request::Find(seven), Reply::Found(seven)), store]);
-        let why = "c1#1 asked for 7 and got 7, which no client had stored";
+        let why = "c1#1 looked up document 7 and received document 7, which no client had stored";
         assert_eq!(early, Judgement::Violated(why.into()));
     }
 
@@ -465,7 +479,7 @@ mod tests {
         assert!(goal.met_since().is_some(), "there is no document");
         first.hears(1, Message::Store(Number(1), Document(7)));
         goal.observe(&step(0, &first, &[]));
-        assert_eq!(goal.waiting_for(), "n1 is missing 7");
+        assert_eq!(goal.waiting_for(), "n1 is missing document 7");
         goal.crashed(Time::from_nanos(2), NodeId(1));
         assert!(goal.met_since().is_some(), "no other node is up");
     }
@@ -529,7 +543,10 @@ mod tests {
         let waits = Effect::SetTimer { timer: Timer::Ping(2), delay: config.patience.into() };
         assert_eq!(check.observe(&step(0, &node, &[sends(4, Message::Ping), waits])), Ok(()));
         let error = check.clone().observe(&step(0, &unchanged, &[]));
-        assert_eq!(error, Err("n0 got no answer to its ping of n4, but does not add n6".into()));
+        assert_eq!(
+            error,
+            Err("n0 did not add n6 to its bucket, although its ping to n4 went unanswered".into())
+        );
         node.rings(Timer::Ping(2));
         assert_eq!(check.observe(&step(0, &node, &[])), Ok(()));
     }
@@ -549,6 +566,9 @@ mod tests {
         node.hears(1, question);
         assert_eq!(check.observe(&step(0, &node, &answer)), Ok(()));
         let error = check.observe(&step(0, &node, &[sends(1, names(&[]))]));
-        assert_eq!(error, Err("n0 returns [] to n1, but its closest contacts are [n2]".into()));
+        assert_eq!(
+            error,
+            Err("n0 returned the contacts [] to n1, but its closest contacts were [n2]".into())
+        );
     }
 }

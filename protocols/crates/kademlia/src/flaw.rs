@@ -27,7 +27,7 @@ pub enum Flaw {
     #[breaks(stored_at_closest)]
     #[flaw(trigger = "Store", scenario = "kademlia/dies")]
     StoresAtTheFirst,
-    /// A node that does not answer counts as one of the closest.
+    /// A lookup counts unresponsive nodes among the k closest nodes.
     #[breaks(closest_are_asked)]
     #[flaw(trigger = "silent", scenario = "kademlia/dies")]
     CountsTheSilent,
@@ -39,7 +39,8 @@ pub enum Flaw {
     #[breaks(returned_was_stored)]
     #[flaw(trigger = "FindValue", scenario = "kademlia/dies")]
     AnswersWithTheNearest,
-    /// A joining node is not given the documents for which it is now among the closest nodes.
+    /// Documents are not copied to a joining node, even if it is now among the nodes closest to
+    /// them.
     #[breaks(replicated, found)]
     #[flaw(trigger = "handed_over", scenario = "kademlia/joins")]
     IgnoresNewcomers,

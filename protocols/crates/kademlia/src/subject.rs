@@ -77,9 +77,13 @@ const POINTS: &[Point] = &[
     point("silent", "a lookup continued without a node that did not answer"),
     point("pinged", "a bucket was full, and its least recently seen contact was pinged"),
     point("replaced", "a newly seen node replaced a contact that had not answered"),
-    point("handed_over", "a new node received a document for which it is among the closest nodes"),
+    point(
+        "handed_over",
+        "a new node received a document because it is among the nodes \
+         closest to that document",
+    ),
     point("republished", "a document was republished"),
-    point("cached", "a node received a cached copy of a document that was looked up"),
+    point("cached", "a document was cached on a node after a lookup"),
     point("not_found", "none of the closest nodes had the requested document"),
 ];
 

@@ -146,11 +146,14 @@ impl Goal<Kraft> for InSync {
             }
             Some(target) => {
                 format!(
-                    "the partition is still moving to {target:?}, and {:?} are in sync",
+                    "the reassignment to {target:?} has not finished (in-sync replicas: {:?})",
                     state.isr
                 )
             }
-            None => format!("of the replicas {replicas:?}, only {:?} are in sync", state.isr),
+            None => format!(
+                "not all of the replicas {replicas:?} are in sync (in-sync replicas: {:?})",
+                state.isr
+            ),
         }
     }
 }

@@ -13,7 +13,7 @@ pub enum Flaw {
     #[breaks(acknowledged_is_kept, one_leader_per_epoch, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "Partition", scenario = "kraft/isolated_controller")]
     AnnouncesUncommitted,
-    /// The old replicas are removed before the new ones have the records.
+    /// A reassignment removes the old replicas before the new ones have copied the records.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "reassigned", scenario = "kraft/moves")]
     MovesAtOnce,
@@ -21,8 +21,7 @@ pub enum Flaw {
     #[breaks(in_sync, reply)]
     #[flaw(trigger = "reassigned", scenario = "kraft/dead_replica", no_swarm)]
     WaitsForOldReplicas,
-    /// A replica stays eligible for leadership while records are committed without it, and can then
-    /// be elected.
+    /// A replica that is missing committed records remains eligible for election as leader.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "eligible_elected", scenario = "kraft/eligible_leader")]
     StaysEligible,

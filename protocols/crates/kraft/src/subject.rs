@@ -56,7 +56,7 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
 }
 
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
-    let one = |name: &str| node(name.trim()).ok_or_else(|| format!("there is no node `{name}`"));
+    let one = |name: &str| node(name.trim()).ok_or_else(|| format!("unknown node `{name}`"));
     let text = text.trim();
     match text.split_once(' ').unwrap_or((text, "")) {
         ("produce" | "consume", _) => {
@@ -127,7 +127,7 @@ mod tests {
         for text in ["offset 3", "7 at 3", "nothing", "moved", "superseded", "invalid"] {
             assert_eq!(parse_told(text).map(|it| format!("{it:?}")), Ok(text.into()));
         }
-        assert_eq!(parse("reassign n3,E", &node), Err("there is no node `E`".into()));
+        assert_eq!(parse("reassign n3,E", &node), Err("unknown node `E`".into()));
         assert!(parse("reassign", &node).is_err() && parse_told("done").is_err());
     }
 }

@@ -37,8 +37,8 @@ impl Invariant<LockManager> for TokensGrow {
         for (key, owner, token) in granted_locks(step) {
             if token <= self.latest {
                 return Err(format!(
-                    "{owner:?} got {key:?} with token {token:?}, which is not \
-                     higher than the latest token, {:?}",
+                    "{owner:?} was granted lock {key:?} with fencing token {token:?}, \
+                     although token {:?} had already been issued",
                     self.latest
                 ));
             }
@@ -83,7 +83,7 @@ impl Invariant<LockManager> for FirstComeFirstServed {
         for (key, owner, _) in granted_locks(step) {
             if let Some(other) = self.waiting.passed_over(key, owner, &still) {
                 return Err(format!(
-                    "{owner:?} got {key:?} before {other:?}, which has waited longer"
+                    "{owner:?} was granted lock {key:?} before {other:?}, which had waited longer"
                 ));
             }
         }
@@ -133,7 +133,9 @@ impl Goal<LockManager> for Unlocked {
 
     fn waiting_for(&self) -> String {
         let lent = self.waiting.nodes().next();
-        lent.map_or_else(String::new, |(_, (key, owner))| format!("{owner:?} still holds {key:?}"))
+        lent.map_or_else(String::new, |(_, (key, owner))| {
+            format!("{owner:?} still holds lock {key:?}")
+        })
     }
 }
 

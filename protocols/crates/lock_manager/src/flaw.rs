@@ -12,8 +12,8 @@ pub enum Flaw {
     #[breaks(serializable)]
     #[flaw(trigger = "fenced", scenario = "lock_manager/sleepers")]
     NoFencing,
-    /// The store records fencing tokens only on writes, so it accepts a stale write after a newer
-    /// holder's read.
+    /// The store records fencing tokens only on writes, so a former lock holder can still write
+    /// after the new holder has read.
     #[breaks(serializable)]
     #[flaw(trigger = "fenced", scenario = "lock_manager/sleepers")]
     ReadsDoNotFence,
@@ -41,7 +41,7 @@ pub enum Flaw {
     #[breaks(no_circle)]
     #[flaw(trigger = "circle", scenario = "lock_manager/busy")]
     NoCircleCheck,
-    /// The locks of a crashed worker never expire, so no other worker can get them.
+    /// The locks of a crashed worker never expire, so no other worker can acquire them.
     #[breaks(unlocked, reply)]
     #[flaw(trigger = "lease_over", scenario = "lock_manager/crashes")]
     WaitsForTheDead,

@@ -37,7 +37,7 @@ impl Invariant<LockService> for OneTable {
         match *self.digests.entry(applied).or_insert(digest) == digest {
             true => Ok(()),
             false => {
-                Err(format!("{} has applied different entries from another manager", step.node))
+                Err(format!("{} and another manager applied different log entries", step.node))
             }
         }
     }
@@ -57,7 +57,9 @@ impl Invariant<LockService> for OneHolder {
             let Reply::Held { token, .. } = reply else { continue };
             let first = *self.holders.entry(*token).or_insert(id);
             if first.client != id.client {
-                return Err(format!("{first} and {id} both got a lock with token {token:?}"));
+                return Err(format!(
+                    "{first} and {id} were both granted a lock with fencing token {token:?}"
+                ));
             }
         }
         Ok(())
@@ -79,7 +81,9 @@ impl Invariant<LockService> for TokensGrow {
         if applied > before {
             if token < latest {
                 let node = step.node;
-                return Err(format!("{node} went back from token {latest:?} to {token:?}"));
+                return Err(format!(
+                    "the fencing token counter on {node} went back from {latest:?} to {token:?}"
+                ));
             }
             self.latest = (applied, token);
         }
@@ -116,8 +120,8 @@ impl Invariant<LockService> for NewestToken {
             let latest = self.latest.entry(*key).or_default();
             if token < latest {
                 return Err(format!(
-                    "{id} wrote {key:?} with token {token:?}, after \
-                     another holder had used {latest:?}"
+                    "{id} wrote {key:?} with token {token:?}, after another lock \
+                     holder had used token {latest:?}"
                 ));
             }
             *latest = *token;
@@ -134,7 +138,7 @@ impl Invariant<LockService> for Wanted {
     fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
         match manager(step).and_then(|(manager, _)| manager.raft().machine().passed()) {
             Some((id, false)) => {
-                Err(format!("a lock was passed to {id}, which is no longer waiting for it"))
+                Err(format!("a lock was granted to {id}, which was no longer waiting for it"))
             }
             _ => Ok(()),
         }
@@ -171,8 +175,8 @@ impl Judge<Operation, Reply> for Counted {
                     if times > most {
                         let (id, asked) = (operation.id, operation.asked);
                         return Judgement::Violated(format!(
-                            "{id} {asked:?}: the lock is held {times} times, but \
-                             was acquired at most {most} times"
+                            "{id} {asked:?}: the lock's hold count was {times}, but should \
+                             have been at most {most}"
                         ));
                     }
                     *count = Count { token, times, unknown: 0 };
@@ -217,7 +221,7 @@ impl Goal<LockService> for Unlocked {
     }
 
     fn waiting_for(&self) -> String {
-        let held = self.held.map(|(key, client)| format!("{client} still holds {key:?}"));
+        let held = self.held.map(|(key, client)| format!("{client} still holds lock {key:?}"));
         held.unwrap_or_else(|| "no manager is up".into())
     }
 }

@@ -17,7 +17,7 @@ pub enum Flaw {
     #[breaks(newest_token)]
     #[flaw(trigger = "fenced", scenario = "lock_service/partition")]
     NoFencing,
-    /// A new leader restarts the token counter, so the store rejects writes from valid lock
+    /// A new leader resets the fencing token counter, so the store rejects writes from valid lock
     /// holders.
     #[breaks(tokens_grow, one_holder, counted)]
     #[flaw(trigger = "locks_taken_over", scenario = "lock_service/partition")]
@@ -42,7 +42,8 @@ pub enum Flaw {
     #[breaks(by_the_rules)]
     #[flaw(trigger = "deadlock", scenario = "lock_service/busy")]
     OverlooksLongCycles,
-    /// A request is refused as a deadlock whenever the lock's holder is waiting for any other lock.
+    /// A deadlock is reported whenever the holder of the requested lock is itself waiting, even if
+    /// there is no cycle.
     #[breaks(by_the_rules)]
     #[flaw(trigger = "deadlock", scenario = "lock_service/busy")]
     RefusesWaiters,
@@ -51,8 +52,8 @@ pub enum Flaw {
     #[breaks(waits_its_time)]
     #[flaw(trigger = "waited_in_vain", scenario = "lock_service/busy")]
     TimesOutEarly,
-    /// A new leader starts no lease for locks whose entries it has not yet committed, so they may
-    /// never expire.
+    /// A new leader does not start lease timers for grants that are still uncommitted, so those
+    /// locks may never expire.
     #[breaks(unlocked)]
     #[flaw(trigger = "locks_taken_over", scenario = "lock_service/swarm")]
     ForgetsTheLatest,

@@ -90,9 +90,10 @@ impl Invariant<LockService> for ByTheRules {
                 return Ok(());
             }
             let shown = |reply: Option<Reply>| {
-                reply.map_or_else(|| "no reply yet".to_owned(), |reply| format!("`{reply:?}`"))
+                reply
+                    .map_or_else(|| "to wait".to_owned(), |reply| format!("to receive `{reply:?}`"))
             };
-            Err(format!("{id} {change:?} got {}, but should have got {}", shown(told), shown(due)))
+            Err(format!("{id} {change:?} was expected {}, not {}", shown(due), shown(told)))
         })
     }
 }
@@ -122,7 +123,7 @@ impl Invariant<LockService> for FirstComeFirstServed {
                 let served = served.map_or(command.id, |(_, id)| id);
                 if let Some(other) = waiting.passed_over(key, served, &still) {
                     return Err(format!(
-                        "{served} got {key:?} before {other}, which has waited longer"
+                        "{served} was granted lock {key:?} before {other}, which had waited longer"
                     ));
                 }
             }
@@ -170,7 +171,8 @@ impl Accountable for LockService {
                 if due == Some(*reply) {
                     Ok(())
                 } else {
-                    Err(format!("according to the lock table, the reply should be {due:?}"))
+                    let due = due.map_or_else(|| "no reply".to_owned(), |it| format!("`{it:?}`"));
+                    Err(format!("according to the lock table, it should have sent {due}"))
                 }
             }
             (Self::Store(store), Request::Write { key, token }) => {

@@ -137,7 +137,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for AcknowledgedIsChosen<M::Command> {
         let new = self.acceptances.newly_chosen(step);
         self.chosen.extend(new.filter_map(|(_, proposal)| proposal.entry.request()));
         step.replies().find(|(id, _)| !self.chosen.contains(id)).map_or(Ok(()), |(id, _)| {
-            Err(format!("{} replied to {id}, whose command has not been chosen", step.node))
+            Err(format!("{} replied to {id}, whose command had not been chosen", step.node))
         })
     }
 }
@@ -174,14 +174,15 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for CountsItsOwnBallot {
         let last = |node| self.answers.get(&(*ballot, node)).copied();
         if let Some(node) = answered.iter().find(|node| last(*node).is_none()) {
             return Err(format!(
-                "{leader} counts a reply from {node}, which sent none in ballot {ballot}"
+                "{leader} counted a reply from {node}, although {node} had not \
+                 replied in ballot {ballot}"
             ));
         }
         let mut accepted = accepted.into_iter().flat_map(NodeSet::iter);
         accepted.find(|node| *node != leader && last(*node) < Some(slot)).map_or(Ok(()), |node| {
             Err(format!(
-                "{leader} counts an acceptance from {node} for slot {slot}, which \
-                 {node} has not accepted in ballot {ballot}"
+                "{leader} counted an acceptance from {node} for slot {slot}, \
+                 which {node} had not accepted in ballot {ballot}"
             ))
         })
     }
@@ -206,7 +207,7 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for PromisesAreKept {
         }
         match (step.state, self.sent.get(&node)) {
             (Some(state), Some(&ballot)) if state.promised < Some(ballot) => {
-                Err(format!("{node} promised ballot {ballot}, but has forgotten that promise"))
+                Err(format!("{node} forgot its promise for ballot {ballot}"))
             }
             _ => Ok(()),
         }

@@ -21,7 +21,8 @@ pub enum Flaw {
     #[breaks(one_log)]
     #[flaw(trigger = "slot_missed", scenario = "multi_paxos/lossy")]
     GapSkipped,
-    /// A node assumes that the entry it accepted in an earlier ballot is the one that was chosen.
+    /// When a slot is chosen, a node applies the entry that it accepted in an earlier ballot, which
+    /// may not be the chosen one.
     #[breaks(one_log)]
     #[flaw(trigger = "accepted_earlier", scenario = "multi_paxos/hunted_leaders")]
     LearnsWhatItAccepted,
@@ -55,7 +56,8 @@ pub enum Flaw {
     #[breaks(reply)]
     #[flaw(trigger = "leader_elected", scenario = "multi_paxos/deaf_leader", no_swarm)]
     DeafLeaderStays,
-    /// A candidate that receives nothing keeps starting higher ballots, and deposes every leader.
+    /// A candidate that cannot receive messages keeps starting higher ballots, which deposes every
+    /// leader.
     ///
     /// A candidate that gets no answer begins a higher ballot.
     #[breaks(reply)]

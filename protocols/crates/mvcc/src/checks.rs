@@ -38,9 +38,11 @@ impl Invariant<Mvcc> for SnapshotReads {
             let right = upto.checked_sub(1).and_then(|last| versions[last].1);
             if *value != right {
                 let node = step.node;
+                let [value, right] = [*value, right]
+                    .map(|read| read.map_or_else(|| "absent".to_owned(), |it| it.to_string()));
                 return Err(format!(
-                    "{id} read {value:?} from {key:?} at {at:?} on {node}, \
-                     but should have read {right:?}"
+                    "{id} read {key:?} = {value} from snapshot {at:?} on {node}, but \
+                     the correct result was {right}"
                 ));
             }
         }
@@ -96,7 +98,8 @@ impl Invariant<Mvcc> for NoFalseConflict {
             let mut last = self.last.get(key).into_iter().flatten().flatten();
             if !last.any(|(at, other)| at > start && *other != id) {
                 return Err(format!(
-                    "{id} was refused, but no other transaction has written {key:?} since {start:?}"
+                    "{id} was refused as a conflict, but no other transaction had \
+                     written {key:?} since snapshot {start:?}"
                 ));
             }
         }
@@ -140,8 +143,8 @@ impl Invariant<Mvcc> for OpenSnapshotsAreKept {
         for (client, (_, start, began)) in &self.open {
             if *start < horizon && step.time.since(*began) < patience {
                 return Err(format!(
-                    "{client} is reading as of {start:?}, but the versions before \
-                     {horizon:?} have been garbage collected"
+                    "the versions before {horizon:?} were garbage collected while \
+                     {client} was still reading from snapshot {start:?}"
                 ));
             }
         }
@@ -211,6 +214,6 @@ impl Goal<Mvcc> for Collected {
 
     fn waiting_for(&self) -> String {
         let nodes = self.waiting.nodes().map(|(node, ())| node).join(", ");
-        format!("old versions are still kept by {nodes}")
+        format!("old versions have not been garbage collected on {nodes}")
     }
 }

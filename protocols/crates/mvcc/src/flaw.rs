@@ -27,8 +27,7 @@ pub enum Flaw {
     #[breaks(snapshot_reads, collected)]
     #[flaw(trigger = "Push", scenario = "mvcc/busy")]
     InstallsOneByOne,
-    /// A commit that is retried because its reply was lost is refused as a conflict, although it
-    /// succeeded.
+    /// If the reply to a successful commit is lost, the retry is refused as a conflict.
     ///
     /// A repeated commit conflicts with its own writes.
     #[breaks(no_false_conflict)]
@@ -45,8 +44,8 @@ pub enum Flaw {
     #[breaks(collected)]
     #[flaw(trigger = "Push", scenario = "mvcc/busy")]
     KeepsTombstones,
-    /// The first client's snapshot is assumed to be the oldest in use, so versions that older
-    /// snapshots need are collected.
+    /// Garbage collection considers only the first client's snapshot, and drops versions that older
+    /// snapshots still need.
     #[breaks(open_snapshots_are_kept)]
     #[flaw(trigger = "read_the_past", scenario = "mvcc/busy")]
     AsksTheFirstReader,

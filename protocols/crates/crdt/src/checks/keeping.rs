@@ -20,7 +20,8 @@ impl Invariant<Replica> for OneUpdatePerDot {
             let first = *self.updates.entry(dot).or_insert(id);
             if first != id {
                 return Err(format!(
-                    "{node} gives {id} the dot {dot:?}, which already belongs to {first}"
+                    "{node} assigned the update ID {dot:?} to {id}, but that ID \
+                     already belonged to {first}"
                 ));
             }
         }
@@ -38,7 +39,7 @@ impl Invariant<Replica> for CountedOnce {
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         for update in step.records().filter_map(|record| record.update) {
             if !self.done.insert(update.id) {
-                return Err(format!("{} applies {} a second time", step.node, update.id));
+                return Err(format!("{} applied {} a second time", step.node, update.id));
             }
         }
         Ok(())
@@ -63,7 +64,7 @@ impl Invariant<Replica> for NothingIsForgotten {
             let known_now = &state.state().known;
             if let Some(dot) = known.missing_in(known_now).next() {
                 let node = step.node;
-                return Err(format!("{node} had update {dot:?} before its crash, but has lost it"));
+                return Err(format!("{node} lost update {dot:?} in a crash"));
             }
             (*incarnation, *known) = (step.incarnation, known_now.clone());
         }
@@ -130,7 +131,9 @@ mod tests {
             (None, None),
             (
                 Some(Flaw::SharesAnIdentity),
-                Some("n1 gives c1#2 the dot 1/n0, which already belongs to c1#1"),
+                Some(
+                    "n1 assigned the update ID 1/n0 to c1#2, but that ID already belonged to c1#1",
+                ),
             ),
         ] {
             let mut watched = Watched::<OneUpdatePerDot>::new(flaw);
@@ -142,7 +145,7 @@ mod tests {
     #[test]
     fn a_request_that_is_sent_again_is_done_once() {
         for (flaw, says) in
-            [(None, None), (Some(Flaw::CountsRetries), Some("n0 applies c1#1 a second time"))]
+            [(None, None), (Some(Flaw::CountsRetries), Some("n0 applied c1#1 a second time"))]
         {
             let mut watched = Watched::<CountedOnce>::new(flaw);
             watched.ask(0, Command::Increment(4)).expect("one update");
@@ -155,7 +158,7 @@ mod tests {
         let mut watched = Watched::<NothingIsForgotten>::new(None);
         watched.forget(0).expect("there was nothing");
         watched.ask(0, Command::Increment(4)).expect("one update");
-        let says = "n0 had update 1/n0 before its crash, but has lost it";
+        let says = "n0 lost update 1/n0 in a crash";
         assert_eq!(watched.forget(0), Err(says.into()));
     }
 

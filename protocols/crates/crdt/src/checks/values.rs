@@ -32,8 +32,8 @@ impl Invariant<Replica> for CountsWhatItKnows {
     }
 }
 
-/// `additions_win`: an element is in the set exactly when the replica has an addition of it that no
-/// received removal had observed.
+/// `additions_win`: a removal cancels only the additions that it has observed, and an element stays
+/// in the set until all are cancelled.
 ///
 /// The converse holds too.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -99,13 +99,14 @@ impl Invariant<Replica> for AdditionsWin {
             match stands {
                 Some(dot) if !is_member => {
                     return Err(format!(
-                        "{node} does not have {element:?}, although it has received no \
-                         removal that observed the addition {dot:?}"
+                        "{element:?} is missing from the set on {node}, although no \
+                         removal received there cancels its addition ({dot:?})"
                     ));
                 }
                 None if is_member => {
                     return Err(format!(
-                        "{node} still has {element:?}, although it has received its removal"
+                        "{element:?} is still in the set on {node}, although {node} has \
+                         received its removal"
                     ));
                 }
                 _ => {}
@@ -136,7 +137,8 @@ impl Invariant<Replica> for LastWriteWins {
         }
         match step.state.map(|state| state.state().register) {
             Some(has) if has != *last => Err(format!(
-                "{} holds {has:?}, but has received the later write {last:?}",
+                "the register on {} holds {has:?}, although that node has \
+                 received the later write {last:?}",
                 step.node
             )),
             _ => Ok(()),
@@ -155,7 +157,10 @@ impl Invariant<Replica> for WritesTakeEffect {
             let (wrote, has) = (record.delta.register, state.state().register);
             if wrote.0.is_some() && wrote != has {
                 let (node, id) = (step.node, update.id);
-                return Err(format!("{id} wrote {wrote:?} at {node}, which still has {has:?}"));
+                return Err(format!(
+                    "{id} wrote {wrote:?} to the register on {node}, but the register \
+                     kept the old value {has:?}"
+                ));
             }
         }
         Ok(())
@@ -218,7 +223,7 @@ mod tests {
             (None, None),
             (
                 Some(Flaw::RemovedComesBack),
-                Some("n0 still has x, although it has received its removal"),
+                Some("x is still in the set on n0, although n0 has received its removal"),
             ),
         ] {
             let mut watched = Watched::<AdditionsWin>::new(flaw);
@@ -244,7 +249,13 @@ mod tests {
     fn a_write_takes_the_place_of_what_its_node_had() {
         for (flaw, says) in [
             (None, None),
-            (Some(Flaw::StampsByClock), Some("c1#2 wrote 8 @0/n0 at n0, which still has 7 @0/n1")),
+            (
+                Some(Flaw::StampsByClock),
+                Some(
+                    "c1#2 wrote 8 @0/n0 to the register on n0, but the register kept \
+                     the old value 7 @0/n1",
+                ),
+            ),
         ] {
             let mut watched = Watched::<WritesTakeEffect>::new(flaw);
             watched.ask(1, Command::Write(7)).expect("one write");

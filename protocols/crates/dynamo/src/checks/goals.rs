@@ -166,9 +166,9 @@ impl Goal<Dynamo> for MembersAreUp {
     fn waiting_for(&self) -> String {
         let next = self.placement.as_ref().and_then(|it| it.membership().next.as_ref());
         match (self.down(), next) {
-            (Some(down), _) => format!("{down:?} are down but still members of the ring"),
+            (Some(down), _) => format!("the ring still includes nodes that are down: {down:?}"),
             (None, Some(next)) => {
-                format!("the ring is still changing to the members {:?}", next.keys())
+                format!("the membership change to {:?} has not finished", next.keys())
             }
             (None, None) => "no node has a ring".into(),
         }

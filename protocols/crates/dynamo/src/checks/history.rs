@@ -42,8 +42,8 @@ impl Judge<Request, Told> for UpToDate {
             if both != told.copy {
                 let id = operation.id;
                 return Judgement::Violated(format!(
-                    "{id} read {key:?} = {:?}, although an earlier quorum \
-                     operation had seen {known:?}",
+                    "{id} read {key:?} = {:?}, although an earlier quorum operation \
+                     had already observed {known:?}",
                     told.copy
                 ));
             }
@@ -83,7 +83,8 @@ impl Judge<Request, Told> for RefusedHasNoEffect {
                 if let Some(write) = refused.get(&(key, *value)) {
                     let id = operation.id;
                     return Judgement::Violated(format!(
-                        "{id} read {key:?} = {value}, although its write {write} was refused"
+                        "{id} read {key:?} = {value}, although the request that wrote \
+                         this value ({write}) was refused"
                     ));
                 }
             }

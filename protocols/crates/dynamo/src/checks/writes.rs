@@ -91,7 +91,7 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                     let Some(copy) = dropped else { continue };
                     if !self.is_handed_over(step, *key, copy.seen()) {
                         return Err(format!(
-                            "{node} drops {key:?} = {copy:?} before all replicas have it"
+                            "{node} discarded {key:?} = {copy:?} before all replicas had stored it"
                         ));
                     }
                 }
@@ -108,8 +108,8 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                     if write.id == *request && !is_held {
                         let level = write.level.name();
                         return Err(format!(
-                            "{request} was acknowledged at level {level}, but too few \
-                             replicas have version {dot:?} of {key:?}"
+                            "{request} was acknowledged at consistency level `{level}`, but \
+                             too few replicas stored version {dot:?} of {key:?}"
                         ));
                     }
                 }
@@ -120,7 +120,8 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
     }
 }
 
-/// `nothing_is_forgotten`: no replica replaces its copy of a key with one that covers fewer writes.
+/// `nothing_is_forgotten`: no replica replaces its copy of a key with one that reflects fewer
+/// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NothingIsForgotten {
     copies: BTreeMap<(NodeId, Key), (u32, Rc<Siblings>)>,
@@ -139,7 +140,8 @@ impl Invariant<Dynamo> for NothingIsForgotten {
                         && !copy.seen().covers(before.seen())
                     {
                         return Err(format!(
-                            "{node} replaces {key:?} = {before:?} with {copy:?}, losing writes"
+                            "{node} lost writes when it changed its copy of {key:?} from \
+                             {before:?} to {copy:?}"
                         ));
                     }
                 }
@@ -205,7 +207,8 @@ impl Invariant<Dynamo> for NothingUnseenIsLost {
             if let Some(dot) = history.standing.iter().find(is_lost) {
                 let node = step.node;
                 return Err(format!(
-                    "{node} loses write {dot:?} of {key:?}, which no later write had seen"
+                    "{node} lost write {dot:?} to {key:?}, although no later write \
+                     had superseded it"
                 ));
             }
         }
@@ -230,12 +233,14 @@ impl Invariant<Dynamo> for OneVersionPerWrite {
             let first = *self.writes.entry((*key, *dot)).or_insert(*id);
             if first != *id {
                 return Err(format!(
-                    "{id} writes {key:?} with version {dot:?}, which already belongs to {first}"
+                    "{id} wrote {key:?} with version {dot:?}, which was already used by {first}"
                 ));
             }
             let version = *self.versions.entry(*id).or_insert(*dot);
             if version != *dot {
-                return Err(format!("{id} writes {key:?} as {version:?}, and again as {dot:?}"));
+                return Err(format!(
+                    "{id} wrote {key:?} twice, as versions {version:?} and {dot:?}"
+                ));
             }
         }
         Ok(())
