@@ -47,7 +47,8 @@ impl Work {
     }
 }
 
-/// `most_work`: each node mines on the chain with the most work among those it knows.
+/// `most_work`: of all the chains that a node has received, it mines on the one with the most total
+/// work.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MostWork {
     work: Work,
@@ -71,7 +72,10 @@ impl Invariant<Nakamoto> for MostWork {
             return Ok(());
         }
         let node = step.node;
-        Err(format!("{node} is mining on a chain with work {own}, but knows one with work {most}"))
+        Err(format!(
+            "{node} mined on a chain with total work {own}, although it had received a chain \
+             with total work {most}"
+        ))
     }
 }
 
@@ -95,7 +99,8 @@ impl Invariant<Nakamoto> for FirstSeenKept {
         // After a restart a node may have other rules, and refuse its last block.
         if before != incarnation && !state.tree().contains(left) && !state.refused.contains(&left) {
             return Err(format!(
-                "{} was mining on the chain ending in {left}, but lost it in a crash",
+                "{} was mining on the chain ending in block {left}, but lost that chain \
+                 in a crash",
                 step.node
             ));
         }
@@ -103,8 +108,8 @@ impl Invariant<Nakamoto> for FirstSeenKept {
             left != tip && state.tree().contains(left) && state.config().ties == Ties::FirstSeen;
         if is_choice && self.work.of(left) == self.work.of(tip) {
             return Err(format!(
-                "{} switched from the chain ending in {left} to the one ending in {tip}, \
-                 which has the same work",
+                "{} switched from the chain ending in block {left} to the chain ending in \
+                 block {tip}, although both had the same total work",
                 step.node
             ));
         }
@@ -131,7 +136,7 @@ impl Invariant<Nakamoto> for SpentOnce {
             }
             if let Some(twice) = block.payments().iter().find(|it| !spent.insert(it.coin)) {
                 let (node, coin) = (step.node, twice.coin);
-                return Err(format!("{coin} is spent twice on the chain of {node}"));
+                return Err(format!("{coin} was spent twice on {node}'s chain"));
             }
         }
         self.clean.insert(state.tree().tip());
@@ -153,7 +158,8 @@ impl Invariant<Nakamoto> for ShipsWhenConfirmed {
             if blocks < state.config().confirmations as usize {
                 let node = step.node;
                 return Err(format!(
-                    "{node} shipped goods for {payment} after too few confirmations: {blocks}"
+                    "{node} shipped goods before the payment of {payment} had enough \
+                     confirmations (it had {blocks})"
                 ));
             }
         }
@@ -176,10 +182,13 @@ impl Invariant<Nakamoto> for ShipsOnce {
         let node = step.node;
         for payment in shipped(step) {
             if payment.to != node {
-                return Err(format!("{node} shipped goods for {payment}, which pays another node"));
+                return Err(format!(
+                    "{node} shipped goods for the payment of {payment}, although it was not \
+                     the payee"
+                ));
             }
             if self.shipped.insert((node, payment.coin), step.state.is_some()) == Some(true) {
-                return Err(format!("{node} shipped goods for {payment} a second time"));
+                return Err(format!("{node} shipped goods twice for the payment of {payment}"));
             }
         }
         let Some(state) = honest(step) else { return Ok(()) };
@@ -189,9 +198,9 @@ impl Invariant<Nakamoto> for ShipsOnce {
         let is_shipped =
             |coin| self.shipped.contains_key(&(node, coin)) && state.has_shipped_for(coin);
         match new.flat_map(|it| it.payments()).find(|it| it.to == node && !is_shipped(it.coin)) {
-            Some(payment) => {
-                Err(format!("{node} has not shipped goods for {payment}, which is confirmed"))
-            }
+            Some(payment) => Err(format!(
+                "{node} did not ship goods, although the payment of {payment} was confirmed"
+            )),
             None => Ok(()),
         }
     }
@@ -213,7 +222,7 @@ impl Invariant<Nakamoto> for WorkIsDone {
         }
         match self.0.get(&node) {
             Some(done) if *done != due && !state.config().hash_power.is_never() => {
-                Err(format!("{node} did work {done} for a block that claims work {due}"))
+                Err(format!("{node} did {done} units of work for a block that claimed {due}"))
             }
             _ => Ok(()),
         }
@@ -237,7 +246,8 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
             let is_lost = |it: &&Payment| it.to != node && self.shipped.contains(&(node, it.coin));
             if let Some(lost) = new.iter().flat_map(|block| block.payments()).find(is_lost) {
                 return Err(format!(
-                    "{node} shipped goods for {}, but its chain now pays that coin to {}",
+                    "{node} shipped goods in exchange for {}, but later switched to a \
+                     chain that paid that coin to {}",
                     lost.coin, lost.to
                 ));
             }
@@ -247,8 +257,8 @@ impl Invariant<Nakamoto> for ShippedGoodsStayPaid {
     }
 }
 
-/// `fair_share`: over 500 blocks, no miner's share exceeds its share of the hash power by more than
-/// chance allows.
+/// `fair_share`: over 500 blocks, no miner mines significantly more blocks than its share of the
+/// hash power predicts.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct FairShare {
     /// The hash power of each node, and the sum.
@@ -376,7 +386,9 @@ mod tests {
         let error = check.observe(&step(0, &node, &[writes(&first)]));
         assert_eq!(
             error,
-            Err("n0 is mining on a chain with work 0, but knows one with work 1000".into())
+            Err("n0 mined on a chain with total work 0, although it had received a chain with \
+                 total work 1000"
+                .into())
         );
         grow(&mut node, BlockId::GENESIS, 1, vec![]);
         assert_eq!(check.observe(&step(0, &node, &[])), Ok(()));
@@ -407,7 +419,7 @@ mod tests {
         node.tree.insert(second.clone().into());
         node.tree.switch_to(second.id());
         let error = check.observe(&step(0, &node, &[]));
-        assert_eq!(error, Err("coin 7 is spent twice on the chain of n0".into()));
+        assert_eq!(error, Err("coin 7 was spent twice on n0's chain".into()));
     }
 
     #[test]
@@ -418,7 +430,9 @@ mod tests {
         let error = ShipsWhenConfirmed.observe(&step(0, &node, &ships));
         assert_eq!(
             error,
-            Err("n0 shipped goods for coin 7 to n0 after too few confirmations: 1".into())
+            Err("n0 shipped goods before the payment of coin 7 to n0 had enough confirmations \
+                 (it had 1)"
+                .into())
         );
         grow(&mut node, first, 2, vec![]);
         assert_eq!(ShipsWhenConfirmed.observe(&step(0, &node, &ships)), Ok(()));
@@ -432,7 +446,9 @@ mod tests {
         let error = check.observe(&step(0, &node, &[]));
         assert_eq!(
             error,
-            Err("n0 shipped goods for coin 7, but its chain now pays that coin to n2".into())
+            Err("n0 shipped goods in exchange for coin 7, but later switched to a chain that \
+                 paid that coin to n2"
+                .into())
         );
     }
 
@@ -482,13 +498,13 @@ mod tests {
         let error = ShipsOnce::default().observe(&step(0, &node, &[]));
         assert_eq!(
             error,
-            Err("n0 has not shipped goods for coin 7 to n0, which is confirmed".into())
+            Err("n0 did not ship goods, although the payment of coin 7 to n0 was confirmed".into())
         );
         let ships = [Effect::Write { record: Record::Shipped(pay(7, 0)) }];
         let mut check = ShipsOnce::default();
         assert_eq!(check.observe(&step(0, &node, &ships)), Ok(()));
         let error = check.observe(&step(0, &node, &ships));
-        assert_eq!(error, Err("n0 shipped goods for coin 7 to n0 a second time".into()));
+        assert_eq!(error, Err("n0 shipped goods twice for the payment of coin 7 to n0".into()));
     }
 
     #[test]
@@ -499,7 +515,7 @@ mod tests {
         assert_eq!(check.observe(&step(0, &node, &mines)), Ok(()));
         grow(&mut node, BlockId::GENESIS, 300, vec![]);
         let error = check.observe(&step(0, &node, &[]));
-        assert_eq!(error, Err("n0 did work 1000 for a block that claims work 2000".into()));
+        assert_eq!(error, Err("n0 did 1000 units of work for a block that claimed 2000".into()));
         assert_eq!(check.observe(&step(0, &node, &mines)), Ok(()));
     }
 }

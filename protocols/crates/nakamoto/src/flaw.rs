@@ -7,11 +7,11 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "nakamoto/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The longest chain is preferred to the one with the most work.
+    /// A node prefers the longest chain to the chain with the most total work.
     #[breaks(most_work, first_seen_kept)]
     #[flaw(trigger = "length_misleads", scenario = "nakamoto/partition")]
     CountsBlocks,
-    /// Of two chains with the same work, a node prefers the one that arrived last.
+    /// When two chains have the same total work, a node prefers the one that arrived last.
     ///
     /// A chain with as much work as its own is preferred.
     #[breaks(first_seen_kept)]

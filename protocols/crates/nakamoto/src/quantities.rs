@@ -7,12 +7,12 @@ use super::{Block, Nakamoto, ProofOfWork, Strategy, Tree};
 pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
     Quantity {
         name: "revenue",
-        about: "the share of the chain's blocks that selfish miners found",
+        about: "the fraction of the chain's blocks that were mined by selfish miners",
         gauge: Gauge::Share(revenue),
     },
     Quantity {
         name: "stale_blocks",
-        about: "the share of all blocks that are not on the chain",
+        about: "the fraction of all mined blocks that did not end up on the chain",
         gauge: Gauge::Share(stale_blocks),
     },
     Quantity {

@@ -66,8 +66,11 @@ const UNJUDGED: &[Point] = &[point(
 
 const POINTS: &[Point] = &[
     point("tied", "a node received a chain with as much work as its own"),
-    point("length_misleads", "a node knew two chains, and the longer one did not have more work"),
-    point("orphaned", "a node received a block whose parent it did not know"),
+    point(
+        "length_misleads",
+        "a node compared two chains, and the longer one did not have more total work",
+    ),
+    point("orphaned", "a node received a block before it had received the block's parent"),
     point("refused", "a node rejected a block"),
     point("reorganised", "a node abandoned a block and switched to another chain"),
     point("six_abandoned", "a node abandoned six blocks or more at once"),
@@ -75,12 +78,13 @@ const POINTS: &[Point] = &[
     point("payment_undone", "a payment in an abandoned block was missing from the new chain"),
     point("shipped", "a payee shipped goods for a confirmed payment"),
     point("payment_reversed", "a payment was reversed after its goods were shipped"),
-    point("attacked", "an attacker paid, and started a secret chain to reverse the payment"),
+    point("attacked", "an attacker made a payment and started mining a secret chain to reverse it"),
     point(
         "secret_told",
-        "an attacker published its secret chain once it had the goods and the most work",
+        "an attacker received the goods and published its secret chain, which had \
+         overtaken the public one",
     ),
-    point("gave_up", "an attacker fell too far behind, and gave up"),
+    point("gave_up", "an attacker gave up because its secret chain had fallen too far behind"),
 ];
 
 const PROPERTIES: &[Property<ProofOfWork>] = &[

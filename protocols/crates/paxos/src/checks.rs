@@ -71,7 +71,7 @@ impl Invariant<Paxos> for Agreement {
         }
         let Proposal { ballot, value } = first;
         Err(format!(
-            "{value} was chosen in ballot {ballot}, but {} was chosen in {}",
+            "value {value} was chosen in ballot {ballot}, but value {} was chosen in ballot {}",
             new.value, new.ballot
         ))
     }
@@ -91,7 +91,8 @@ impl Invariant<Paxos> for OneValuePerBallot {
             return Ok(());
         }
         Err(format!(
-            "in ballot {ballot}, {first} accepted {other} but {} accepted {value}",
+            "two values were accepted in ballot {ballot}: {first} accepted {other}, and \
+             {} accepted {value}",
             step.node
         ))
     }
@@ -129,10 +130,15 @@ impl Invariant<Paxos> for PromisesKept {
         let Some(before) = before else { return Ok(()) };
         let (did, ballot) = match (promised, accepted) {
             (Some(ballot), _) if ballot < before => ("promised", ballot),
-            (_, Some(Proposal { ballot, .. })) if ballot < before => ("accepted in", ballot),
+            (_, Some(Proposal { ballot, .. })) if ballot < before => {
+                ("accepted a value in", ballot)
+            }
             _ => return Ok(()),
         };
-        Err(format!("{} {did} ballot {ballot} after it had promised {before}", step.node))
+        Err(format!(
+            "{} {did} ballot {ballot} after it had promised the higher ballot {before}",
+            step.node
+        ))
     }
 }
 
@@ -174,8 +180,8 @@ impl Invariant<Paxos> for ChosenStays {
         let above = (Bound::Excluded(ballot), Bound::Unbounded);
         let later = self.proposed.range(above).find(|(_, other)| **other != value);
         later.map_or(Ok(()), |(later, other)| {
-            let chosen = format!("{value} was chosen in ballot {ballot}");
-            Err(format!("{chosen}, and {other} is proposed in {later}"))
+            let chosen = format!("value {value} was chosen in ballot {ballot}");
+            Err(format!("{chosen}, but value {other} was proposed in the higher ballot {later}"))
         })
     }
 }
@@ -201,7 +207,10 @@ impl Invariant<Paxos> for AnsweredIsChosen {
         step.replies().find(|(_, reply)| !self.chosen.contains(reply)).map_or(
             Ok(()),
             |(id, reply)| {
-                Err(format!("{node} replied to {id} that {reply} was chosen, but it was not"))
+                Err(format!(
+                    "{node} returned value {reply} for {id}, although that value had not been \
+                     chosen"
+                ))
             },
         )
     }
@@ -222,7 +231,7 @@ impl Judge<Request, Value> for Validity {
             if !proposed.into_iter().any(|other| other.asked == Request(*told)) {
                 let id = operation.id;
                 return Judgement::Violated(format!(
-                    "{id} returned {told}, which no client proposed"
+                    "{id} returned value {told}, which no client had proposed"
                 ));
             }
         }
@@ -230,7 +239,7 @@ impl Judge<Request, Value> for Validity {
     }
 }
 
-/// `learned`: every learner that is up knows the chosen value.
+/// `learned`: every running learner has learned the chosen value.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Learned {
     learners: NodeSet,
@@ -275,7 +284,7 @@ impl Goal<Paxos> for Learned {
     fn waiting_for(&self) -> String {
         let ignorant = self.up.iter().find(|(_, knows)| !**knows);
         match (ignorant, self.since) {
-            (Some((node, _)), _) => format!("{node} does not know the chosen value"),
+            (Some((node, _)), _) => format!("{node} has not learned the chosen value"),
             (None, Some(since)) => {
                 format!("all learners have known the chosen value only since {since}")
             }
@@ -318,7 +327,10 @@ mod tests {
         assert_eq!(see(&mut check, 2, Some(proposal(2, 1, 8)), &[]), Ok(()), "nothing is chosen");
         assert_eq!(see(&mut check, 1, Some(proposal(1, 0, 7)), &[]), Ok(()));
         let error = see(&mut check, 0, Some(proposal(2, 1, 8)), &[]).expect_err("8 too");
-        assert_eq!(error, "7 was chosen in ballot 1/n0, but 8 was chosen in 2/n1");
+        assert_eq!(
+            error,
+            "value 7 was chosen in ballot 1/n0, but value 8 was chosen in ballot 2/n1"
+        );
     }
 
     #[test]
@@ -328,7 +340,10 @@ mod tests {
         let cut = [says(Message::Accepted { proposal: proposal(1, 0, 8) })];
         let cut = Step { state: None, ..step(1, &*node, &cut) };
         let error = check.observe(&cut).expect_err("another value");
-        assert_eq!(error, "in ballot 1/n0, n0 accepted 7 but n1 accepted 8");
+        assert_eq!(
+            error,
+            "two values were accepted in ballot 1/n0: n0 accepted 7, and n1 accepted 8"
+        );
     }
 
     #[test]
@@ -339,10 +354,13 @@ mod tests {
         assert_eq!(see(&mut check, 1, None, &[promise(1)]), Ok(()), "another node");
         assert_eq!(see(&mut check, 0, Some(proposal(2, 0, 7)), &[]), Ok(()), "as it promised");
         let error = see(&mut check, 0, Some(proposal(1, 1, 8)), &[]).expect_err("lower");
-        assert_eq!(error, "n0 accepted in ballot 1/n1 after it had promised 2/n0");
+        assert_eq!(
+            error,
+            "n0 accepted a value in ballot 1/n1 after it had promised the higher ballot 2/n0"
+        );
         assert_eq!(see(&mut check, 1, None, &[promise(3)]), Ok(()));
         let error = see(&mut check, 1, None, &[promise(2)]).expect_err("lower");
-        assert_eq!(error, "n1 promised ballot 2/n0 after it had promised 3/n0");
+        assert_eq!(error, "n1 promised ballot 2/n0 after it had promised the higher ballot 3/n0");
     }
 
     #[test]
@@ -352,7 +370,10 @@ mod tests {
         assert_eq!(see(&mut check, 0, None, &accept(proposal(3, 0, 8))), Ok(()));
         assert_eq!(see(&mut check, 0, Some(proposal(2, 1, 7)), &[]), Ok(()));
         let error = see(&mut check, 1, Some(proposal(2, 1, 7)), &[]).expect_err("chosen below it");
-        assert_eq!(error, "7 was chosen in ballot 2/n1, and 8 is proposed in 3/n0");
+        assert_eq!(
+            error,
+            "value 7 was chosen in ballot 2/n1, but value 8 was proposed in the higher ballot 3/n0"
+        );
     }
 
     #[test]
@@ -362,7 +383,7 @@ mod tests {
         let told = [Effect::Reply { request, reply: Value(7) }];
         assert_eq!(see(&mut check, 0, Some(proposal(1, 0, 7)), &[]), Ok(()));
         let error = see(&mut check, 2, None, &told).expect_err("one acceptor");
-        assert_eq!(error, "n2 replied to c1#1 that 7 was chosen, but it was not");
+        assert_eq!(error, "n2 returned value 7 for c1#1, although that value had not been chosen");
         assert_eq!(see(&mut check, 1, Some(proposal(1, 0, 7)), &told), Ok(()), "in that very step");
     }
 
@@ -376,7 +397,8 @@ mod tests {
             Validity.judge(&history)
         };
         assert_eq!(judge(7), Judgement::Holds);
-        let wrong = Judgement::Violated("c1#1 returned 8, which no client proposed".into());
+        let wrong =
+            Judgement::Violated("c1#1 returned value 8, which no client had proposed".into());
         assert_eq!(judge(8), wrong);
     }
 
@@ -389,7 +411,7 @@ mod tests {
         goal.observe(&step(0, &knows, &[]));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
         goal.observe(&Step { time: Time::from_nanos(2), ..step(1, &ignorant, &[]) });
-        assert_eq!(goal.waiting_for(), "n1 does not know the chosen value");
+        assert_eq!(goal.waiting_for(), "n1 has not learned the chosen value");
         goal.crashed(Time::from_nanos(3), NodeId(1));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));
     }

@@ -17,7 +17,7 @@ pub enum Flaw {
     #[breaks(one_value_per_ballot, chosen_stays, agreement)]
     #[flaw(trigger = "restarted_with_ballot", scenario = "paxos/reborn_proposers")]
     BallotNotDurable,
-    /// Promises are not written to disk, so an acceptor that restarts may break one.
+    /// Promises are not written to disk, so an acceptor may break its promise after a restart.
     #[breaks(promises_kept, agreement)]
     #[flaw(trigger = "restarted_with_promise", scenario = "paxos/crashes")]
     PromiseNotDurable,
@@ -32,7 +32,7 @@ pub enum Flaw {
     #[breaks(chosen_stays, agreement)]
     #[flaw(trigger = "copied_promise", scenario = "paxos/lossy")]
     CopiedPromisesCounted,
-    /// A promise for a proposer's earlier ballot counts towards its current one.
+    /// A proposer counts promises for its earlier ballots towards its current ballot.
     #[breaks(chosen_stays, agreement)]
     #[flaw(trigger = "stale_promise", scenario = "paxos/lost_proposals")]
     StalePromisesCounted,
@@ -51,7 +51,7 @@ pub enum Flaw {
     #[breaks(promises_kept)]
     #[flaw(trigger = "accepted_unpromised", scenario = "paxos/lost_proposals")]
     AcceptanceIsNoPromise,
-    /// A proposer proposes its own value even though another has been accepted.
+    /// A proposer proposes its own value even though a different value has already been accepted.
     #[breaks(chosen_stays)]
     #[flaw(trigger = "adopted", scenario = "paxos/lossy")]
     IgnoresAccepted,
@@ -73,7 +73,7 @@ pub enum Flaw {
     #[breaks(validity)]
     #[flaw(trigger = "nothing_to_propose", scenario = "paxos/crashes")]
     ProposesNothing,
-    /// A client is told that its value was chosen, although another one was.
+    /// A node returns the value that the client proposed, even if a different value was chosen.
     ///
     /// A proposer replies to each client with the client's own value, not with the chosen one.
     #[breaks(answered_is_chosen)]
@@ -97,7 +97,8 @@ pub enum Flaw {
          accepted"
     )]
     LectureAsWritten,
-    /// A ballot needs all acceptors, so no value is chosen while one is down or unreachable.
+    /// A proposer waits for all acceptors, so no value is chosen while any acceptor is down or
+    /// unreachable.
     #[breaks(reply, learned)]
     #[flaw(trigger = "Prepare", scenario = "paxos/deaf_proposer", no_swarm)]
     WaitsForAll,

@@ -67,7 +67,10 @@ const OPERATIONS: OperationsOf<SingleDecree> = Operations {
 
 const POINTS: &[Point] = &[
     point("learned", "a node learned the chosen value"),
-    point("told_another", "a client got back a value other than the one it proposed"),
+    point(
+        "told_another",
+        "a request returned a value other than the one that the client had proposed",
+    ),
     point("outbid", "a proposer learned of a ballot higher than its own"),
     point("same_round", "an acceptor promised a second ballot with the same round number"),
     point("adopted", "a proposer adopted another proposer's value"),
@@ -75,8 +78,12 @@ const POINTS: &[Point] = &[
         "two_values_accepted",
         "the promises that a proposer received reported two different accepted values",
     ),
-    point("nothing_to_propose", "a ballot found no accepted value, and no client had proposed one"),
-    point("half_promised", "exactly half of the acceptors had promised"),
+    point(
+        "nothing_to_propose",
+        "a proposer had nothing to propose: no value had been accepted, and no client had \
+         submitted one",
+    ),
+    point("half_promised", "a proposer received promises from exactly half of the acceptors"),
     point("copied_promise", "a proposer received a duplicate promise"),
     point("stale_promise", "a proposer received a promise for an earlier ballot"),
     point(

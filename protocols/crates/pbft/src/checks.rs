@@ -60,8 +60,8 @@ impl<M: Machine> Invariant<Pbft<M>> for Agreement {
             if other != digest {
                 let node = step.node;
                 return Err(format!(
-                    "sequence number {sequence}: {first} executed batch {other}, but \
-                     {node} executed {digest}"
+                    "at sequence number {sequence}, {first} executed batch {other}, but \
+                     {node} executed batch {digest}"
                 ));
             }
         }
@@ -86,7 +86,7 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
             due = due.next();
             if sequence != due {
                 return Err(format!(
-                    "{} executed sequence number {sequence} instead of {due}",
+                    "{} executed sequence number {sequence} when {due} was next",
                     step.node
                 ));
             }
@@ -95,7 +95,10 @@ impl<M: Machine> Invariant<Pbft<M>> for InOrder {
         if due == executed {
             Ok(())
         } else {
-            Err(format!("{node} is at sequence number {executed}, but has executed up to {due}"))
+            Err(format!(
+                "{node} reported {executed} as its last executed sequence number, but had \
+                 executed up to {due}"
+            ))
         }
     }
 }
@@ -117,8 +120,8 @@ impl<M: Machine> Invariant<Pbft<M>> for OneCertificate {
             if other != digest {
                 let node = step.node;
                 return Err(format!(
-                    "view {view}, sequence number {sequence}: {first} prepared batch \
-                     {other}, but {node} prepared {digest}"
+                    "in view {view} at sequence number {sequence}, {first} prepared batch \
+                     {other}, but {node} prepared batch {digest}"
                 ));
             }
         }
@@ -152,8 +155,8 @@ impl<M: Machine> Invariant<Pbft<M>> for OneProposal {
     }
 }
 
-/// `water_marks`: no honest replica votes for a sequence number above its high water mark, or keeps one outside its
-/// water marks.
+/// `water_marks`: an honest replica never votes above its high water mark, and retains only the
+/// sequence numbers between its water marks.
 ///
 /// No replica votes for a number above its high water mark (§4.2), or keeps messages about numbers that are not between
 /// its water marks (§4.3).
@@ -176,8 +179,8 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarks {
             }
             None => kept.find(|it| **it <= low || **it > high).map_or(Ok(()), |sequence| {
                 Err(format!(
-                    "{} keeps sequence number {sequence}, outside its water marks {low} \
-                     and {high}",
+                    "{} retained sequence number {sequence}, which was outside its water \
+                     marks ({low} and {high})",
                     step.node
                 ))
             }),
@@ -210,8 +213,8 @@ impl<M: Machine> Invariant<Pbft<M>> for PatienceReturns {
         });
         match given.filter(|given| state.state.is_past(id) && *given > state.config.patience) {
             Some(given) => Err(format!(
-                "{id} has been executed, but {} waits {given} for the next request \
-                 instead of {}",
+                "after {id} was executed, {} used a view-change timeout of {given} \
+                 instead of resetting it to {}",
                 step.node, state.config.patience
             )),
             None => Ok(()),
@@ -231,7 +234,11 @@ impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
         let idle =
             step.state.filter(|it| it.awaited.is_none() && it.suspects() && !it.is_primary());
         idle.and_then(|state| state.waiting.first()).map_or(Ok(()), |request| {
-            Err(format!("{} waits for {} without a timer", step.node, request.id()))
+            Err(format!(
+                "{} waited for {} without a running view-change timer",
+                step.node,
+                request.id()
+            ))
         })
     }
 }
@@ -253,8 +260,8 @@ impl<M: Machine> Invariant<Pbft<M>> for VotesInItsView {
     }
 }
 
-/// `promises_are_durable`: after a restart, a replica would still have its view and the batches
-/// that it has accepted and prepared.
+/// `promises_are_durable`: a replica's view and the batches that it has accepted and prepared
+/// survive a restart.
 ///
 /// Each replica has a double here, which restores what the replica writes.
 #[derive(Clone, Default, Hash, Described)]
@@ -302,7 +309,7 @@ impl<M: Machine> Invariant<Pbft<M>> for PromisesAreDurable<M> {
                 .find(|(made, found)| made.is_some() && made != found)
             {
                 return Err(format!(
-                    "{node} has voted for {vote:?}, but would forget that after a restart"
+                    "{node} voted for {vote:?}, but would have lost that vote in a restart"
                 ));
             }
         }
@@ -344,7 +351,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &executes(first, 2, &asked(2)), &[])), Ok(()));
         let early = executes(flawed(2, Flaw::ExecutesOutOfOrder), 2, &asked(2));
         let error = check.observe(&step(2, &early, &[])).expect_err("1 is missing");
-        assert_eq!(error, "n2 executed sequence number 2 instead of 1");
+        assert_eq!(error, "n2 executed sequence number 2 when 1 was next");
     }
 
     #[test]
@@ -354,7 +361,7 @@ mod tests {
         assert_eq!(RequestsAreTimed.observe(&step(1, &backup, &[])), Ok(()));
         backup.awaited = None;
         let error = RequestsAreTimed.observe(&step(1, &backup, &[]));
-        assert_eq!(error, Err("n1 waits for c1#1 without a timer".into()));
+        assert_eq!(error, Err("n1 waited for c1#1 without a running view-change timer".into()));
     }
 
     #[test]
@@ -378,7 +385,7 @@ mod tests {
         assert_eq!(check.clone().observe(&step(1, &backup, &votes)), Ok(()));
         votes.retain(|effect| !matches!(effect, Effect::Write { .. }));
         let vote = format!("PrePrepare(view 0, seq 1: {})", batch.digest());
-        let error = format!("n1 has voted for {vote}, but would forget that after a restart");
+        let error = format!("n1 voted for {vote}, but would have lost that vote in a restart");
         assert_eq!(check.observe(&step(1, &backup, &votes)), Err(error));
     }
 }

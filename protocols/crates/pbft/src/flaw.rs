@@ -33,7 +33,8 @@ pub enum Flaw {
     #[breaks(one_proposal)]
     #[flaw(trigger = "PrePrepare", scenario = "pbft/reborn_primary")]
     SequenceReuse,
-    /// A committed batch is executed before those of earlier sequence numbers.
+    /// A replica executes a committed batch without waiting for batches with lower sequence
+    /// numbers.
     #[breaks(in_order, agreement)]
     #[flaw(trigger = "committed_early", scenario = "pbft/normal")]
     ExecutesOutOfOrder,
@@ -41,8 +42,8 @@ pub enum Flaw {
     #[breaks(agreement)]
     #[flaw(trigger = "proof_refused", scenario = "pbft/relabelled_votes")]
     SignsDigestOnly,
-    /// A backup keeps waiting as long as the primary sends any message, even if it serves no
-    /// requests.
+    /// A backup does not time out while the primary keeps sending messages, even if no requests are
+    /// served.
     ///
     /// A backup gives a primary more time with each of its messages.
     #[breaks(reply)]
@@ -53,8 +54,8 @@ pub enum Flaw {
     #[breaks(agreement)]
     #[flaw(trigger = "carried_over", scenario = "pbft/two_certificates", no_swarm)]
     OldestCertificateWins,
-    /// A quorum is 2f + 1 nodes even if there are more than 3f + 1, so both halves of six nodes
-    /// make progress.
+    /// The quorum is 2f + 1 even with more than 3f + 1 nodes, so each half of a six-node cluster
+    /// can commit on its own.
     #[breaks(agreement, linearizable, one_certificate)]
     #[flaw(trigger = "new_view", scenario = "pbft/six_nodes", name = "quorum_2f_plus_1")]
     Quorum2fPlus1,

@@ -58,17 +58,23 @@ const OUTVOTED: &str =
     "a client waits for f + 1 matching replies, so one swapped reply has no effect";
 
 const POINTS: &[Point] = &[
-    point("answered_again", "a replica answered a repeated request from the client's session"),
+    point(
+        "answered_again",
+        "a replica answered a retried request with the reply cached in the client's session",
+    ),
     point("window_full", "a primary had no sequence number left between the water marks"),
     point("beyond_water_marks", "a backup refused a sequence number beyond its water marks"),
     point("two_proposals", "a backup received two batches for one sequence number in one view"),
     point("checkpoint_stable", "a checkpoint became stable: a quorum vouched for it"),
-    point("committed_early", "a batch was committed before that of an earlier sequence number"),
+    point("committed_early", "a batch was committed before a batch with a lower sequence number"),
     point("proof_refused", "a replica rejected a certificate whose commits had no valid proof"),
     point("told_what_is_committed", "a lagging replica received a commit certificate"),
     point("state_transferred", "a replica adopted another replica's checkpoint"),
     point("out_of_patience", "a backup timed out waiting for the primary"),
-    point("joined_view_change", "a replica joined a view change because f + 1 others wanted one"),
+    point(
+        "joined_view_change",
+        "a replica joined a view change because f + 1 other replicas had requested it",
+    ),
     point("unsound_view_change", "a replica rejected a view change with an invalid proof"),
     point("new_view", "a replica entered a new view"),
     point("new_view_refused", "a replica rejected a new view with invalid proofs or proposals"),

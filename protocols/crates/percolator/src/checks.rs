@@ -19,8 +19,7 @@ impl Invariant<Percolator> for TimestampsGrow {
             let (&Reply::Start(now) | &Reply::End { end: now, .. }) = reply else { continue };
             if now <= self.latest {
                 return Err(format!(
-                    "{id} got timestamp {now:?}, which is not greater than the latest \
-                     one, {:?}",
+                    "{id} was assigned timestamp {now:?}, although {:?} had already been issued",
                     self.latest
                 ));
             }
@@ -53,7 +52,7 @@ impl Invariant<Percolator> for OneFate {
             if other != fate {
                 let node = step.node;
                 return Err(format!(
-                    "transaction {start:?} is {other:?} on {first}, but {fate:?} on {node}"
+                    "transaction {start:?} was {other:?} on {first}, but {fate:?} on {node}"
                 ));
             }
         }
@@ -126,7 +125,8 @@ impl Invariant<Percolator> for FirstCommitterWins {
                 {
                     let (one, other) = ((began, ended), (start, end));
                     return Err(format!(
-                        "{key:?} was written by two concurrent transactions: {one:?} and {other:?}"
+                        "key {key:?} was written by two concurrent transactions, with \
+                         start and commit timestamps {one:?} and {other:?}"
                     ));
                 }
             }

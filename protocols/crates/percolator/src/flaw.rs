@@ -7,15 +7,15 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "percolator/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A write checks for transactions that started later instead of those that committed since it
-    /// started, so an update is lost.
+    /// Write conflicts are detected by start timestamp instead of commit timestamp, which causes
+    /// lost updates.
     ///
     /// A write conflicts with transactions that began later, instead of those that committed since.
     #[breaks(first_committer_wins, snapshot_isolation)]
     #[flaw(trigger = "write_conflict", scenario = "percolator/busy")]
     ComparesStarts,
-    /// A snapshot includes every transaction that started before it, so it changes when one of them
-    /// commits.
+    /// A snapshot includes transactions that started before it was taken, even if they committed
+    /// afterwards.
     #[breaks(snapshot_isolation)]
     #[flaw(trigger = "read_the_past", scenario = "percolator/busy")]
     VisibleByStart,
@@ -33,17 +33,19 @@ pub enum Flaw {
     #[breaks(locks_last, snapshot_isolation)]
     #[flaw(trigger = "locks_kept", scenario = "percolator/crashes")]
     LockNotDurable,
-    /// A node aborts a silent client's transaction, although it may have committed on another node.
+    /// A node aborts the transaction of an unresponsive client, although another node may have
+    /// committed it.
     #[breaks(one_fate, snapshot_isolation)]
     #[flaw(trigger = "in_doubt", scenario = "percolator/lossy")]
     UndoesWhenInDoubt,
-    /// A node reports a transaction as aborted, and later lets it lock and commit.
+    /// A node reports a transaction as aborted, but later allows it to acquire locks and commit.
     ///
     /// A transaction can lock and commit after it was reported as aborted.
     #[breaks(one_fate, snapshot_isolation)]
     #[flaw(trigger = "undone_unseen", scenario = "percolator/late")]
     ForgetsWhatItUndid,
-    /// A client that commits too late is told that its aborted transaction committed.
+    /// A late commit request is reported as successful, although the transaction has already been
+    /// aborted.
     #[breaks(one_fate, snapshot_isolation)]
     #[flaw(trigger = "committed_too_late", scenario = "percolator/late")]
     CommitsWithoutLock,

@@ -47,7 +47,7 @@ const UNJUDGED: &[Point] = &[
 const POINTS: &[Point] = &[
     point("read_waited", "a read had to wait for a lock"),
     point("read_the_past", "a read returned an older version, as of the start of its transaction"),
-    point("past_forgotten", "a read needed a version that was no longer kept"),
+    point("past_forgotten", "a read needed a version that had already been discarded"),
     point("found_locked", "a transaction tried to write a key that was locked"),
     point(
         "write_conflict",
@@ -57,7 +57,7 @@ const POINTS: &[Point] = &[
     point("committed_too_late", "a client tried to commit an aborted transaction"),
     point("client_undone", "a transaction was aborted because its client did not commit in time"),
     point("in_doubt", "a node asked another node for the outcome of a transaction"),
-    point("undone_unseen", "a node was asked about a transaction that it did not know"),
+    point("undone_unseen", "a node was queried about a transaction of which it had no record"),
     point("locks_kept", "a node restarted after a crash with a lock on its disk"),
     point("oracle_back", "the oracle restarted after a crash"),
 ];
@@ -75,8 +75,8 @@ const PROPERTIES: &[Property<SnapshotStore>] = &[
     ),
     Property::of_the_history(
         "serializable",
-        "transactions appear to run one at a time (guaranteed only if they all lock what \
-         they read)",
+        "transactions appear to run one at a time (guaranteed only if they all lock the \
+         keys that they read)",
         || consistent(Level::Serializable, Keeps::Time),
     ),
     Property::goal::<Unlocked>(),

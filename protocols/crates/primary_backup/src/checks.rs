@@ -29,11 +29,12 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
         if first == step.node {
             return Ok(());
         }
-        Err(format!("{first} and {} are both primary of view {number}", step.node))
+        Err(format!("{first} and {} both acted as the primary in view {number}", step.node))
     }
 }
 
-/// `answered_is_kept`: each new primary has applied every request that a client got a reply to.
+/// `answered_is_kept`: each new primary has applied every request that was acknowledged to a
+/// client.
 ///
 /// Each server that becomes primary, or restarts as primary, has applied every request that a client got a reply to.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -57,8 +58,8 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
             if let Some(id) = ids.find(is_lost) {
                 let (node, view) = (step.node, server.view().number);
                 return Err(format!(
-                    "{node} is primary of view {view} but lacks {id}, which was already \
-                     acknowledged"
+                    "{node} became the primary in view {view} without request {id}, which \
+                     had already been acknowledged"
                 ));
             }
         }
@@ -82,8 +83,8 @@ impl<M: Machine> Invariant<PrimaryBackup<M>> for AnsweredIsKept {
     }
 }
 
-/// `in_step`: the primary and backup of the latest view are up, know that view, and have the same
-/// state.
+/// `in_step`: the primary and backup of the latest view are running, have learned of that view, and
+/// have the same state.
 ///
 /// The latest view has a primary and a backup; both are up and know that view; their states are equal, and the primary
 /// knows that. Under load this holds only for short times, from the reply to one request until the next request.
@@ -137,8 +138,8 @@ impl<M: Machine> Goal<PrimaryBackup<M>> for InStep {
             return format!("view {number} has no backup");
         };
         match (self.held(Some(primary)), self.held(Some(backup))) {
-            (None, _) => format!("{primary} does not know that it is primary"),
-            (_, None) => format!("{backup} does not know that it is backup"),
+            (None, _) => format!("{primary} has not learned that it is the primary"),
+            (_, None) => format!("{backup} has not learned that it is the backup"),
             _ => format!("{primary} and {backup} do not have the same state yet"),
         }
     }
@@ -167,7 +168,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &one, &[])), Ok(()));
         assert_eq!(check.observe(&step(2, &server(2, view(2, 2, None)), &[])), Ok(()));
         let error = check.observe(&step(2, &other, &[])).expect_err("two");
-        assert_eq!(error, "n1 and n2 are both primary of view 1");
+        assert_eq!(error, "n1 and n2 both acted as the primary in view 1");
     }
 
     #[test]
@@ -183,7 +184,11 @@ mod tests {
         assert_eq!(check.observe(&step(1, &first, &[writes(1), answers, writes(2)])), Ok(()));
         let mut next = server(2, view(2, 2, None));
         let error = check.clone().observe(&step(2, &next, &[])).expect_err("it has no request");
-        assert_eq!(error, "n2 is primary of view 2 but lacks c1#1, which was already acknowledged");
+        assert_eq!(
+            error,
+            "n2 became the primary in view 2 without request c1#1, which had already been \
+             acknowledged"
+        );
         next.asked(1, PUT);
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()));
     }

@@ -20,17 +20,18 @@ pub enum Flaw {
     #[breaks(linearizable, answered_is_kept)]
     #[flaw(trigger = "old_primary_refused", scenario = "primary_backup/deposed_unawares")]
     ObeysOldPrimary,
-    /// A backup that does not hear from the primary takes over without the view service.
+    /// A backup that stops hearing from the primary takes over without consulting the view service.
     ///
     /// The backup makes itself primary when it has not heard from the primary for a while.
     #[breaks(one_primary_per_view)]
     #[flaw(trigger = "View", scenario = "primary_backup/hunted_primaries")]
     PromotesItself,
-    /// The primary acknowledges a view before the backup has the state.
+    /// The primary acknowledges a new view before it has finished transferring its state to the
+    /// backup.
     #[breaks(answered_is_kept, linearizable)]
     #[flaw(trigger = "waits_for_the_primary", scenario = "primary_backup/hunted_primaries")]
     ReadyAtOnce,
-    /// The view service promotes a backup that may not have the state yet.
+    /// The view service promotes a backup that may not have received the primary's state yet.
     #[breaks(answered_is_kept, linearizable)]
     #[flaw(trigger = "waits_for_the_primary", scenario = "primary_backup/hunted_primaries")]
     MovesOnUnacknowledged,

@@ -18,8 +18,8 @@ impl Subject for PrimaryBackupKv {
     type Client = OneReply<PrimaryBackup<Kv>>;
 
     const NAME: &'static str = "primary_backup";
-    const PROMISE: &'static str = "two servers behave like one, and either can continue alone if the view service \
-         allows it";
+    const PROMISE: &'static str =
+        "a primary and a backup act as a single server, and a view service manages failover";
     const MESSAGES: &'static [&'static str] = Message::<Kv>::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["view_service", "primary", "backup", "idle"];
@@ -43,7 +43,8 @@ const POINTS: &[Point] = &[
     point("old_primary_refused", "a server refused operations from a deposed primary"),
     point(
         "waits_for_the_primary",
-        "the primary was silent, and no other server was known to have its state",
+        "the primary stopped responding, and no other server was known to have a copy of \
+         its state",
     ),
     point("late_state", "a backup received a copy of the state that was older than its own"),
     point("answered_again", "a client retried a request that had already been executed"),

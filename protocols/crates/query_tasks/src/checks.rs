@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Attempt, Message, Node, Record, Rows, Run, Sum, Total};
 
-/// `outputs_exist`: the coordinator selects only outputs that are stored in the exchange.
+/// `outputs_exist`: the coordinator selects only task outputs that the exchange node has stored.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OutputsExist(BTreeMap<Run, BTreeSet<Attempt>>);
 
@@ -25,7 +25,8 @@ impl Invariant<Node> for OutputsExist {
             let is_missing = |it: &&Attempt| !stored.is_some_and(|stored| stored.contains(it));
             if let Some(attempt) = selected.iter().find(is_missing) {
                 return Err(format!(
-                    "{attempt:?} counts as finished, but its output is not stored"
+                    "task attempt {attempt:?} was treated as finished, but its output had \
+                     not been stored"
                 ));
             }
         }
@@ -46,8 +47,7 @@ impl Judge<Sum, Total> for CountedOnce {
                 let off =
                     if told > right { "were counted more than once" } else { "were not counted" };
                 return Judgement::Violated(format!(
-                    "{id} asked for sum {rows} and got {told} instead of {right}: some \
-                     rows {off}"
+                    "{id} (`sum {rows}`) returned {told} instead of {right}: some rows {off}"
                 ));
             }
         }

@@ -11,7 +11,7 @@ pub enum Flaw {
     #[breaks(counted_once)]
     #[flaw(trigger = "executed_twice", scenario = "query_tasks/slow_worker")]
     CountsEveryAttempt,
-    /// The result omits the rows of a worker that is late.
+    /// A query result omits the rows of a worker that replies late.
     #[breaks(counted_once)]
     #[flaw(trigger = "retried", scenario = "query_tasks/slow_worker")]
     AnswersWithout,
@@ -20,11 +20,12 @@ pub enum Flaw {
     #[breaks(outputs_exist)]
     #[flaw(trigger = "Store", scenario = "query_tasks/lossy")]
     FinishesBeforeStoring,
-    /// The exchange loses outputs in a crash, so their queries wait forever.
+    /// The exchange node loses task outputs in a crash, and the queries that need them wait
+    /// forever.
     #[breaks(reply)]
     #[flaw(trigger = "exchange_back", scenario = "query_tasks/exchange_restarts")]
     KeepsOutputsInMemory,
-    /// A restarted coordinator reuses the ID of an earlier query, and gets that query's outputs.
+    /// A restarted coordinator reuses the ID of an earlier query and collects that query's outputs.
     #[breaks(counted_once)]
     #[flaw(trigger = "coordinator_back", scenario = "query_tasks/coordinator_restarts")]
     BeginsAtOne,

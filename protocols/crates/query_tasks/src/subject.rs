@@ -52,9 +52,12 @@ fn parse_told(text: &str) -> Result<Total, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("retried", "a worker was silent, and its task was executed again"),
+    point("retried", "a worker stopped responding, and its task was executed again"),
     point("executed_twice", "two workers executed the same task"),
-    point("exchange_back", "the exchange restarted while it held the outputs of a query"),
+    point(
+        "exchange_back",
+        "the exchange node restarted while it was storing task outputs for a query",
+    ),
     point("coordinator_back", "the coordinator restarted and lost its queries"),
 ];
 

@@ -5,7 +5,8 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Message, Record, Stored, Version};
 use super::{Config, QuorumStore};
 
-/// `answered_is_held`: an acknowledged write, or a newer one, is on disk at a write quorum.
+/// `answered_is_held`: a write quorum of replicas has each acknowledged write, or a newer one, on
+/// disk.
 ///
 /// When a write is acknowledged to its client, it is on disk at a write quorum of different nodes, or a newer one is.
 #[derive(Clone, Hash, Debug, Described)]
@@ -68,8 +69,8 @@ impl Invariant<QuorumStore> for AnsweredIsHeld {
                     if number == request.number && held < self.quorum {
                         let quorum = self.quorum;
                         return Err(format!(
-                            "{request} was acknowledged while {key:?} was on only {held} \
-                             of the required {quorum} disks"
+                            "{request} was acknowledged when key {key:?} had been stored \
+                             on only {held} of the required {quorum} disks"
                         ));
                     }
                 }
@@ -80,8 +81,8 @@ impl Invariant<QuorumStore> for AnsweredIsHeld {
     }
 }
 
-/// `answers_never_regress`: no reply carries an older version than a reply that was sent before its
-/// request began.
+/// `answers_never_regress`: a request never returns a version older than one that was returned
+/// before the request began.
 ///
 /// So the order of the versions is an order in which all reads and writes could have happened at one instant each
 /// (Lynch 1996, Lemma 13.16).
@@ -114,7 +115,7 @@ impl Invariant<QuorumStore> for AnswersNeverRegress {
             {
                 return Err(format!(
                     "{id} returned version {version:?} of {key:?} after a client had \
-                     already seen {before:?}"
+                     already seen the newer version {before:?}"
                 ));
             }
             let answered = self.answered.entry(key).or_insert(version);
@@ -137,7 +138,8 @@ impl Invariant<QuorumStore> for VersionsNeverRegress {
             if version < *latest {
                 let node = step.node;
                 return Err(format!(
-                    "{node} replaced version {latest:?} of {key:?} with the older {version:?}"
+                    "{node} replaced version {latest:?} of {key:?} with the older version \
+                     {version:?}"
                 ));
             }
             *latest = version;
@@ -159,7 +161,8 @@ impl Invariant<QuorumStore> for OneValuePerVersion {
             if first != stored.value {
                 let (node, first) = (step.node, Stored { value: first, ..stored });
                 return Err(format!(
-                    "{node} has {key:?} = {stored:?}, but another node has {first:?}"
+                    "{node} stored {key:?} = {stored:?}, but another node stored \
+                     {first:?} under the same version"
                 ));
             }
         }
@@ -192,7 +195,8 @@ mod tests {
         let buffers = [writes(stored(1, 0, 7), false)];
         assert_eq!(check.observe(&step(1, &nodes[1], &buffers)), Ok(()));
         let error = check.clone().observe(&step(0, &nodes[0], &answers())).expect_err("one");
-        let says = "c1#1 was acknowledged while x was on only 1 of the required 2 disks";
+        let says =
+            "c1#1 was acknowledged when key x had been stored on only 1 of the required 2 disks";
         assert_eq!(error, says);
         assert_eq!(check.observe(&step(1, &nodes[1], &[Effect::Flush])), Ok(()));
         assert_eq!(check.observe(&step(0, &nodes[0], &answers())), Ok(()));
@@ -222,7 +226,9 @@ mod tests {
         assert_eq!(check.observe(&step(0, &nodes[1], &asks(2))), Ok(()));
         let error = check.observe(&step(0, &nodes[1], &answers(2))).expect_err("older");
         assert!(
-            error.ends_with("version 0/n0 of x after a client had already seen 1/n1"),
+            error.ends_with(
+                "version 0/n0 of x after a client had already seen the newer version 1/n1"
+            ),
             "{error}"
         );
     }
@@ -235,9 +241,15 @@ mod tests {
         assert_eq!(rise.observe(&step(0, &node, &newer)), Ok(()));
         assert_eq!(one.observe(&step(0, &node, &newer)), Ok(()));
         let error = rise.observe(&step(0, &node, &[writes(stored(2, 0, 7), false)]));
-        assert_eq!(error.expect_err("older"), "n0 replaced version 2/n1 of x with the older 2/n0");
+        assert_eq!(
+            error.expect_err("older"),
+            "n0 replaced version 2/n1 of x with the older version 2/n0"
+        );
         let error = one.observe(&step(1, &node, &[writes(stored(2, 1, 8), false)]));
-        assert_eq!(error.expect_err("two"), "n1 has x = 8 (2/n1), but another node has 7 (2/n1)");
+        assert_eq!(
+            error.expect_err("two"),
+            "n1 stored x = 8 (2/n1), but another node stored 7 (2/n1) under the same version"
+        );
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub enum Flaw {
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "wrote_back", scenario = "quorum_store/half_written")]
     NoWriteBack,
-    /// A coordinator takes the first version reported, not the newest.
+    /// A coordinator uses the first version that a replica reports instead of the newest one.
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "Value", scenario = "quorum_store/lossy")]
     FirstAnswerWins,
@@ -22,8 +22,8 @@ pub enum Flaw {
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "late_answer", scenario = "quorum_store/half_written")]
     LateAnswersCounted,
-    /// Versions are wall-clock times, so a write loses to an earlier one from a node with a fast
-    /// clock.
+    /// Versions are wall-clock timestamps, so a write from a node with a fast clock overrides later
+    /// writes.
     ///
     /// A version is the wall-clock time of its coordinator.
     #[breaks(versions_never_regress, answers_never_regress, one_value_per_version, linearizable)]
@@ -35,7 +35,7 @@ pub enum Flaw {
     #[breaks(answered_is_held, linearizable)]
     #[flaw(trigger = "Value", scenario = "quorum_store/even_cluster")]
     HalfQuorumOfEven,
-    /// On a retry, nodes that have not acknowledged the write are counted as having it.
+    /// When a write is retried, nodes that never acknowledged it are counted towards the quorum.
     ///
     /// A node that has not acknowledged a write by the time of a retry counts as a holder.
     #[breaks(answered_is_held, linearizable)]
@@ -65,7 +65,7 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "late_write", scenario = "quorum_store/lossy")]
     NoTombstone,
-    /// A retried write gets a new version, and overwrites later writes of other clients.
+    /// A retried write is assigned a new version and overwrites later writes by other clients.
     #[breaks(linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     RetryWritesAgain,
@@ -76,17 +76,17 @@ pub enum Flaw {
     #[breaks(one_value_per_version, linearizable)]
     #[flaw(trigger = "Write", scenario = "quorum_store/reborn")]
     TellsBeforeItStores,
-    /// A read that finds a newer version counts the nodes with the older version as having the new
-    /// one.
+    /// A read counts replicas that hold an older version towards the quorum for the newest version.
     #[breaks(answers_never_regress, linearizable)]
     #[flaw(trigger = "wrote_back", scenario = "quorum_store/half_written_of_five", no_swarm)]
     OlderHoldersCounted,
-    /// A write that misses its quorum is reported as failed, although later reads may return it.
+    /// A write that does not reach a quorum is reported as failed, although later reads may return
+    /// it.
     #[breaks(linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     DoubtIsFailure,
-    /// A write that misses its quorum is rolled back by deleting the key, which also loses the
-    /// previous value.
+    /// A write that does not reach a quorum is rolled back by deleting the key, which also loses
+    /// the previous value.
     #[breaks(versions_never_regress, answered_is_held, answers_never_regress, linearizable)]
     #[flaw(trigger = "told_again", scenario = "quorum_store/lossy")]
     UndoesByDeleting,

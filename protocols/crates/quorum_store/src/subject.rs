@@ -41,11 +41,17 @@ impl Subject for QuorumKv {
 }
 
 const POINTS: &[Point] = &[
-    point("wrote_back", "a read found a version that was not known to be on a write quorum"),
+    point(
+        "wrote_back",
+        "a read encountered a version that was not known to have reached a write quorum",
+    ),
     point("late_answer", "a reply to one of the client's earlier requests arrived"),
     point("late_write", "a replica received a version older than its own"),
     point("copied_ack", "a replica acknowledged the same write twice"),
-    point("told_again", "a client retried a request whose result was not yet on a write quorum"),
+    point(
+        "told_again",
+        "a client retried a request whose result had not yet reached a write quorum",
+    ),
     point("answered_again", "a client retried a request that had already completed"),
     point("caught_up", "a node received a missed version through anti-entropy"),
 ];

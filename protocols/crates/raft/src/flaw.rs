@@ -21,8 +21,8 @@ pub enum Flaw {
     #[breaks(leader_completeness)]
     #[flaw(trigger = "old_term_counted", scenario = "raft/hunted_leaders")]
     CommitsOldTerms,
-    /// A follower commits entries past those in the leader's message, although they may come from
-    /// an earlier leader.
+    /// A follower commits entries beyond the last one that the leader sent, although they may be
+    /// left over from an earlier leader.
     ///
     /// A follower commits up to its leader's commit index, as far as its own log reaches.
     #[breaks(state_machine_safety)]
@@ -56,7 +56,8 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     NoReadIndex,
-    /// A lease is timed from when it was confirmed, not from when it was requested.
+    /// A leader measures its lease from the time it was confirmed instead of the time it was
+    /// requested.
     #[breaks(linearizable, lease_is_exclusive)]
     #[flaw(
         trigger = "read_by_lease",
@@ -110,7 +111,8 @@ pub enum Flaw {
     #[breaks(state_machine_safety, log_matching, leader_completeness)]
     #[flaw(trigger = "Rejected", scenario = "partition")]
     NoPreviousCheck,
-    /// A follower acknowledges its whole log, not only the part known to match.
+    /// A follower acknowledges its whole log instead of only the part that is known to match the
+    /// leader's.
     #[breaks(leader_completeness, state_machine_safety, same_log)]
     #[flaw(trigger = "foreign_tail", scenario = "raft/without_noop")]
     ReplyWithLogLength,

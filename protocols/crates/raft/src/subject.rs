@@ -48,30 +48,38 @@ impl Subject for RaftKv {
 const POINTS: &[Point] = &[
     point("leader_elected", "a candidate received votes from a majority"),
     point("split_vote", "a candidate's election timed out before it had won"),
-    point("vote_refused_log", "a vote was refused because the candidate's log may lack entries"),
+    point(
+        "vote_refused_log",
+        "a vote was denied because the candidate's log was less up to date than the voter's",
+    ),
     point(
         "vote_refused_longer_log",
-        "a vote was refused to a candidate whose log was at least as long but ended with \
+        "a vote was denied to a candidate whose log was at least as long but ended with \
          an earlier term",
     ),
     point(
         "vote_granted_shorter_log",
         "a vote was granted to a candidate whose log was shorter but ended with a later term",
     ),
-    point("vote_remembered", "a node refused a vote because it had already voted before a restart"),
+    point(
+        "vote_remembered",
+        "a node refused to grant a vote because it had already voted before a restart",
+    ),
     point("stale_vote", "a candidate received a vote from an earlier term"),
-    point("half_voted", "a candidate had exactly half of the votes"),
+    point("half_voted", "a candidate received exactly half of the votes"),
     point("copied_vote", "a candidate received a duplicate vote"),
     point("leader_deposed", "a leader learned of a higher term"),
-    point("log_truncated", "a follower removed entries that its leader does not have"),
+    point("log_truncated", "a follower removed entries that were not in its leader's log"),
     point("late_append", "an append arrived after later entries had been committed"),
     point(
         "foreign_tail",
-        "a follower had entries from an earlier leader beyond those in an append",
+        "a follower's log contained entries from an earlier leader beyond the last entry \
+         of an append",
     ),
     point(
         "fast_backup",
-        "a leader backed up by more than one entry at once to find where a follower's log matches",
+        "a leader skipped back several entries at once while searching for the point \
+         where a follower's log matched its own",
     ),
     point("entry_committed", "a leader committed an entry"),
     point(
@@ -84,12 +92,12 @@ const POINTS: &[Point] = &[
     ),
     point(
         "commit_beyond_message",
-        "a leader's commit index was past the last entry in its message",
+        "a leader sent a commit index that was higher than the last entry in the same message",
     ),
     point("restarted_with_vote", "a node restarted after it had voted in its term"),
     point("pre_vote_refused", "a pre-vote was refused"),
     point("lonely_leader_resigned", "a leader stepped down because no majority replied"),
-    point("candidate_disregarded", "a node ignored a candidate because it already had a leader"),
+    point("candidate_disregarded", "a node that already had a leader ignored a vote request"),
     point("transfer_began", "a leader was asked to transfer leadership"),
     point("told_to_stand", "a node started an election at its leader's request"),
     point("transfer_aborted", "a leadership transfer did not succeed within an election timeout"),
@@ -112,7 +120,7 @@ const POINTS: &[Point] = &[
     point("read_by_lease", "a leader served a read under its lease"),
     point(
         "lease_margin_kept",
-        "a lease counted as expired only because of the margin for clock drift",
+        "a lease was treated as expired only because of the margin for clock drift",
     ),
     point("snapshot_taken", "a node took a snapshot"),
     point(

@@ -17,7 +17,7 @@ impl Invariant<Server> for OneHome {
             let home = *self.0.entry((*shard, epoch)).or_insert(node);
             if home != node {
                 return Err(format!(
-                    "{home} and {node} are both leaseholders of {shard:?} in {epoch:?}"
+                    "{home} and {node} both held the lease for {shard:?} in {epoch:?}"
                 ));
             }
         }
@@ -44,8 +44,8 @@ impl Invariant<Server> for LeaseIsExclusive {
         };
         match self.0.get(&shard).filter(|(latest, home)| *latest > epoch && *home != step.node) {
             Some((latest, home)) => Err(format!(
-                "{} serves reads as the leaseholder of {shard:?} in {epoch:?}, but {home} \
-                 is its leaseholder in {latest:?}",
+                "node {} was still serving reads of {shard:?} under its lease from \
+                 {epoch:?} after node {home} had acquired the lease in {latest:?}",
                 step.node
             )),
             None => Ok(()),
@@ -96,8 +96,8 @@ impl Invariant<Server> for CommittedIsFinal {
         self.0.follow(step, |shard, entry, first, _| match entry == first {
             true => Ok(()),
             false => Err(format!(
-                "{node} committed {:?} in {shard:?}, but another replica committed {:?} \
-                 at the same position",
+                "node {node} committed `{:?}` in {shard:?}, but another replica committed \
+                 `{:?}` at the same log position",
                 entry.write, first.write
             )),
         })
@@ -124,7 +124,7 @@ impl Invariant<Server> for OneShard {
             }
             match (entry.write.row(), left.get(&shard)) {
                 (Some(row), Some(left)) if is_new && row >= *left => Err(format!(
-                    "{shard:?} applied {:?}, but {row:?} has moved to another shard",
+                    "{shard:?} applied `{:?}` after row {row:?} had moved to another shard",
                     entry.write
                 )),
                 _ => Ok(()),
@@ -176,7 +176,7 @@ impl Invariant<Server> for Atomic {
                 Write::Finish(..) | Write::Put(..) | Write::Prepare(_) | Write::Split(..) => None,
             };
             match half {
-                Some(it) => Err(format!("only one of the two rows of {it:?} was written")),
+                Some(it) => Err(format!("transaction `{it:?}` wrote only one of its two rows")),
                 None => Ok(()),
             }
         })
@@ -215,7 +215,8 @@ impl Invariant<Server> for Survives {
         let with = copies.map(|((_, node), has)| (*node, u64::from(*has >= version)));
         if server.truth.in_two(with) == 0 {
             return Err(format!(
-                "{} acknowledged version {version:?} of {shard:?}, which only one region has",
+                "node {} acknowledged version {version:?} of {shard:?} when it was stored \
+                 in only one region",
                 step.node
             ));
         }
@@ -254,8 +255,8 @@ impl Invariant<Server> for PromisesAreKept {
                 let replica = server.replicas.get(shard);
                 if replica.is_none_or(|it| it.promised < *epoch || it.version() < *version) {
                     return Err(format!(
-                        "{node} had promised {epoch:?} and had version {version:?} of \
-                         {shard:?}, but lost some of that in a crash"
+                        "node {node} lost state in a crash: it had promised {epoch:?} and \
+                         stored version {version:?} of {shard:?}"
                     ));
                 }
             }
@@ -281,7 +282,7 @@ impl Invariant<Server> for StaysInRegion {
                 && is_away(shard)
             {
                 return Err(format!(
-                    "{} stores {shard:?}, which is pinned to another region",
+                    "node {} stored {shard:?}, which was pinned to another region",
                     step.node
                 ));
             }
@@ -290,7 +291,7 @@ impl Invariant<Server> for StaysInRegion {
     }
 }
 
-/// `replicated`: every replica that is up has every committed write.
+/// `replicated`: every running replica has received all committed writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Replicated {
     shards: BTreeMap<Shard, BTreeMap<NodeId, u64>>,
@@ -385,7 +386,8 @@ mod tests {
         let restarts =
             |node: &Server| check.clone().observe(&Step { incarnation: 1, ..step(1, node, &[]) });
         assert_eq!(restarts(&bound), Ok(()));
-        let error = "n1 had promised Epoch(2) and had version 1.0 of shard 1, but lost some of that in a crash";
+        let error = "node n1 lost state in a crash: it had promised Epoch(2) and stored version 1.0 \
+             of shard 1";
         assert_eq!(restarts(&unbound), Err(error.into()));
     }
 }

@@ -7,16 +7,15 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "regions/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A write is acknowledged when only the leaseholder's region has it.
+    /// A write is acknowledged before it has been replicated outside the leaseholder's region.
     #[breaks(survives, linearizable)]
     #[flaw(trigger = "Update", scenario = "regions/region_lost")]
     AcknowledgesEarly,
-    /// A write waits for all regions, so the loss of one blocks the others.
+    /// A write waits for all regions, so an outage in one region blocks writes everywhere.
     #[breaks(reply)]
     #[flaw(trigger = "Update", scenario = "regions/dies", no_swarm)]
     NeedsEveryRegion,
-    /// A client writes through the leaseholder, and then does not see its write on a nearby
-    /// replica.
+    /// A client that reads from a nearby replica may not see its own earlier write.
     #[breaks(reads_its_writes)]
     #[flaw(trigger = "read_nearby", scenario = "regions/swarm")]
     ForgetsSessions,
@@ -53,21 +52,20 @@ pub enum Flaw {
     #[breaks(atomic)]
     #[flaw(trigger = "AskOutcome", scenario = "regions/swarm")]
     AbortsAlone,
-    /// Reads ignore locks, so a client sees one row before a transaction and the other row after
-    /// it.
+    /// Reads ignore locks, so a client may see only one of the two writes of a transaction.
     #[breaks(linearizable)]
     #[flaw(trigger = "Prepared", scenario = "regions/swarm")]
     ReadsLockedRows,
-    /// A duplicated message writes a row again, overwriting later values.
+    /// A duplicated write is applied a second time and overwrites later values.
     #[breaks(linearizable)]
     #[flaw(trigger = "Prepare", scenario = "regions/duplicates")]
     RepeatsTransactions,
-    /// A pinned row is replicated to all regions.
+    /// A row that is pinned to one region is replicated to all regions.
     #[breaks(stays_in_region)]
     #[flaw(trigger = "Update", scenario = "regions/pinned")]
     CopiesEverywhere,
-    /// A leaseholder keeps writing rows that are being split off, so the new shard lacks those
-    /// writes.
+    /// During a shard split, the leaseholder keeps writing to the rows being moved, and the new
+    /// shard misses those writes.
     #[breaks(one_shard, linearizable, reads_its_writes, within_bound)]
     #[flaw(trigger = "divided", scenario = "regions/split")]
     WritesWhatLeaves,
@@ -75,25 +73,28 @@ pub enum Flaw {
     #[breaks(one_shard, linearizable, atomic, one_home, reads_its_writes, within_bound)]
     #[flaw(trigger = "divided", scenario = "regions/split")]
     ServesBothHalves,
-    /// A new shard does not know which writes were executed, and executes a retry again.
+    /// After a split, the new shard has no record of completed writes, so a retried write is
+    /// executed twice.
     #[breaks(linearizable, reads_its_writes)]
     #[flaw(trigger = "divided", scenario = "regions/split_retried", no_swarm)]
     ForgetsRetries,
-    /// A row loses its lock when it is split off, so the transaction that locked it does not write
-    /// it.
+    /// A shard split drops the lock on a row, and the transaction that held the lock never writes
+    /// that row.
     #[breaks(linearizable)]
     #[flaw(trigger = "divided", scenario = "regions/split_locked")]
     ForgetsLocks,
-    /// A new shard restarts its versions from one, although clients have seen later ones.
+    /// After a split, the new shard restarts its version numbers at 1, although clients have seen
+    /// higher versions.
     #[breaks(reads_its_writes, within_bound, atomic, linearizable)]
     #[flaw(trigger = "divided", scenario = "regions/split")]
     RestartsEpochs,
-    /// Nodes are assigned to regions round-robin, ignoring their real regions, so pinned rows leave
-    /// their region and one region counts as two.
+    /// Nodes are assigned to regions round-robin instead of by their actual location, which
+    /// misplaces replicas and pinned rows.
     #[breaks(stays_in_region, survives)]
     #[flaw(trigger = "Update", scenario = "regions/place_by_place", no_swarm)]
     IgnoresRegions,
-    /// A lease is timed from when it was granted, not from when it was requested.
+    /// A leaseholder measures its lease from the time it was granted instead of the time it was
+    /// requested.
     #[breaks(lease_is_exclusive, linearizable)]
     #[flaw(trigger = "moved", scenario = "regions/swarm")]
     LeaseFromAnswer,

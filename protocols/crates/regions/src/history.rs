@@ -120,8 +120,8 @@ impl Judge<Request, Reply> for WithinBound {
                 && found < version
             {
                 return Judgement::Violated(format!(
-                    "{} read version {found:?} of {key:?}, although {version:?} had been \
-                     acknowledged {} earlier",
+                    "{} read version {found:?} of {key:?}, although version {version:?} \
+                     had been acknowledged {} earlier",
                     operation.id,
                     invoked.since(ended)
                 ));
@@ -157,7 +157,7 @@ impl Judge<Request, Reply> for ReadsItsWrites {
                 }
                 return Judgement::Violated(format!(
                     "{id} read version {found:?} of {:?}, although its client had already \
-                     seen {last:?}",
+                     seen version {last:?}",
                     ask.key()
                 ));
             }

@@ -136,7 +136,8 @@ const POINTS: &[Point] = &[
     point("moved", "a shard got a new leaseholder"),
     point(
         "handed_over",
-        "a leaseholder handed over a shard, because a client moved it or the node was overloaded",
+        "a leaseholder handed over a shard, either at a client's request or because it \
+         was overloaded",
     ),
     point("divided", "a shard was split"),
 ];
@@ -169,8 +170,8 @@ const PROPERTIES: &[Property<Regions>] = &[
     ),
     Property::of_the_history(
         "within_bound",
-        "a bounded-staleness read sees every write that was acknowledged longer ago than \
-         its bound",
+        "a bounded-staleness read sees every acknowledged write that is older than the \
+         staleness bound",
         || Box::new(WithinBound),
     ),
     Property::of_the_history(

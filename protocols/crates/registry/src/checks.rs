@@ -38,7 +38,8 @@ impl Invariant<Discovery> for Leased {
             if let Some((service, (_, heard))) = silent {
                 let silence = step.time.since(*heard);
                 return Err(format!(
-                    "the reply to {id} listed {service}, which had been silent for {silence}"
+                    "the reply to {id} listed service {service}, which had been silent \
+                     for {silence}"
                 ));
             }
         }
@@ -54,7 +55,7 @@ impl Invariant<Discovery> for UpToDate {
     fn observe(&mut self, step: &Step<'_, Discovery>) -> Result<(), String> {
         match registry(step).and_then(Registry::left_behind) {
             Some(client) => Err(format!(
-                "{client} is waiting for a change, but was not notified of the last one"
+                "client {client} was watching for changes, but was not notified of the latest one"
             )),
             None => Ok(()),
         }
@@ -78,9 +79,10 @@ impl Invariant<Discovery> for Remembers {
             }
         }
         match registry(step).map(Registry::list).zip(self.told.as_ref()) {
-            Some((list, told)) if list != told => {
-                Err(format!("{REGISTRY} lists {list:?}, but had returned {told:?} to a client"))
-            }
+            Some((list, told)) if list != told => Err(format!(
+                "{REGISTRY} listed {list:?}, although it had already returned the list \
+                     {told:?} to a client"
+            )),
             _ => Ok(()),
         }
     }

@@ -8,15 +8,18 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "registry/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A service stays listed after its lease expires, so clients call a dead service.
+    /// A service stays listed after its lease expires, so clients may call it even though it is
+    /// down.
     #[breaks(leased, discovered)]
     #[flaw(trigger = "registered", scenario = "registry/service_dies")]
     KeepsTheSilent,
-    /// A watch always waits for the next change, so the client misses changes between two watches.
+    /// A watch reports only future changes, so a client misses any change that happens between two
+    /// watch requests.
     #[breaks(up_to_date)]
     #[flaw(trigger = "registered", scenario = "registry/service_dies")]
     WaitsForTheNext,
-    /// A client is notified of a change before it is on disk, and the registry loses it in a crash.
+    /// The registry notifies a client of a change before writing it to disk, and then loses the
+    /// change in a crash.
     #[breaks(remembers)]
     #[flaw(trigger = "registered", scenario = "registry/registry_restarts")]
     TellsUnwritten,

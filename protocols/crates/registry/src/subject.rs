@@ -43,7 +43,7 @@ const OPERATIONS: OperationsOf<ServiceDiscovery> = Operations {
 
 const POINTS: &[Point] = &[
     point("registered", "a service was added to the list"),
-    point("lease_over", "a service was silent for too long, and was removed"),
+    point("lease_over", "a service was removed from the list because its lease had expired"),
     point("told_of_a_change", "a watching client was notified of a change"),
 ];
 

@@ -13,7 +13,7 @@ const fn broker<'a>(step: &Step<'a, ReplicatedLog>) -> Option<&'a Broker> {
     }
 }
 
-/// `one_leader_per_epoch`: no two brokers are leader in the same epoch.
+/// `one_leader_per_epoch`: each epoch has at most one leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLeaderPerEpoch {
     leaders: BTreeMap<Epoch, NodeId>,
@@ -27,7 +27,7 @@ impl Invariant<ReplicatedLog> for OneLeaderPerEpoch {
         if first == step.node {
             return Ok(());
         }
-        Err(format!("{first} and {} are both leader in {epoch:?}", step.node))
+        Err(format!("{first} and {} both acted as leader in {epoch:?}", step.node))
     }
 }
 
@@ -75,8 +75,8 @@ impl Told {
             if log.digest(told.end) != Some(told.digest) {
                 let (node, offset, id, before) = (step.node, told.end - 1, told.id, told.epoch);
                 return Err(format!(
-                    "{node} is leader in {epoch:?} without the records up to offset \
-                     {offset}, which were confirmed to {id} in {before:?}"
+                    "{node} became leader in {epoch:?}, but was missing records up to \
+                     offset {offset} that had been confirmed to {id} in {before:?}"
                 ));
             }
             self.records.remove(&earlier);
@@ -142,8 +142,7 @@ impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
                 None => self.committed.push((digest, node)),
                 Some(&(known, other)) if known != digest => {
                     return Err(format!(
-                        "{node} and {other} have different records at offset {offset}, and both \
-                         consider theirs committed"
+                        "{node} and {other} committed different records at offset {offset}"
                     ));
                 }
                 Some(_) => {}
@@ -165,7 +164,10 @@ impl Invariant<ReplicatedLog> for NoGaps {
         match last.and_then(|last| log.get(last)).map(|record| record.offset) {
             Some(offset) if Some(offset) != last => {
                 let (node, records) = (step.node, log.end().offset);
-                Err(format!("{node} has {records} records, but the last one has offset {offset}"))
+                Err(format!(
+                    "the offsets in {node}'s log were not consecutive: the log had length \
+                     {records}, but ended at offset {offset}"
+                ))
             }
             _ => Ok(()),
         }
@@ -189,7 +191,10 @@ impl Invariant<ReplicatedLog> for AppendedOnce {
             let first = *self.offsets.entry(record.id).or_insert(self.seen);
             if first != self.seen {
                 let id = record.id;
-                return Err(format!("{id} has records at offsets {first} and {}", self.seen));
+                return Err(format!(
+                    "{id} was committed twice, at offsets {first} and {}",
+                    self.seen
+                ));
             }
             self.seen += 1;
         }
@@ -266,7 +271,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &leader(1, 1, &[]), &[])), Ok(()));
         assert_eq!(check.observe(&step(2, &leader(2, 2, &[]), &[])), Ok(()));
         let error = check.observe(&step(3, &leader(3, 2, &[]), &[])).expect_err("two");
-        assert_eq!(error, "n2 and n3 are both leader in epoch 2");
+        assert_eq!(error, "n2 and n3 both acted as leader in epoch 2");
     }
 
     #[test]
@@ -278,7 +283,8 @@ mod tests {
         assert_eq!(check.observe(&step(2, &next, &[])), Ok(()), "it has the first record");
         assert_eq!(check.observe(&step(1, &first, &tells(1))), Ok(()));
         let error = check.observe(&step(2, &next, &[])).expect_err("it lacks the second one");
-        let says = "n2 is leader in epoch 2 without the records up to offset 1, which were confirmed to c1#1 in epoch 1";
+        let says = "n2 became leader in epoch 2, but was missing records up to offset 1 that had \
+             been confirmed to c1#1 in epoch 1";
         assert_eq!(error, says);
         let reads =
             [Effect::Reply { request: request(1), reply: Reply::Record { value: 2, offset: 1 } }];
@@ -295,8 +301,7 @@ mod tests {
         assert_eq!(same.observe(&step(1, &leader(1, 1, &[1, 1]), &[])), Ok(()));
         assert_eq!(same.observe(&step(2, &leader(2, 2, &[1]), &[])), Ok(()));
         let error = same.observe(&step(3, &leader(3, 3, &[1, 2]), &[])).expect_err("they differ");
-        let says = "n3 and n1 have different records at offset 1, and both consider theirs \
-                    committed";
+        let says = "n3 and n1 committed different records at offset 1";
         assert_eq!(error, says);
 
         let mut node = node(1, None);
@@ -305,11 +310,15 @@ mod tests {
         let state = registered(1, 1, &[1]);
         node.hears(0, Message::LeaderAndIsr(state));
         let error = AppendedOnce::default().observe(&step(1, &node, &[])).expect_err("two records");
-        assert_eq!(error, "c1#1 has records at offsets 0 and 1");
+        assert_eq!(error, "c1#1 was committed twice, at offsets 0 and 1");
         assert_eq!(NoGaps.observe(&step(1, &node, &[])), Ok(()));
         node.finds([Stored::Appended(record(5, 1))]);
         let error = NoGaps.observe(&step(1, &node, &[])).expect_err("a gap");
-        assert_eq!(error, "n1 has 3 records, but the last one has offset 5");
+        assert_eq!(
+            error,
+            "the offsets in n1's log were not consecutive: the log had length 3, but ended at \
+             offset 5"
+        );
     }
 
     #[test]

@@ -12,8 +12,8 @@ pub enum Flaw {
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "LeaderAndIsr", scenario = "replicated_log/lost_message")]
     TruncatesToHighWatermark,
-    /// A follower keeps records from an epoch that the leader never had, so the logs diverge
-    /// (KIP-279).
+    /// A follower keeps records from an epoch that is not in the leader's log, so the two logs
+    /// diverge (KIP-279).
     ///
     /// A leader compares its log with that of a follower by offsets alone.
     #[breaks(
@@ -37,13 +37,13 @@ pub enum Flaw {
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "follower_joined", scenario = "replicated_log/lagging_high_watermark")]
     JoinsAtHighWatermark,
-    /// A record is committed without a follower that the controller has just added to the in-sync
-    /// replicas.
+    /// A leader commits a record without waiting for a follower that the controller has just added
+    /// to the in-sync replicas.
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
     #[flaw(trigger = "follower_joined", scenario = "replicated_log/hunted_leaders")]
     IgnoresJoining,
-    /// A leader commits without a slow follower before the controller has removed it from the
-    /// in-sync replicas.
+    /// A leader stops waiting for a slow follower before the controller has removed that follower
+    /// from the in-sync replicas.
     ///
     /// A record is committed without a follower that the controller still counts as in sync (KIP-497).
     #[breaks(acknowledged_is_kept, read_is_kept, same_below_high_watermark)]
@@ -73,7 +73,7 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "LeaderAndIsr", scenario = "replicated_log/controller_crashes")]
     EpochNotDurable,
-    /// Consumers read records that the next leader may lack.
+    /// Consumers can read uncommitted records, which may be missing from the next leader's log.
     #[breaks(read_is_kept)]
     #[flaw(trigger = "took_over", scenario = "replicated_log/last_one_left")]
     ReadsUncommitted,
@@ -94,7 +94,8 @@ pub enum Flaw {
     #[breaks(reply, all_in_sync)]
     #[flaw(trigger = "Fetch", scenario = "replicated_log/deaf_follower", no_swarm)]
     WaitsForTheSlow,
-    /// Offsets are counted from one, so a consumer gets the value of the previous record.
+    /// Offsets are counted from 1 instead of 0, so a consumer receives the record before the one
+    /// that it requested.
     #[breaks(reply_fits)]
     #[flaw(trigger = "Fetch", scenario = "replicated_log/lossy")]
     ReadsTheOneBefore,

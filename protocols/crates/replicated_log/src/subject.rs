@@ -47,8 +47,11 @@ const POINTS: &[Point] = &[
     point("leader_deposed", "a leader learned that its epoch had ended"),
     point("follower_left", "a lagging follower left the in-sync replicas"),
     point("follower_joined", "a follower that had caught up joined the in-sync replicas"),
-    point("truncated", "a follower removed records that the leader does not have"),
-    point("unknown_epoch", "a follower had records from an epoch for which the leader has none"),
+    point("truncated", "a follower removed records that were not in the leader's log"),
+    point(
+        "unknown_epoch",
+        "a follower's log contained records from an epoch that was not in the leader's log",
+    ),
     point("old_fetch", "a fetch from an earlier epoch arrived"),
     point("late_answer", "a response to an earlier fetch arrived"),
     point("no_in_sync_replica", "the leader was down, and no other in-sync replica was up"),

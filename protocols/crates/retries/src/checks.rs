@@ -16,7 +16,7 @@ fn config(step: &Step<'_, Retries>) -> Option<Config> {
     }
 }
 
-/// `backs_off`: the pause before a retry is as long as configured, and doubles each time.
+/// `backs_off`: a caller waits for the configured back-off delay, which doubles with each retry.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BacksOff {
     calls: Calls,
@@ -64,14 +64,20 @@ impl Invariant<Retries> for TriesEnough {
             let Message::Call(attempt) = message else { continue };
             if attempt.number > attempts {
                 let (node, number) = (step.node, attempt.number);
-                return Err(format!("{node} made call {number} of {attempts} for {}", attempt.id));
+                return Err(format!(
+                    "{node} made attempt {number} for {}, although the limit was {attempts}",
+                    attempt.id
+                ));
             }
             self.calls.insert((step.node, attempt.id), (attempt.number, step.time));
         }
         for (id, reply) in step.replies() {
             let made = self.calls.remove(&(step.node, id)).map_or(0, |(number, _)| number);
             if *reply == Outcome::GaveUp && made < attempts {
-                return Err(format!("{} gave up on {id} after {made} calls", step.node));
+                return Err(format!(
+                    "{} gave up on {id} too early, after attempt {made}",
+                    step.node
+                ));
             }
         }
         Ok(())
@@ -115,10 +121,16 @@ mod tests {
     fn a_caller_gives_up_after_three_calls() {
         let mut check = TriesEnough::default();
         assert_eq!(at(0, &mut check, calls(3)), Ok(()));
-        assert_eq!(at(1, &mut check, calls(4)), Err("n1 made call 4 of 3 for c1#1".into()));
+        assert_eq!(
+            at(1, &mut check, calls(4)),
+            Err("n1 made attempt 4 for c1#1, although the limit was 3".into())
+        );
         let gives_up = || Effect::Reply { request: request(1), reply: Outcome::GaveUp };
         assert_eq!(at(2, &mut check, gives_up()), Ok(()));
         assert_eq!(at(3, &mut check, calls(2)), Ok(()));
-        assert_eq!(at(4, &mut check, gives_up()), Err("n1 gave up on c1#1 after 2 calls".into()));
+        assert_eq!(
+            at(4, &mut check, gives_up()),
+            Err("n1 gave up on c1#1 too early, after attempt 2".into())
+        );
     }
 }

@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "retries/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The pause between retries never grows.
+    /// The back-off delay stays constant instead of growing with each retry.
     #[breaks(backs_off)]
     #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
     NeverDoubles,
@@ -16,8 +16,8 @@ pub enum Flaw {
     #[breaks(tries_enough)]
     #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
     CountsRetries,
-    /// The pause is timed from the call instead of from its timeout, so a slow service gets no time
-    /// to recover.
+    /// The back-off delay starts when a call is sent instead of when it times out, leaving a slow
+    /// service no time to recover.
     #[breaks(backs_off)]
     #[flaw(trigger = "gave_up", scenario = "retries/three_attempts")]
     PausesFromTheCall,

@@ -39,8 +39,8 @@ const OPERATIONS: OperationsOf<RetriedCalls> = Operations {
 };
 
 const POINTS: &[Point] = &[
-    point("retried", "a caller called the service again after a pause"),
-    point("gave_up", "a caller's last attempt got no reply"),
+    point("retried", "a caller retried after a back-off delay"),
+    point("gave_up", "a caller received no reply to its final attempt"),
 ];
 
 const PROPERTIES: &[Property<RetriedCalls>] =

@@ -80,8 +80,8 @@ impl Seats {
     }
 }
 
-/// `all_or_nothing`: once a trip's saga has ended, either every service holds a seat for it or none
-/// does.
+/// `all_or_nothing`: once a trip's saga has ended, either every service holds a reservation for the
+/// trip or none does.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AllOrNothing {
     seats: Seats,
@@ -93,10 +93,12 @@ impl AllOrNothing {
     fn check(&self, id: RequestId) -> Result<(), String> {
         let Some(&is_booked) = self.ended.get(&id) else { return Ok(()) };
         match self.seats.has(id).into_iter().find(|(_, has)| *has != is_booked) {
-            Some((node, false)) => Err(format!("{id} is booked, but {node} has no seat for it")),
-            Some((node, true)) => {
-                Err(format!("{id} was compensated, but {node} still holds a seat for it"))
+            Some((node, false)) => {
+                Err(format!("trip {id} was booked, but {node} held no reservation for it"))
             }
+            Some((node, true)) => Err(format!(
+                "trip {id} was rolled back, but {node} still held a reservation for it"
+            )),
             None => Ok(()),
         }
     }
@@ -127,10 +129,7 @@ impl<P: Sagas> Invariant<P> for DoneOnce {
             if let Some(Record::Done { id, .. }) = P::record(record)
                 && self.seats.of(step.node).contains(&id)
             {
-                return Err(format!(
-                    "{} already held a seat for {id}, and took another",
-                    step.node
-                ));
+                return Err(format!("{} made a second reservation for trip {id}", step.node));
             }
         }
         self.seats.see(step);
@@ -151,7 +150,11 @@ impl<P: Sagas> Invariant<P> for LastFirst {
             let later = self.seats.has(id).into_iter().rev();
             let mut later = later.take_while(|(service, _)| *service != step.node);
             if let Some((last, _)) = later.find(|(_, has)| *has) {
-                return Err(format!("{} released its seat for {id} before {last} did", step.node));
+                return Err(format!(
+                    "{} cancelled its reservation for trip {id} before {last} did, although \
+                     steps must be undone in reverse order",
+                    step.node
+                ));
             }
         }
         self.seats.see(step);
@@ -176,7 +179,8 @@ impl<P: Sagas> Invariant<P> for Isolated {
                 Some(Record::Undone(id)) => {
                     if let Some(other) = self.preferred.get(&(step.node, id)) {
                         return Err(format!(
-                            "{} rejected {other} as full, but the seat of {id} was then released",
+                            "{} rejected trip {other} as sold out, but later cancelled \
+                             the reservation for trip {id}",
                             step.node
                         ));
                     }
@@ -196,7 +200,8 @@ impl<P: Sagas> Invariant<P> for Isolated {
     }
 }
 
-/// `settled`: at some moment every trip has a seat at all services or at none.
+/// `settled`: at some moment every trip has a reservation at either all of the services or none of
+/// them.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct Settled {
     seats: Seats,
@@ -228,8 +233,10 @@ impl Goal<Saga> for Settled {
 
     fn waiting_for(&self) -> String {
         match self.partial.first() {
-            Some(id) => format!("{id} has a seat at only some of the services"),
-            None => "every trip has a seat at all services or at none".into(),
+            Some(id) => format!("trip {id} has reservations at only some of the services"),
+            None => {
+                "every trip has a reservation at either all of the services or none of them".into()
+            }
         }
     }
 }
@@ -289,9 +296,9 @@ mod tests {
         assert_eq!(judged(&[(1, DONE), (2, DONE), (0, booked)]), Ok(()));
         assert_eq!(judged(&[(1, DONE), (1, UNDONE), (0, sold_out)]), Ok(()));
         let error = judged(&[(1, DONE), (0, booked)]).expect_err("n2 has none");
-        assert_eq!(error, "c1#1 is booked, but n2 has no seat for it");
+        assert_eq!(error, "trip c1#1 was booked, but n2 held no reservation for it");
         let error = judged(&[(0, sold_out), (1, DONE)]).expect_err("the step came after the end");
-        assert_eq!(error, "c1#1 was compensated, but n1 still holds a seat for it");
+        assert_eq!(error, "trip c1#1 was rolled back, but n1 still held a reservation for it");
     }
 
     #[test]
@@ -317,7 +324,11 @@ mod tests {
         let judged = judged::<LastFirst>;
         assert_eq!(judged(&[(1, DONE), (2, DONE), (2, UNDONE), (1, UNDONE)]), Ok(()));
         let error = judged(&[(1, DONE), (2, DONE), (1, UNDONE)]).expect_err("n2 has its seat");
-        assert_eq!(error, "n1 released its seat for c1#1 before n2 did");
+        assert_eq!(
+            error,
+            "n1 cancelled its reservation for trip c1#1 before n2 did, although steps must be \
+             undone in reverse order"
+        );
     }
 
     #[test]
@@ -332,7 +343,9 @@ mod tests {
         let error = check.observe(&step(1, &*service, &writes(&[UNDONE])));
         assert_eq!(
             error,
-            Err("n1 rejected c2#1 as full, but the seat of c1#1 was then released".into())
+            Err("n1 rejected trip c2#1 as sold out, but later cancelled the reservation for \
+                 trip c1#1"
+                .into())
         );
     }
 

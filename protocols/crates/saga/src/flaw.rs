@@ -7,12 +7,12 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "saga/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A service that performed its step but whose reply was lost is never asked to compensate.
+    /// If a service performs its step but its reply is lost, the step is never compensated.
     #[breaks(all_or_nothing, last_first)]
     #[flaw(trigger = "gave_up", scenario = "saga/lossy")]
     SkipsWhoIsSilent,
-    /// A service is asked only once to compensate its step, and keeps the seat if that message is
-    /// lost.
+    /// A compensation request is sent only once, so the reservation is never cancelled if that
+    /// message is lost.
     #[breaks(all_or_nothing, last_first)]
     #[flaw(trigger = "undo_unanswered", scenario = "saga/lossy")]
     GivesUpUndoing,
@@ -22,8 +22,8 @@ pub enum Flaw {
     #[breaks(last_first)]
     #[flaw(trigger = "went_back", scenario = "saga/busy")]
     UndoesAllAtOnce,
-    /// A restarted coordinator does not know which trips it had started, and never finishes or
-    /// compensates them.
+    /// A restarted coordinator forgets the trips that were in progress, and never completes or
+    /// rolls back their bookings.
     ///
     /// The coordinator begins a trip before that is on disk.
     #[breaks(settled, last_first)]
@@ -36,7 +36,8 @@ pub enum Flaw {
     #[breaks(all_or_nothing, last_first)]
     #[flaw(trigger = "began_again", scenario = "saga/crashes")]
     FailsUnwritten,
-    /// A client is told that its trip is booked, but after a crash the trip starts again and fails.
+    /// The coordinator confirms a booking to the client, but after a crash it runs the saga again
+    /// and the booking fails.
     ///
     /// The coordinator replies to the client before the outcome is on disk.
     #[breaks(all_or_nothing)]
@@ -46,7 +47,7 @@ pub enum Flaw {
     #[breaks(all_or_nothing)]
     #[flaw(trigger = "service_back", scenario = "saga/crashes")]
     DoneUnwritten,
-    /// A service that receives a repeated request charges again.
+    /// A service performs its step again when it receives a duplicate request.
     ///
     /// A service performs its step again when a request is repeated.
     #[breaks(done_once)]
@@ -58,8 +59,8 @@ pub enum Flaw {
     #[breaks(all_or_nothing, last_first, settled)]
     #[flaw(trigger = "came_too_late", scenario = "saga/lossy")]
     ForgetsWhatItUndid,
-    /// A trip in progress switches to the steps of a new definition instead of keeping those it
-    /// started with.
+    /// When a saga is redefined, bookings in progress switch to the new steps instead of keeping
+    /// their original ones.
     #[breaks(all_or_nothing, last_first, settled)]
     #[flaw(trigger = "went_back", scenario = "saga/redefined")]
     FollowsNewDefinitions,

@@ -151,7 +151,7 @@ fn parse_outcome(text: &str) -> Result<Outcome, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("went_back", "a service had no seat or did not reply, and the trip was compensated"),
+    point("went_back", "a trip was rolled back because a service was sold out or did not reply"),
     point("gave_up", "a service did not reply in time, although it may have performed its step"),
     point("undo_unanswered", "a service did not confirm in time that it had compensated its step"),
     point(
@@ -164,7 +164,7 @@ const POINTS: &[Point] = &[
         "a service received a repeated request for a step that it had already performed",
     ),
     point("began_again", "the coordinator restarted, and resumed a trip"),
-    point("service_back", "a service restarted with some seats already taken"),
+    point("service_back", "a service restarted while it held reservations"),
 ];
 
 const fn properties<S, G>() -> [Property<S>; 5]
@@ -179,7 +179,8 @@ where
         Property::invariant::<Isolated>(),
         Property::eventually::<G>(
             "settled",
-            "at some point, every trip has a seat at all services or at none",
+            "at some point, every trip has a reservation at either all of the services or \
+             none of them",
         ),
     ]
 }

@@ -45,7 +45,8 @@ impl<C: Configures> Invariant<SharedText<C>> for OneEditPerName {
             let first = self.edits.entry(edit.name).or_insert(*edit);
             if first != edit {
                 return Err(format!(
-                    "{} has ({edit:?}), but that ID was already given to ({first:?})",
+                    "{} stored the edit ({edit:?}), but its ID had already been used for \
+                     ({first:?})",
                     step.node
                 ));
             }
@@ -68,7 +69,9 @@ impl<E: Editor> Invariant<E> for AnsweredIsKept {
         if let Some(&told) = self.told.get(&node)
             && has < told
         {
-            return Err(format!("{node} confirmed {told} of its edits, but has only {has}"));
+            return Err(format!(
+                "{node} had acknowledged {told} of its edits, but retained only {has}"
+            ));
         }
         if step.replies().any(|(_, reply)| E::confirms(reply)) {
             self.told.insert(node, has);
@@ -77,7 +80,8 @@ impl<E: Editor> Invariant<E> for AnsweredIsKept {
     }
 }
 
-/// `same_edits_same_text`: nodes that know the same edits have the same text, in whatever order the edits arrived.
+/// `same_edits_same_text`: nodes that have received the same edits have the same text, regardless
+/// of the order of arrival.
 ///
 /// This is *strong eventual consistency* (Shapiro et al. 2011).
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -102,8 +106,8 @@ impl<E: Editor> Invariant<E> for SameEditsSameText {
         for (other, (knew, had)) in &self.nodes {
             if *other != node && *knew == *known && *had != text {
                 return Err(format!(
-                    "{node} and {other} know the same edits, but their texts are {text:?} \
-                     and {had:?}"
+                    "{node} and {other} had received the same edits, but their texts \
+                     differed: {text:?} and {had:?}"
                 ));
             }
         }
@@ -140,11 +144,12 @@ impl<C: Configures> Invariant<SharedText<C>> for ShowsWhatWasTyped {
         if edits(step).next().is_none() || shows == typed {
             return Ok(());
         }
-        Err(format!("{node} shows {shows} letters, but {typed} were typed and not erased"))
+        Err(format!("{node} displayed {shows} letters, but {typed} had been typed and not erased"))
     }
 }
 
-/// `keeps_its_place`: a letter stays between the letters that it was typed between.
+/// `keeps_its_place`: a letter stays between the two letters that were its neighbours when it was
+/// typed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct KeepsItsPlace;
 
@@ -158,7 +163,8 @@ impl<C: Configures> Invariant<SharedText<C>> for KeepsItsPlace {
             if left >= here || right.is_some_and(|right| here > Some(right)) {
                 let node = step.node;
                 return Err(format!(
-                    "{node} has {letter} in a different place from where it was typed"
+                    "{node} displayed the letter `{letter}` in a different place from \
+                     where it had been typed"
                 ));
             }
         }
@@ -188,14 +194,15 @@ impl<C: Configures> Invariant<SharedText<C>> for WordsStayWhole {
             // next.
             if [here - 1, here].into_iter().any(|place| text.is_torn(place)) {
                 let (node, text) = (step.node, text.shown());
-                return Err(format!("{node} has interleaved words: {text:?}"));
+                return Err(format!("{node} interleaved the letters of different words: {text:?}"));
             }
         }
         Ok(())
     }
 }
 
-/// `few_tombstones`: with `collect_tombstones`, no node that is up keeps more erased letters than it shows.
+/// `few_tombstones`: with `collect_tombstones`, no running node retains more erased letters than
+/// visible ones.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FewTombstones {
     /// The nodes that keep more, each with its numbers of erased and of visible letters.
@@ -219,7 +226,7 @@ impl<C: Configures> Goal<SharedText<C>> for FewTombstones {
 
     fn waiting_for(&self) -> String {
         let mut told = self.many.nodes().map(|(node, (erased, visible))| {
-            format!("{node} keeps {erased} erased letters, but shows only {visible}")
+            format!("{node} retains more erased letters ({erased}) than visible ones ({visible})")
         });
         told.join("; ")
     }
@@ -262,7 +269,10 @@ mod tests {
         assert_eq!(WordsStayWhole.observe(&step(2, &correct, &writes(&world))), Ok(()));
         let (flawed, world) = two_words(Some(Flaw::InterleavesWords));
         let error = WordsStayWhole.observe(&step(2, &flawed, &writes(&world)));
-        assert_eq!(error.expect_err("mixed"), "n2 has interleaved words: \"HWeolrllod\"");
+        assert_eq!(
+            error.expect_err("mixed"),
+            "n2 interleaved the letters of different words: \"HWeolrllod\""
+        );
     }
 
     #[test]
@@ -276,7 +286,10 @@ mod tests {
         nodes[1].hears(0, words[0].clone());
         let error =
             check.observe(&step(1, &*nodes[1], &writes(&words[0]))).expect_err("by arrival");
-        assert_eq!(error, "n1 and n0 know the same edits, but their texts are \"ba\" and \"ab\"");
+        assert_eq!(
+            error,
+            "n1 and n0 had received the same edits, but their texts differed: \"ba\" and \"ab\""
+        );
     }
 
     #[test]
@@ -292,7 +305,7 @@ mod tests {
         let answers = [Effect::Reply { request: request(1), reply: Reply::Done }];
         assert_eq!(kept.observe(&step(0, &*before, &answers)), Ok(()));
         let error = kept.observe(&step(0, &*node(0, None), &[])).expect_err("forgotten");
-        assert_eq!(error, "n0 confirmed 1 of its edits, but has only 0");
+        assert_eq!(error, "n0 had acknowledged 1 of its edits, but retained only 0");
     }
 
     #[test]

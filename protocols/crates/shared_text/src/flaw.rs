@@ -25,16 +25,17 @@ pub enum Flaw {
     )]
     #[flaw(trigger = "typed_beside_erased", scenario = "shared_text/offline")]
     ForgetsErased,
-    /// A duplicated edit is counted as the next one, so the real next edit is ignored.
+    /// A duplicate of an edit is mistaken for the next edit in the sequence, which is then ignored.
     #[breaks(same_edits_same_text, words_stay_whole, keeps_its_place, answered_is_kept, same_text)]
     #[flaw(trigger = "heard_again", scenario = "shared_text/lossy")]
     CountsCopies,
-    /// A node that receives an edit claims to have all earlier ones, so it is never sent those it
-    /// missed.
+    /// A node that receives an edit also acknowledges all earlier edits, so any that it missed are
+    /// never resent.
     #[breaks(same_edits_same_text, words_stay_whole, keeps_its_place, same_text)]
     #[flaw(trigger = "heard_too_early", scenario = "shared_text/lossy")]
     TakesTheLatest,
-    /// An erasure that arrives before its letter is dropped, so the letter stays visible.
+    /// A node ignores the deletion of a letter that it has not received yet, so the letter stays
+    /// visible.
     #[breaks(same_edits_same_text, same_text, shows_what_was_typed)]
     #[flaw(trigger = "heard_too_early", scenario = "shared_text/lossy")]
     DropsEarlyErasures,
@@ -46,12 +47,13 @@ pub enum Flaw {
     #[breaks(same_text)]
     #[flaw(trigger = "told_again", scenario = "shared_text/offline")]
     TellsOnce,
-    /// Letters are sorted by position paths, as in Logoot, so words typed at the same position
-    /// interleave.
+    /// Letters are sorted by position identifiers, as in Logoot, so words typed at the same
+    /// position interleave.
     #[breaks(words_stay_whole)]
     #[flaw(trigger = "typed_at_one_place", scenario = "shared_text/two_words")]
     PositionPaths,
-    /// Two letters can get the same path, and no letter can be typed between them.
+    /// Two letters can be assigned the same position identifier, which makes it impossible to
+    /// insert between them.
     ///
     /// The same, and paths do not say which node chose a digit.
     #[breaks(keeps_its_place, words_stay_whole)]
@@ -61,8 +63,8 @@ pub enum Flaw {
     #[breaks(few_tombstones)]
     #[flaw(trigger = "collected", scenario = "shared_text/tombstones", no_swarm)]
     KeepsTombstones,
-    /// A received state replaces the receiver's state instead of being merged, so local edits are
-    /// lost.
+    /// A node overwrites its state with a peer's state instead of merging the two, and loses its
+    /// local edits.
     #[breaks(
         answered_is_kept,
         same_edits_same_text,

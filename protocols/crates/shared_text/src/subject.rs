@@ -111,7 +111,11 @@ const POINTS: &[Point] = &[
     point("heard_too_early", "a node received an edit before one that it depends on"),
     point("told_again", "a node sent another node the edits that it was missing"),
     point("asked_again", "a user retried a request that had already completed"),
-    point("collected", "a node dropped an erased letter, because every node knew of the erasure"),
+    point(
+        "collected",
+        "a node discarded the tombstone of an erased letter because every node had seen the \
+         deletion",
+    ),
 ];
 
 const fn properties<C: Configures, S: Subject<Protocol = SharedText<C>>>() -> [Property<S>; 8] {

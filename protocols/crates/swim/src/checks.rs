@@ -39,8 +39,8 @@ impl Invariant<Swim> for OwnIncarnation {
             if status.incarnation > latest {
                 let node = step.node;
                 return Err(format!(
-                    "{node} reports {member} as {status:?}, but that member's latest \
-                     incarnation is {latest}"
+                    "{node} reported {member} as `{status:?}`, but that member had only \
+                     reached incarnation {latest}"
                 ));
             }
         }
@@ -48,8 +48,8 @@ impl Invariant<Swim> for OwnIncarnation {
     }
 }
 
-/// `views_never_regress`: a member never reports an older status for another member than it has
-/// reported before.
+/// `views_never_regress`: the status that a member reports for a peer never reverts to an older
+/// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ViewsNeverRegress {
     said: BTreeMap<(NodeId, NodeId), (u32, Status)>,
@@ -63,7 +63,8 @@ impl Invariant<Swim> for ViewsNeverRegress {
             if now < *said {
                 let (node, before) = (step.node, said.1);
                 return Err(format!(
-                    "{node} reported {member} as {before:?}, but now reports {status:?}"
+                    "{node} reported {member} as `{before:?}`, but later reverted to the \
+                     older status `{status:?}`"
                 ));
             }
             *said = now;
@@ -110,8 +111,8 @@ impl Invariant<Swim> for TimeToRefute {
                         if had < self.suspicion {
                             let node = step.node;
                             return Err(format!(
-                                "{node} reports {member} as {status:?}, but that member \
-                                 had only {had} to refute it"
+                                "{node} reported {member} as `{status:?}` after allowing \
+                                 it only {had} to refute the suspicion"
                             ));
                         }
                     }
@@ -123,7 +124,8 @@ impl Invariant<Swim> for TimeToRefute {
     }
 }
 
-/// `helpers_are_alive`: a member never asks a member that it believes dead to ping on its behalf.
+/// `helpers_are_alive`: a member never requests an indirect ping from a peer that it believes to be
+/// dead.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct HelpersAreAlive;
 
@@ -137,8 +139,8 @@ impl Invariant<Swim> for HelpersAreAlive {
             {
                 let node = step.node;
                 return Err(format!(
-                    "{node} asked {helper} to ping {target}, although it believes that \
-                     {helper} is dead"
+                    "{node} asked {helper} to ping {target}, although it believed that \
+                     {helper} was dead"
                 ));
             }
         }
@@ -182,9 +184,7 @@ impl Invariant<Swim> for NewsIsBounded {
                     ));
                 }
                 if *times > (config.repeats * self.logarithm).max(1) {
-                    return Err(format!(
-                        "{node} reported {times} times that {member} is {status:?}"
-                    ));
+                    return Err(format!("{node} reported {member} as `{status:?}` {times} times"));
                 }
             }
         }
@@ -283,7 +283,7 @@ impl Beliefs {
     }
 }
 
-/// `completeness`: every member that is up believes that every member that is down is dead.
+/// `completeness`: every running member has marked every crashed member as dead.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Completeness {
     beliefs: Beliefs,
@@ -410,7 +410,7 @@ mod tests {
         let later = says(1, Health::Alive);
         let error = check.clone().observe(&step(0, &node, &later)).expect_err("not begun");
         assert!(
-            error.ends_with("n2 as Alive 1, but that member's latest incarnation is 0"),
+            error.ends_with("n2 as `Alive 1`, but that member had only reached incarnation 0"),
             "{error}"
         );
         let mut third = Swim::new(NodeId(2), &cluster());
@@ -425,7 +425,11 @@ mod tests {
         let (mut check, node) = (ViewsNeverRegress::default(), Swim::new(NodeId(0), &cluster()));
         assert_eq!(check.observe(&step(0, &node, &says(0, Health::Dead))), Ok(()));
         let error = check.clone().observe(&step(0, &node, &says(0, Health::Suspect)));
-        assert_eq!(error, Err("n0 reported n2 as Dead 0, but now reports Suspect 0".into()));
+        assert_eq!(
+            error,
+            Err("n0 reported n2 as `Dead 0`, but later reverted to the older status `Suspect 0`"
+                .into())
+        );
         assert_eq!(check.observe(&step(0, &node, &says(1, Health::Alive))), Ok(()));
     }
 
@@ -438,7 +442,10 @@ mod tests {
         assert_eq!(check.observe(&step(0, &node, &suspects)), Ok(()));
         let buries = says(0, Health::Dead);
         let error = check.observe(&step(0, &node, &buries)).expect_err("at once");
-        assert_eq!(error, "n0 reports n2 as Dead 0, but that member had only 0s to refute it");
+        assert_eq!(
+            error,
+            "n0 reported n2 as `Dead 0` after allowing it only 0s to refute the suspicion"
+        );
         let later = Step { time: Time::from_nanos(1) + suspicion, ..step(0, &node, &buries) };
         assert_eq!(check.observe(&later), Ok(()));
     }
@@ -451,7 +458,7 @@ mod tests {
         let dead = told(0, Status { incarnation: 0, health: Health::Dead });
         let alive = Swim::new(NodeId(0), &cluster());
         assert_eq!(HelpersAreAlive.observe(&step(0, &alive, &asks)), Ok(()));
-        let error = "n0 asked n2 to ping n1, although it believes that n2 is dead";
+        let error = "n0 asked n2 to ping n1, although it believed that n2 was dead";
         assert_eq!(HelpersAreAlive.observe(&step(0, &dead, &asks)), Err(error.into()));
     }
 
@@ -490,7 +497,7 @@ mod tests {
             assert_eq!(check.observe(&step(0, &node, &buries)), Ok(()));
         }
         let error = check.observe(&step(0, &node, &buries));
-        assert_eq!(error, Err("n0 reported 7 times that n2 is Dead 0".into()));
+        assert_eq!(error, Err("n0 reported n2 as `Dead 0` 7 times".into()));
         let later = says(1, Health::Alive);
         assert_eq!(check.observe(&step(0, &node, &later)), Ok(()));
         node.config.news = 0;

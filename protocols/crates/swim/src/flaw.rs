@@ -19,8 +19,8 @@ pub enum Flaw {
     #[breaks(accuracy)]
     #[flaw(trigger = "refuted", scenario = "swim/paused")]
     NeverRefutes,
-    /// A member that gets a reply increments the other member's incarnation, which only that member
-    /// may do.
+    /// A member increments the incarnation number of a peer that replies to it, although only the
+    /// peer itself may do so.
     #[breaks(own_incarnation)]
     #[flaw(trigger = "refuted", scenario = "swim/lossy")]
     RefutesForOthers,
@@ -33,7 +33,8 @@ pub enum Flaw {
     #[breaks(accuracy)]
     #[flaw(trigger = "declared_dead", scenario = "swim/paused")]
     DeadForEver,
-    /// Dead members are not pinged, so the sides of a partition never find each other again.
+    /// Members that were declared dead are never pinged again, so the cluster stays split after a
+    /// partition heals.
     #[breaks(accuracy)]
     #[flaw(trigger = "declared_dead", scenario = "swim/partition")]
     ForsakesTheDead,

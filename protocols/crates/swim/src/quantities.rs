@@ -18,7 +18,7 @@ pub(super) const QUANTITIES: &[Quantity<Membership>] = &[
     },
     Quantity {
         name: "load",
-        about: "the messages that a member sends per period (200% means two)",
+        about: "the number of messages that a member sends per period (200% means two)",
         gauge: Gauge::Share(load),
     },
 ];

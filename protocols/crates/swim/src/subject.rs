@@ -21,8 +21,8 @@ impl Subject for Membership {
     type Client = NoClient;
 
     const NAME: &'static str = "swim";
-    const PROMISE: &'static str = "a member that crashes is declared dead by all others, and a member that is up \
-         refutes any such claim";
+    const PROMISE: &'static str = "all members detect a crashed member, and a running member refutes any claim that it \
+         has failed";
     const MESSAGES: &'static [&'static str] = What::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const POINTS: &'static [Point] = POINTS;

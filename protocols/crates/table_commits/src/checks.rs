@@ -22,8 +22,8 @@ impl Invariant<Node> for LinearHistory {
         lost.map_or(Ok(()), |Snapshot { number, parent, .. }| {
             let (node, before) = (step.node, number - 1);
             Err(format!(
-                "{node} replaced snapshot {before} with {number}, whose writer had read \
-                 {parent}"
+                "{node} replaced snapshot {before} with snapshot {number}, which was \
+                 based on snapshot {parent}"
             ))
         })
     }
@@ -53,7 +53,8 @@ impl Invariant<Node> for FilesExist {
         let missing = self.current.iter().find(|(_, file)| self.removed.contains(file));
         missing.map_or(Ok(()), |(key, file)| {
             Err(format!(
-                "the current snapshot refers to file {file:?} for {key:?}, which was removed"
+                "file {file:?} of partition {key:?} was removed, although the current \
+                 snapshot referred to it"
             ))
         })
     }
@@ -113,7 +114,7 @@ mod tests {
         let mut check = LinearHistory;
         assert_eq!(check.observe(&step(0, &catalogue, &commits(3, 2))), Ok(()));
         let error = check.observe(&step(0, &catalogue, &commits(3, 1))).expect_err("a lost update");
-        assert_eq!(error, "n0 replaced snapshot 2 with 3, whose writer had read 1");
+        assert_eq!(error, "n0 replaced snapshot 2 with snapshot 3, which was based on snapshot 1");
     }
 
     #[test]
@@ -124,7 +125,10 @@ mod tests {
         assert_eq!(check.clone().observe(&step(1, &store, &removes)), Ok(()));
         assert_eq!(check.observe(&step(0, &catalogue, &commits(1, 0))), Ok(()));
         let error = check.observe(&step(1, &store, &removes)).expect_err("it is needed");
-        assert_eq!(error, "the current snapshot refers to file n2.5 for x, which was removed");
+        assert_eq!(
+            error,
+            "file n2.5 of partition x was removed, although the current snapshot referred to it"
+        );
     }
 
     #[test]

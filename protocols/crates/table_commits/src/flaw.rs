@@ -7,7 +7,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "table_commits/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The catalogue accepts every commit, and so loses commits that the writer had not seen.
+    /// The catalogue accepts every commit without checking for conflicts, so concurrent commits are
+    /// lost.
     #[breaks(linear_history, serializable)]
     #[flaw(trigger = "conflict", scenario = "table_commits/two_writers")]
     NoCompareAndSwap,
@@ -29,12 +30,12 @@ pub enum Flaw {
     #[breaks(files_exist)]
     #[flaw(trigger = "Commit", scenario = "table_commits/lost_reply")]
     DeletesInDoubt,
-    /// A file that is not in any snapshot yet is removed while its commit is still in progress.
+    /// The cleanup removes a new file while the commit that adds it is still in progress.
     #[breaks(files_exist)]
     #[flaw(trigger = "orphan_removed", scenario = "table_commits/orphans")]
     RemovesOrphansAtOnce,
-    /// A file that the cleanup saw before its commit stays marked as unused, and is removed from
-    /// the table.
+    /// The cleanup marks an uncommitted file as unused, and removes it even though it has since
+    /// been committed.
     #[breaks(files_exist)]
     #[flaw(trigger = "orphan_removed", scenario = "table_commits/swarm")]
     RemembersTheNew,

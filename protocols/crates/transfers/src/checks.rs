@@ -33,9 +33,10 @@ impl Invariant<Bank> for NeverOverdrawn {
     fn observe(&mut self, step: &Step<'_, Bank>) -> Result<(), String> {
         let mut balances = self.0.later(step).into_iter().flat_map(|(_, ledger)| ledger.balances());
         match balances.find(|(_, balance)| *balance < 0) {
-            Some((account, balance)) => {
-                Err(format!("{account:?} has a balance of {balance} on {}", step.node))
-            }
+            Some((account, balance)) => Err(format!(
+                "account {account:?} was overdrawn: its balance was {balance} on node {}",
+                step.node
+            )),
             None => Ok(()),
         }
     }
@@ -95,7 +96,7 @@ impl Goal<Bank> for Settled {
             return format!("the sum of all balances has changed by {gained}: {each}");
         }
         let locks = shards.flat_map(|shard| &shard.locks);
-        locks.map(|(key, id)| format!("{id} locks {key:?}")).join(", ")
+        locks.map(|(key, id)| format!("{id} still holds the lock on {key:?}")).join(", ")
     }
 }
 
@@ -104,8 +105,8 @@ impl Accountable for Bank {
     fn account(&self, id: RequestId, _: &Request, reply: &Reply) -> Result<(), String> {
         match self.replicas.iter().find_map(|replica| replica.raft.machine().reply_to(id)) {
             Some(outcome) if outcome == *reply => Ok(()),
-            Some(outcome) => Err(format!("its ledger has {outcome:?}")),
-            None => Err("its ledger has no outcome".into()),
+            Some(outcome) => Err(format!("its ledger recorded {outcome:?}")),
+            None => Err("its ledger recorded no outcome".into()),
         }
     }
 }

@@ -13,11 +13,13 @@ pub enum Flaw {
     #[breaks(never_overdrawn, strictly_serializable)]
     #[flaw(trigger = "insufficient", scenario = "transfers/contended")]
     ComparesBeforeLocking,
-    /// A transfer locks the payer first, and deadlocks with one in the other direction.
+    /// A transfer locks the payer's account first, so transfers in opposite directions can
+    /// deadlock.
     #[breaks(settled, reply)]
     #[flaw(trigger = "Prepared", scenario = "transfers/contended")]
     LocksPayerFirst,
-    /// A read ignores the lock, and misses a transfer that the other account already shows.
+    /// A read ignores locks, so it may miss a transfer that is already visible in the other
+    /// account.
     #[breaks(strictly_serializable)]
     #[flaw(trigger = "transferred", scenario = "transfers/slow_outcome")]
     ReadsLockedAccounts,

@@ -86,7 +86,7 @@ const POINTS: &[Point] = &[
         "locks_taken_over",
         "a new leader found a transaction that was prepared under an earlier leader",
     ),
-    point("leader_elected", "a replica of a shard received votes from a majority"),
+    point("leader_elected", "a replica won its shard's leader election"),
 ];
 
 const PROPERTIES: &[Property<Transfers>] = &[

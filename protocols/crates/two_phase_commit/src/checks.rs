@@ -86,7 +86,8 @@ impl Invariant<TwoPhaseCommit> for NoLoneDecision {
             let node = step.node;
             if self.agreed.remove(&(node, id)) && !self.said.contains(&(id, outcome)) {
                 return Err(format!(
-                    "{node} voted yes on {id}, and then {outcome} it without the coordinator"
+                    "{node} voted yes on {id}, and then {outcome} it without a decision \
+                     from the coordinator"
                 ));
             }
         }
@@ -111,7 +112,10 @@ impl Invariant<TwoPhaseCommit> for VotesLast {
         {
             *life = step.incarnation;
             if let Some(id) = bound.iter().find(|id| !participant.knows(**id)) {
-                return Err(format!("{} voted yes on {id}, but forgot it in a crash", step.node));
+                return Err(format!(
+                    "{} voted yes on {id}, but lost that vote in a crash",
+                    step.node
+                ));
             }
         }
         bound.extend(agreed(step));
@@ -139,7 +143,7 @@ impl Invariant<TwoPhaseCommit> for TrueAnswers {
                 && told != became
             {
                 return Err(format!(
-                    "{id} returned {told} to its client, but was actually {became}"
+                    "{id} was reported to its client as {told}, but was actually {became}"
                 ));
             }
         }
@@ -171,7 +175,7 @@ impl Goal<TwoPhaseCommit> for Resolved {
 
     fn waiting_for(&self) -> String {
         match self.in_doubt.nodes().next() {
-            Some((node, id)) => format!("{node} does not know the outcome of {id}"),
+            Some((node, id)) => format!("{node} has not learned the outcome of {id}"),
             None => "no participant is in doubt".into(),
         }
     }
@@ -260,7 +264,7 @@ mod tests {
         assert_eq!(check.observe(&step(1, &participant, &[says(YES)])), Ok(()));
         let after = Step { incarnation: 1, ..step(1, &participant, &[]) };
         let error = check.observe(&after).expect_err("it knows nothing");
-        assert_eq!(error, "n1 voted yes on c1#1, but forgot it in a crash");
+        assert_eq!(error, "n1 voted yes on c1#1, but lost that vote in a crash");
     }
 
     #[test]
@@ -271,7 +275,7 @@ mod tests {
         assert_eq!(check.observe(&step(0, &coordinator, &answer)), Ok(()));
         let commits = [write(settled(Outcome::Committed))];
         let error = check.observe(&step(1, &participant, &commits)).expect_err("a wrong reply");
-        assert_eq!(error, "c1#1 returned aborted to its client, but was actually committed");
+        assert_eq!(error, "c1#1 was reported to its client as aborted, but was actually committed");
     }
 
     #[test]
@@ -284,7 +288,7 @@ mod tests {
         participant.on_message(&mut cx, NodeId(0), Message::Prepare(ID));
         goal.observe(&step(1, &participant, &[]));
         assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "n1 does not know the outcome of c1#1");
+        assert_eq!(goal.waiting_for(), "n1 has not learned the outcome of c1#1");
         goal.crashed(Time::from_nanos(2), NodeId(1));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
     }

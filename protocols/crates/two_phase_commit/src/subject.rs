@@ -63,14 +63,20 @@ const OPERATIONS: OperationsOf<AtomicCommit> = Operations {
 };
 
 const POINTS: &[Point] = &[
-    point("blocked_in_doubt", "a participant voted yes, got no decision in time, and was blocked"),
+    point(
+        "blocked_in_doubt",
+        "a participant was blocked because it had voted yes and no decision arrived in time",
+    ),
     point("still_in_doubt", "a participant restarted while it was in doubt"),
     point(
         "asked_again",
         "a participant was asked to vote on a transaction that it had already finished",
     ),
     point("vote_missing", "the coordinator did not receive all votes in time"),
-    point("abort_presumed", "the coordinator was asked about a transaction that it did not know"),
+    point(
+        "abort_presumed",
+        "the coordinator was queried about a transaction of which it had no record",
+    ),
     point("commit_resumed", "the coordinator restarted, and resumed a commit"),
     point("answered_again", "a client retried a request whose transaction was already decided"),
 ];

@@ -58,10 +58,7 @@ impl Answered {
             let mut ids = answered.map(|(client, number)| RequestId { client, number });
             let is_lost = |id: &RequestId| id.number > 0 && !state.state().sessions().is_past(*id);
             if let Some(id) = ids.find(is_lost) {
-                return Err(format!(
-                    "{} restarted without {id}, which had been acknowledged",
-                    step.node
-                ));
+                return Err(format!("{} lost the acknowledged write {id} in a restart", step.node));
             }
         }
         for effect in step.effects {
@@ -111,14 +108,15 @@ impl Past {
             let length = found.length();
             if self.digest(length) != Some(found.digest()) {
                 return Err(format!(
-                    "{node} recovered a state that differs from its log up to entry {length}"
+                    "the state that {node} recovered did not match the result of \
+                     replaying its log up to entry {length}"
                 ));
             }
             self.log.truncate(usize::try_from(length).expect("in memory"));
         }
         for Entry { lsn, operation } in step.effects.iter().filter_map(entry) {
             let before = self.digest(lsn - 1).ok_or_else(|| {
-                format!("{} appends entry {lsn}, but the entry before it is missing", step.node)
+                format!("{} appended entry {lsn}, but the previous entry was missing", step.node)
             })?;
             self.log.truncate(usize::try_from(lsn - 1).expect("in memory"));
             self.log.push(operation.digest(before));
@@ -137,18 +135,20 @@ impl Invariant<WriteAheadLog> for LogStaysShort {
         let (node, since) = (step.node, state.since_snapshot());
         if since >= u64::from(state.config.checkpoint_every.get()) {
             return Err(format!(
-                "{node} has applied {since} entries since its last snapshot without \
-                 taking a new one"
+                "{node} applied {since} entries after its last snapshot without taking a new one"
             ));
         }
         match state.covered(state.snapshot) {
-            Some(first) => Err(format!("{node} keeps log.{first}, which its snapshot covers")),
+            Some(first) => Err(format!(
+                "{node} retained segment log.{first}, although its snapshot already covered \
+                 that segment"
+            )),
             None => Ok(()),
         }
     }
 }
 
-/// `covered_files_go`: no log segment that the snapshot covers stays on disk.
+/// `covered_files_go`: every log segment that is covered by the snapshot is removed from disk.
 ///
 /// The check judges the segments that the running process has written.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -169,9 +169,10 @@ impl Invariant<WriteAheadLog> for CoveredFilesGo {
         // A segment ends where the next one begins.
         let mut begun = files.range(..=state.snapshot + 1);
         match (begun.next(), begun.next()) {
-            (Some(first), Some(_)) => {
-                Err(format!("{} has not removed log.{first}, which its snapshot covers", step.node))
-            }
+            (Some(first), Some(_)) => Err(format!(
+                "{} has not removed segment log.{first}, which its snapshot already covers",
+                step.node
+            )),
             _ => Ok(()),
         }
     }
@@ -210,7 +211,11 @@ mod tests {
         };
         assert_eq!(comes_back(0, &stores[0]), Ok(()));
         let error = comes_back(1, &stores[0]).expect_err("the log of another node");
-        assert_eq!(error, "n1 recovered a state that differs from its log up to entry 1");
+        assert_eq!(
+            error,
+            "the state that n1 recovered did not match the result of replaying its log up to \
+             entry 1"
+        );
     }
 
     #[test]
@@ -224,7 +229,10 @@ mod tests {
         node.asked(0, "put x 1");
         node.synced(1);
         let error = check.clone().observe(&step(0, &node.process, &[begins("log.2")]));
-        assert_eq!(error, Err("n0 has not removed log.1, which its snapshot covers".into()));
+        assert_eq!(
+            error,
+            Err("n0 has not removed segment log.1, which its snapshot already covers".into())
+        );
         let removes = Effect::Write { record: Call::Remove { file: "log.1".into() } };
         assert_eq!(check.observe(&step(0, &node.process, &[removes, begins("log.2")])), Ok(()));
     }

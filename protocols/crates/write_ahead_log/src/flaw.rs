@@ -7,11 +7,11 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "write_ahead_log/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// The store replies to clients while the entry is still only in the page cache.
+    /// The store acknowledges a write while its log entry is still only in the page cache.
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "entry_replayed", scenario = "write_ahead_log/power_cuts")]
     AnswersBeforeSync,
-    /// A failed sync is repeated until it succeeds, but the entries are not written again.
+    /// A failed sync is retried without first rewriting the affected entries.
     #[breaks(answered_is_kept)]
     #[flaw(trigger = "sync_failed", scenario = "write_ahead_log/refusing_disk")]
     SyncsAgain,

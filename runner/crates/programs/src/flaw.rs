@@ -16,7 +16,7 @@ pub enum Flaw {
     #[breaks(well_formed)]
     #[flaw(trigger = "answered", scenario = "maelstrom/echo")]
     LeavesOutAField,
-    /// The ID counter is kept only in memory, so it starts again after a crash.
+    /// The ID counter is kept only in memory, so IDs are reused after a crash.
     #[breaks(unique_ids)]
     #[flaw(trigger = "answered", scenario = "maelstrom/unique-ids")]
     CountsInMemory,
@@ -24,11 +24,11 @@ pub enum Flaw {
     #[breaks(all_delivered)]
     #[flaw(trigger = "told_again", scenario = "maelstrom/broadcast")]
     TellsOnce,
-    /// An element is acknowledged before it is written to disk.
+    /// A node acknowledges adding an element to the set before writing it to disk.
     #[breaks(all_elements)]
     #[flaw(trigger = "restarted", scenario = "maelstrom/crashes/g-set")]
     KeepsElementsInMemory,
-    /// An addition that is delivered twice is counted twice.
+    /// A counter update that is delivered twice is applied twice.
     #[breaks(right_sum)]
     #[flaw(trigger = "told_again", scenario = "maelstrom/pn-counter")]
     CountsAgain,
@@ -36,11 +36,12 @@ pub enum Flaw {
     #[breaks(logs_keep_order)]
     #[flaw(trigger = "restarted", scenario = "maelstrom/crashes/kafka")]
     KeepsLogsInMemory,
-    /// A node answers a read with the last value that it forwarded.
+    /// A node serves reads from its own copy of the last value that it forwarded, which may be
+    /// stale.
     #[breaks(linearizable)]
     #[flaw(trigger = "forwarded", scenario = "maelstrom/lin-kv")]
     ReadsItsOwnCopy,
-    /// A transaction reads the state from before the most recent transaction.
+    /// A transaction reads a stale state that omits the most recent transaction.
     #[breaks(strict_serializable)]
     #[flaw(trigger = "forwarded", scenario = "maelstrom/txn-list-append")]
     ReadsAnOldState,

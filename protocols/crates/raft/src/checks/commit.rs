@@ -79,7 +79,8 @@ impl StateMachineSafety {
     }
 }
 
-/// `leader_completeness`: a leader has every entry that was committed in an earlier term.
+/// `leader_completeness`: a leader's log contains every entry that was committed in an earlier
+/// term.
 ///
 /// See Raft §5.4.3.
 ///

@@ -7,7 +7,7 @@ use crate::log::{Index, Term};
 use crate::wire::Message;
 use crate::{Raft, Role};
 
-/// `counts_its_own_term`: a leader counts a follower as having an entry only if the follower
+/// `counts_its_own_term`: a leader considers an entry replicated on a follower only if the follower
 /// acknowledged it in the current term.
 ///
 /// The match index that a leader has for a follower is at most the highest that the follower has acknowledged in the
