@@ -143,7 +143,7 @@ fn a_change_that_cannot_be_made_says_why() {
     let mut browser = played.open();
     browser.visit(&format!("{}?faults=crash%3A+Z%2C+at%3A+1s", played.address));
     let body = body(&mut browser);
-    assert!(body.contains("crash: Z, at: 1s: there is no node `Z`"), "{body}");
+    assert!(body.contains("crash: Z, at: 1s: unknown node `Z`"), "{body}");
     assert!(body.contains("No changes yet"), "{body}");
 }
 

@@ -162,6 +162,6 @@ fn an_address_without_a_run_says_why() {
     says("?scenario=raft/lost_vot", "did you mean `raft/lost_vote`");
     says("?scenario=partition&yaml=x", "must specify one scenario");
     says("?scenario=raft/lossy&set=run.for=1h", "too long to display");
-    says("?yaml=protocol: <b>raft</b>", "there is no protocol `<b>raft</b>`");
+    says("?yaml=protocol: <b>raft</b>", "unknown protocol `<b>raft</b>`");
     assert_eq!(site.browser.text("document.getElementById('yaml').value"), "protocol: <b>raft</b>");
 }

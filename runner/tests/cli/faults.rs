@@ -61,15 +61,15 @@ fn isolate_is_shrunk_to_the_node_that_matters() {
 fn isolate_refuses_nodes_whose_others_it_cannot_tell() {
     let drawn = ["--set", "swarm={ keep_each: 50%, node_count: [3, 5] }"];
     for (nodes, fault, more, error) in [
-        ("A, B, C", "isolate: rest, when: { role: leader }", &[][..], "cannot name `rest`"),
-        ("A, B, C", "isolate: 'leader,B', at: 1s", &[], "cannot mix names with a role"),
         (
             "A, B, C",
-            "isolate: A, at: 1s",
-            &drawn,
-            "when `node_count` makes the set of other nodes random",
+            "isolate: rest, when: { role: leader }",
+            &[][..],
+            "`rest` cannot be used with `isolate`",
         ),
-        ("A", "isolate: A, at: 1s", &[], "there is no other node"),
+        ("A, B, C", "isolate: 'leader,B', at: 1s", &[], "cannot combine node names with a role"),
+        ("A, B, C", "isolate: A, at: 1s", &drawn, "when `node_count` randomises the cluster size"),
+        ("A", "isolate: A, at: 1s", &[], "the cluster contains no other nodes"),
     ] {
         let said = place(nodes, fault).sim(&[&["run", "x.yaml"], more].concat()).ends_with(2);
         let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");

@@ -187,7 +187,7 @@ fn a_node_is_crashed_and_a_request_is_sent() {
     terminal.shows("fault (for example `cut: A -> B`): crash: A");
     terminal.press("Z");
     terminal.press(ENTER);
-    terminal.shows("there is no node `AZ`");
+    terminal.shows("unknown node `AZ`");
     terminal.press("\x7f");
     terminal.press(ENTER);
     terminal.shows("changed: crash: A, at: 1ns");

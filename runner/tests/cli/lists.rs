@@ -28,7 +28,10 @@ fn lists_have_a_line_for_each() {
     let flaws = list("flaws");
     assert!(flaws.contains("  keeps_a_copy\n    a node keeps a copy of the token"), "{flaws}");
     assert!(flaws.lines().all(|line| line.chars().count() <= 80), "{flaws}");
-    assert!(flaws.contains("    violates one_holder in scenarios/my_ring.yaml\n"), "{flaws}");
+    assert!(
+        flaws.contains("    violates the `one_holder` property in scenarios/my_ring.yaml\n"),
+        "{flaws}"
+    );
     assert!(list("points").contains("  went_round  the token returned"));
     let quantities = list("quantities");
     assert!(quantities.starts_with("every protocol\n  latency "), "{quantities}");
@@ -49,7 +52,7 @@ fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     assert!(!scenarios.contains("invalid: "), "{scenarios}");
     let of_one = place.ring(&["list", "token_ring"]).ends_with(0).out;
     for part in ["Protocols", "Properties", "Coverage points", "Flaws"] {
-        assert!(of_one.contains(&format!("{part}: ")), "{part}: {of_one}");
+        assert!(of_one.contains(&format!("{part} (")), "{part}: {of_one}");
     }
     assert_eq!(
         place.ring(&["list", "token_ring", "flaws"]).ends_with(0).out,

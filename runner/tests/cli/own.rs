@@ -161,5 +161,5 @@ fn a_model_of_your_own_judges_histories_that_call_its_functions() {
         }
     }
     let unknown = place.sim(&["check", "history.edn", "--model=stack"]).ends_with(2).err;
-    assert!(unknown.contains("there is no model stack"), "{unknown}");
+    assert!(unknown.contains("unknown model `stack`"), "{unknown}");
 }

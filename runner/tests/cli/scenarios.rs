@@ -19,9 +19,9 @@ fn refused(place: &Place, path: &str, part: &str) {
 fn a_scenario_that_is_no_file_says_what_it_is() {
     let place = Place::new();
     let folder = place.sim(&["replay", "scenarios", "--seed", "0"]).ends_with(2);
-    assert!(folder.err.starts_with("scenarios: this is a folder, not a scenario"));
-    refused(&place, "scenarios/agre.yaml", "there is no such file");
-    refused(&place, "scenario/ring.yaml", "there is no folder scenario");
+    assert!(folder.err.starts_with("scenarios: expected a scenario file, found a folder"));
+    refused(&place, "scenarios/agre.yaml", "no such file");
+    refused(&place, "scenario/ring.yaml", "the folder scenario does not exist");
     place.write("empty.yaml", "");
     refused(&place, "empty.yaml", "this file is empty");
 }
@@ -43,10 +43,13 @@ fn a_pipe_without_a_writer_does_not_block() {
     let place = Place::new();
     let made = std::process::Command::new("mkfifo").arg(place.at("pipe.yaml")).status();
     assert!(made.expect("there is a mkfifo").success());
-    refused(&place, "pipe.yaml", "this is a named pipe, not a file");
+    refused(&place, "pipe.yaml", "expected a file, found a named pipe");
     std::fs::rename(place.at("pipe.yaml"), place.at("scenarios/pipe.yaml")).expect("moved");
     let list = place.sim(&["list", "scenarios"]).ends_with(0).out;
-    assert!(list.contains("scenarios/pipe.yaml         invalid: this is a named pipe"), "{list}");
+    assert!(
+        list.contains("scenarios/pipe.yaml         invalid: expected a file, found a named pipe"),
+        "{list}"
+    );
 }
 
 #[test]
@@ -68,7 +71,7 @@ fn a_scenario_that_may_not_be_read_says_so() {
     std::fs::set_permissions(&locked, std::fs::Permissions::from_mode(0o000)).expect("it is ours");
     // Root may read everything.
     if std::fs::read(&locked).is_err() {
-        refused(&place, "locked.yaml", "permission to read this file was denied");
+        refused(&place, "locked.yaml", "cannot read this file: permission denied");
     } else {
         let _ = place.sim(&["run", "locked.yaml", "--seeds", "1"]).ends_with(0);
     }
@@ -108,12 +111,12 @@ fn settings_without_their_written_effect_are_warned_of() {
 fn a_node_with_the_name_of_a_role_is_meant_and_warned_of() {
     let names = |name: &str| RAFT.replace("[A, B, C]", &format!("[{name}, B, C]"));
     let crashes = |name: &str| names(name).replace("crash: A", &format!("crash: {name}"));
-    let leader = "mine.yaml:8:12: warning: `leader` refers here to the node with that name, not to the node in this role";
+    let leader = "mine.yaml:8:12: warning: `leader` is interpreted as the name of a node, not as the node in this role";
     warned(&crashes("leader"), &[leader]);
     warned(&names("leader").replace("crash: A", "crash: B"), &[]);
     warned(
         &crashes("it"),
-        &["`it` refers here to the node with that name, not to the node that triggers"],
+        &["`it` is interpreted as the name of a node, not as the node that triggers"],
     );
     warned(&crashes("leaders"), &[]);
     warned(&crashes("receiver"), &[]);
@@ -134,7 +137,7 @@ fn a_fault_names_one_role_and_says_what_to_write_for_two() {
     for names in ["leader,follower", "[leader, follower]", "[A, leader, follower]"] {
         place.write("two.yaml", &crashes(names));
         let said = place.sim(&["run", "two.yaml"]).ends_with(2);
-        let what = "a fault can name only one role, and this one already names `leader`";
+        let what = "a fault can target only one role, and this fault already targets `leader`";
         let words = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(words.contains(what), "{names}: {}", said.err);
         assert!(
@@ -172,10 +175,10 @@ fn a_setting_that_a_protocol_replaces_is_warned_of() {
     };
     let store = |config| scenario("quorum_store", "5", config);
     warned(&store("{ read: 1, write: 5 }"), &[]);
-    warned(&store("{ read: 1, write: 3 }"), &["`write: 5` is used instead of 3"]);
-    warned(&store("{ read: 7 }"), &["`read: 5` is used instead of 7"]);
+    warned(&store("{ read: 1, write: 3 }"), &["`write` is raised from 3 to 5"]);
+    warned(&store("{ read: 7 }"), &["`read` is reduced from 7 to 5"]);
     let ring =
         |config| scenario("hash_ring", "[K, A, { name: B, config: { places: 64 } }]", config);
     warned(&ring("{ places: 64 }"), &[]);
-    warned(&ring("{ places: 8 }"), &["`places: 8` is used here, as on all other nodes"]);
+    warned(&ring("{ places: 8 }"), &["this value is ignored: every node uses `places: 8`"]);
 }

@@ -139,13 +139,13 @@ fn a_sweep_does_not_wait_for_ever_for_a_long_seed_and_names_it() {
         end_of(child).ends_with(143)
     };
     // If the signal arrives before both threads have a seed, there is less to wait for.
-    let waited = |said: &Said| said.err.contains("(seeds 9 and 17, for up to ");
+    let waited = |said: &Said| said.err.contains("(seeds 9 and 17, up to ");
     let said = (0..50).map(|_| interrupted()).find(waited).expect("the seeds had begun in time");
     assert!(said.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{said:?}");
     let verdict = said.words();
     let verdict = verdict.find("INTERRUPTED: ").map(|at| &verdict[at..]).expect("it says why");
     assert!(verdict.starts_with("INTERRUPTED: after 0 of 11 seeds; "), "{verdict}");
-    assert!(verdict.contains("still running: seeds 9 and 17, for up to "), "{verdict}");
+    assert!(verdict.contains("still running: seeds 9 and 17, up to "), "{verdict}");
 }
 
 /// The shell and the system both say that a terminal is closed. The second one is not a user who is impatient.
@@ -215,7 +215,7 @@ fn an_interrupted_zoo_prints_the_flaws_so_far() {
     let has_results = |said: &Said| said.last_line().contains("these are partial results");
     let said = (0..20).map(|doubled| interrupted(1 << doubled)).find(has_results);
     let said = said.expect("a search had ended in time");
-    assert!(said.out.contains("violates one_holder in lock"), "{said:?}");
+    assert!(said.out.contains("violates `one_holder` in lock"), "{said:?}");
 }
 
 /// The file is read once, before the first seed, so later changes have no effect.
@@ -229,7 +229,7 @@ fn a_scenario_that_vanishes_meanwhile_is_swept_to_the_end() {
     let said = end_of(child).ends_with(143);
     assert!(said.out.starts_with("INTERRUPTED: after "), "{}", said.out);
     let said = place.sim(&["run", "brief.yaml"]).ends_with(2);
-    assert!(said.err.starts_with("brief.yaml: there is no such file"), "{}", said.err);
+    assert!(said.err.starts_with("brief.yaml: no such file"), "{}", said.err);
 }
 
 #[test]
@@ -326,7 +326,7 @@ fn a_search_does_not_wait_for_ever_for_a_long_run() {
         end_of(child).ends_with(143)
     };
     // If the signal arrives before such a run begins, there is nothing to wait for.
-    let waited = |said: &Said| said.err.contains("(seed 7, for ");
+    let waited = |said: &Said| said.err.contains("(seed 7, ") && said.err.contains(" elapsed (");
     let said = (0..50).map(|_| interrupted()).find(waited).expect("a run had begun in time");
     assert!(said.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{said:?}");
     assert_eq!(

@@ -81,7 +81,9 @@ fn a_point_that_too_few_runs_reach_is_unmet() {
     let why = "UNMET: `often` point leader_elected needs 11 runs, but was reached in 10 of 10";
     assert_eq!(said.last_line(), why);
     assert!(said.out.contains("REACHED IN ONLY 10 runs"), "{}", said.out);
-    assert!(often("0%").ends_with(2).err.contains("`often` needs more than 0 runs"));
+    assert!(
+        often("0%").ends_with(2).err.contains("a threshold under `often` must be greater than 0")
+    );
 }
 
 #[test]
@@ -222,7 +224,7 @@ fn a_sweep_that_judges_nothing_is_no_success() {
     let said = expect("always: [no_panic, no_runaway]", 0);
     assert!(said.out.contains("no_runaway  held in 5 runs"), "{}", said.out);
     let said = expect("always: [script]", 2);
-    assert!(said.err.contains("there is no script to check"), "{}", said.err);
+    assert!(said.err.contains("cannot check the `script` property"), "{}", said.err);
     let never = "config.work=1s";
     let said = place.ring(&[
         "run",

@@ -10,8 +10,8 @@ fn wrong_usage_is_reported_on_standard_error_and_ends_with_2() {
     for (arguments, part) in [
         (&["run", "scenarios/rong.yaml"][..], "scenarios/ring.yaml?"),
         (&["run", "scenarios/bad.yaml"], "scenarios/bad.yaml:2:1: "),
-        (&["run", ring, "--set", "nonsense"], "no `=`"),
-        (&["run", ring, "--set", "nonsense=1"], "no key `nonsense`"),
+        (&["run", ring, "--set", "nonsense"], "missing `=`"),
+        (&["run", ring, "--set", "nonsense=1"], "unknown key `nonsense`"),
         (&["run", ring, "--for", "soon"], "soon"),
         (&["run", ring, "--seeds", "9..3"], "write `3..9`"),
         (&["run", ring, "--seed", "9", "--salt", "night"], "cannot be used with"),

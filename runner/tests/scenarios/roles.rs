@@ -51,9 +51,9 @@ fn a_role_that_a_node_cannot_start_in_is_refused() {
     let misspelt = refused("cache", "[A, { name: B, role: databse }]");
     assert!(misspelt.contains("did you mean `database`?"), "{misspelt}");
     let elected = refused("raft", "[A, B, { name: C, role: leader }]");
-    assert!(elected.contains("no node of raft starts as `leader`"), "{elected}");
+    assert!(elected.contains("`leader` is not an initial role in protocol `raft`"), "{elected}");
     let twice = refused("cache", "[{ name: A, role: database }, { name: B, role: database }]");
-    assert!(twice.contains("too many nodes are set to start as `database`"), "{twice}");
+    assert!(twice.contains("too many nodes are assigned the initial role `database`"), "{twice}");
 }
 
 #[test]

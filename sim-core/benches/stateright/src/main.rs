@@ -142,6 +142,7 @@ fn note(_: &(), history: &Accepted, sent: Envelope<&Message>) -> Option<Accepted
 
 fn main() {
     let threads = std::env::args().nth(1).and_then(|text| text.parse().ok()).unwrap_or(1);
+    #[expect(clippy::disallowed_methods, reason = "this benchmark measures real time")]
     let began = Instant::now();
     let checker = ActorModel::new((), Accepted::new())
         .actors(vec![Paxos; ACCEPTORS + 2])

@@ -157,7 +157,7 @@ pub fn exit_code() -> u8 {
     CODE.load(Ordering::Relaxed)
 }
 
-/// Sets the seeds that the process waits for, in words: `seed 3, for 24s`. Empty if none takes long.
+/// Sets the seeds that the process waits for, in words: `seed 3, 24s elapsed`. Empty if none takes long.
 pub fn waits_for(seeds: String) {
     *UNDER_WAY.lock().unwrap_or_else(PoisonError::into_inner) = seeds;
 }
