@@ -1,4 +1,5 @@
-# one_vote does not hold under the flaw copies_counted: round 1: A votes for 1, D votes for 0.
+# one_vote does not hold under the flaw copies_counted: in round 1, A voted for 1, but D voted for
+# 0.
 # Shrunk from seed 57 of scenarios/ben_or/poll.yaml with config.flaw=copies_counted:
 #   from 0 faults, 5 requests, 5 nodes, 11.1ms, 28 events
 #   to   0 faults, 2 requests, 5 nodes, 7 decisions, 5.00ms, 26 events

@@ -1,12 +1,13 @@
-# one_vote does not hold under the flaw half_quorum_of_even: round 1: A votes for 0, C votes for 1.
+# one_vote does not hold under the flaw half_quorum_of_even: in round 1, A voted for 0, but C voted
+# for 1.
 # Shrunk from seed 0 of scenarios/ben_or/even_cluster.yaml with config.flaw=half_quorum_of_even:
 #   from 0 faults, 4 requests, 4 nodes, 6.73ms, 20 events
 #   to   0 faults, 2 requests, 4 nodes, 1 decision, 2.00ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Violates one_vote: two reports out of four count as a majority, so both values can have a
-  majority.
+  Violates one_vote: two reports out of four count as a majority, which lets both values win the
+  same round.
 protocol: ben_or
 nodes: [A, B, C, D]
 config: { flaw: half_quorum_of_even }

@@ -1,4 +1,5 @@
-# one_vote does not hold under the flaw late_ones_counted: round 3: B votes for 1, A votes for 0.
+# one_vote does not hold under the flaw late_ones_counted: in round 3, B voted for 1, but A voted
+# for 0.
 # Shrunk from seed 2 of scenarios/ben_or/poll.yaml with config.flaw=late_ones_counted:
 #   from 0 faults, 5 requests, 5 nodes, 59.5ms, 366 events
 #   to   0 faults, 2 requests, 3 nodes, 3 decisions, 2.00ms, 24 events

@@ -1,11 +1,13 @@
-# one_vote does not hold under the flaw most_of_those_heard: round 1: C votes for 1, A votes for 0.
+# one_vote does not hold under the flaw most_of_those_heard: in round 1, C voted for 1, but A voted
+# for 0.
 # Shrunk from seed 0 of scenarios/ben_or/poll.yaml with config.flaw=most_of_those_heard:
 #   from 0 faults, 5 requests, 5 nodes, 6.22ms, 20 events
 #   to   0 faults, 2 requests, 4 nodes, 1 decision, 2.00ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/most_of_those_heard.yaml --seed 0
 about: >-
-  Violates one_vote: a majority of the reports received is treated as a majority of all nodes.
+  Violates one_vote: a node counts a majority of the reports that it has received as a majority of
+  all nodes.
 protocol: ben_or
 nodes: [A, B, C, D]
 config: { flaw: most_of_those_heard }

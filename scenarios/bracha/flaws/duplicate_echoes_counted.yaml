@@ -1,5 +1,5 @@
-# one_ready_value does not hold under the flaw duplicate_echoes_counted: broadcast D/1: C is ready
-# for 0, B for 1.
+# one_ready_value does not hold under the flaw duplicate_echoes_counted: for broadcast D/1, C was
+# ready to deliver 0, but B was ready to deliver 1.
 # Shrunk from seed 3 of scenarios/bracha/equivocation_and_replay.yaml with
 # config.flaw=duplicate_echoes_counted and faults.0.towards=C:
 #   from 2 faults, 8 requests, 4 nodes, 550ms, 260 events

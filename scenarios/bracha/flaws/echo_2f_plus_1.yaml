@@ -1,5 +1,5 @@
-# one_ready_value does not hold under the flaw echo_2f_plus_1: broadcast E/1: D is ready for 1, B
-# for 0.
+# one_ready_value does not hold under the flaw echo_2f_plus_1: for broadcast E/1, D was ready to
+# deliver 1, but B was ready to deliver 0.
 # Shrunk from seed 0 of scenarios/bracha/six_nodes.yaml with config.flaw=echo_2f_plus_1 and
 # faults.0.towards=[A, B]:
 #   from 1 fault, 3 requests, 6 nodes, 331ms, 118 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/echo_2f_plus_1.yaml --seed 0
 about: >-
-  Violates one_ready_value: the echo quorum is 2f + 1 whatever the cluster size, so with six nodes
-  two values can both reach a quorum.
+  Violates one_ready_value: the echo quorum is always 2f + 1, which lets two values reach a quorum
+  in a six-node cluster.
 protocol: bracha
 nodes: [A, B, C, D, E]
 config: { flaw: echo_2f_plus_1 }

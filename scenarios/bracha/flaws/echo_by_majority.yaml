@@ -1,5 +1,5 @@
-# one_ready_value does not hold under the flaw echo_by_majority: broadcast D/1: A is ready for 1, C
-# for 0.
+# one_ready_value does not hold under the flaw echo_by_majority: for broadcast D/1, A was ready to
+# deliver 1, but C was ready to deliver 0.
 # Shrunk from seed 0 of scenarios/bracha/equivocation.yaml with config.flaw=echo_by_majority and
 # faults.0.towards=C:
 #   from 1 fault, 1 request, 4 nodes, 141ms, 18 events

@@ -1,13 +1,13 @@
 # totality does not hold under the flaw no_amplification: not satisfied within 5s of the last fault:
-# C has not delivered D/1.
+# C has not delivered broadcast D/1.
 # Shrunk from seed 0 of scenarios/bracha/mute_towards_some.yaml with config.flaw=no_amplification:
 #   from 1 fault, 29 requests, 4 nodes, 6.00s, 840 events
 #   to   1 fault, 1 request, 4 nodes, 5.30s, 26 events
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/no_amplification.yaml --seed 0
 about: >-
-  Violates totality: a node does not send `Ready` after f + 1 others have, so one honest node may
-  deliver while the rest never do.
+  Violates totality: receiving `Ready` from f + 1 nodes does not make a node send its own, so some
+  honest nodes may never deliver.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: no_amplification }

@@ -6,8 +6,7 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/sender_not_checked.yaml --seed 0
 about: >-
-  Violates integrity: a node accepts an initial value without checking that it came from the origin
-  of the broadcast.
+  Violates integrity: a node accepts an initial value for a broadcast without verifying who sent it.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: sender_not_checked }

@@ -1,13 +1,13 @@
-# loyal_commander_obeyed does not hold under the flaw overwrites_relays: the loyal commander ordered
-# `retreat`, but B obeys `attack`.
+# loyal_commander_obeyed does not hold under the flaw overwrites_relays: the loyal commander gave
+# the order to retreat, but B decided to attack.
 # Shrunk from seed 0 of scenarios/byzantine_generals/seven.yaml with config.flaw=overwrites_relays:
 #   from 1 fault, 1 request, 7 nodes, 200ms, 199 events
 #   to   1 fault, 0 requests, 5 nodes, 200ms, 63 events
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/overwrites_relays.yaml --seed 0
 about: >-
-  Violates loyal_commander_obeyed: only the last message from each general is kept, regardless of
-  the path that it took.
+  Violates loyal_commander_obeyed: a general keeps only the last message from each sender, even if
+  earlier ones were relayed along different paths.
 protocol: byzantine_generals
 nodes: [A, B, C, D, E]
 config: { flaw: overwrites_relays, traitors: 2 }

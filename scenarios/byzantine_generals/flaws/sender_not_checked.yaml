@@ -1,5 +1,5 @@
-# loyal_commander_obeyed does not hold under the flaw sender_not_checked: the loyal commander
-# ordered `attack`, but C obeys `retreat`.
+# loyal_commander_obeyed does not hold under the flaw sender_not_checked: the loyal commander gave
+# the order to attack, but C decided to retreat.
 # Shrunk from seed 1 of scenarios/byzantine_generals/in_anothers_name.yaml with
 # config.flaw=sender_not_checked:
 #   from 1 fault, 1 request, 4 nodes, 150ms, 26 events
@@ -7,8 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/sender_not_checked.yaml --seed 0
 about: >-
-  Violates loyal_commander_obeyed: a general accepts a relayed order without checking that the
-  sender is who the message claims.
+  Violates loyal_commander_obeyed: a general accepts a relayed order without verifying who sent it.
 protocol: byzantine_generals
 nodes: [A, B, C, D]
 config: { flaw: sender_not_checked }

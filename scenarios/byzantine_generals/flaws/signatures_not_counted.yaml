@@ -1,5 +1,5 @@
-# same_order does not hold under the flaw signatures_not_counted: B obeys `retreat`, but C obeys
-# `attack`.
+# same_order does not hold under the flaw signatures_not_counted: B decided to retreat, but C
+# decided to attack.
 # Shrunk from seed 0 of scenarios/byzantine_generals/signed_late.yaml with
 # config.flaw=signatures_not_counted:
 #   from 1 fault, 1 request, 3 nodes, 150ms, 16 events

@@ -1,5 +1,5 @@
-# same_order does not hold under the flaw traitors_by_number: B obeys `retreat`, but C obeys
-# `attack`.
+# same_order does not hold under the flaw traitors_by_number: B decided to retreat, but C decided to
+# attack.
 # Shrunk from seed 0 of scenarios/byzantine_generals/signed_by_three.yaml with
 # config.flaw=traitors_by_number and faults.0.towards=C:
 #   from 1 fault, 1 request, 3 nodes, 100ms, 14 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/traitors_by_number.yaml --seed 0
 about: >-
-  Violates same_order: the number of tolerated traitors is derived from the number of generals, so
-  three generals tolerate none.
+  Violates same_order: the number of traitors to tolerate is computed from the number of generals,
+  which yields zero for three generals.
 protocol: byzantine_generals
 nodes: [A, B, C]
 config: { flaw: traitors_by_number, messages: signed }

@@ -1,5 +1,5 @@
-# served_is_committed does not hold under the flaw caches_uncommitted: A serves k4 = 1 (version 1),
-# which the database never had.
+# served_is_committed does not hold under the flaw caches_uncommitted: A served k4 = 1 (version 1),
+# which was never written to the database.
 # Shrunk from seed 0 of scenarios/cache/short_lived.yaml with config.flaw=caches_uncommitted:
 #   from 0 faults, 102 requests, 6 nodes, 1.97s, 1,928 events
 #   to   0 faults, 3 requests, 2 nodes, 38.0ms, 14 events

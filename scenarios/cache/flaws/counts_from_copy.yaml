@@ -1,5 +1,5 @@
-# served_in_time does not hold under the flaw counts_from_copy: A serves x = nothing (version 0) as
-# late as 110ms after the database sent it.
+# served_in_time does not hold under the flaw counts_from_copy: A served an expired copy of x
+# (version 0) 110ms after the database sent it.
 # Shrunk (stopped early) from seed 0 of scenarios/cache/short_lived.yaml with nodes=[database, A]
 # and config={ttl: 100ms} and network={latency: 20ms} and disk=~ and clients=~ and script=[{at: 0ms,
 # through: A, do: get x}, {at: 130ms, through: A, do: get x}] and run.for=200ms and expect={always:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/counts_from_copy.yaml --seed 0
 about: >-
-  Violates served_in_time: the TTL starts when the copy arrives, rather than when the database was
-  read.
+  Violates served_in_time: the TTL is counted from when a copy reaches the cache, not from when it
+  was read from the database.
 protocol: cache
 nodes: [database, A]
 config: { flaw: counts_from_copy, ttl: 100ms }

@@ -1,5 +1,5 @@
-# invalidation_is_final does not hold under the flaw counts_versions_itself: B serves x = 1 (version
-# 1) after it acknowledged version 2.
+# invalidation_is_final does not hold under the flaw counts_versions_itself: B served version 1 of x
+# after acknowledging that version 2 had replaced it.
 # Shrunk from seed 0 of scenarios/cache/flaws/counts_versions_itself.yaml:
 #   from 0 faults, 4 requests, 3 nodes, 1 decision, 80.0ms, 38 events
 #   to   0 faults, 4 requests, 3 nodes, 1 decision, 80.0ms, 37 events

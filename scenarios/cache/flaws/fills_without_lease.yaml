@@ -1,13 +1,13 @@
-# invalidation_is_final does not hold under the flaw fills_without_lease: C serves x = nothing
-# (version 0) after it acknowledged version 1.
+# invalidation_is_final does not hold under the flaw fills_without_lease: C served version 0 of x
+# after acknowledging that version 1 had replaced it.
 # Shrunk from seed 0 of scenarios/cache/flaws/fills_without_lease.yaml:
 #   from 0 faults, 3 requests, 4 nodes, 1 decision, 81.0ms, 29 events
 #   to   0 faults, 3 requests, 4 nodes, 1 decision, 61.0ms, 29 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/fills_without_lease.yaml --seed 0
 about: >-
-  Violates invalidation_is_final: fills need no lease, so a delayed fill restores a value that has
-  since been overwritten.
+  Violates invalidation_is_final: cache fills are accepted without a lease, so a delayed fill can
+  restore an overwritten value.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: fills_without_lease }

@@ -1,5 +1,5 @@
-# on_its_replicas does not hold under the flaw hashes_no_key: A treats B as a replica of x, but its
-# replicas are C, E and A.
+# on_its_replicas does not hold under the flaw hashes_no_key: A treated B as a replica of x, but the
+# replicas of that key are C, E and A.
 # Shrunk from seed 0 of scenarios/cache/swarm.yaml with config.flaw=hashes_no_key:
 #   from 24 faults, 4 requests, 5 nodes, 191ms, 15 events
 #   to   0 faults, 1 request, 5 nodes, 0ns, 7 events

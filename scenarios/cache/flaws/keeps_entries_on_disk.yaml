@@ -1,5 +1,5 @@
-# invalidation_is_final does not hold under the flaw keeps_entries_on_disk: A serves x = nothing
-# (version 0) after it acknowledged version 1.
+# invalidation_is_final does not hold under the flaw keeps_entries_on_disk: A served version 0 of x
+# after acknowledging that version 1 had replaced it.
 # Shrunk from seed 0 of scenarios/cache/flaws/keeps_entries_on_disk.yaml:
 #   from 1 fault, 3 requests, 3 nodes, 28.0ms, 24 events
 #   to   1 fault, 3 requests, 3 nodes, 8.00ms, 23 events

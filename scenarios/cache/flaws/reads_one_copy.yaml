@@ -8,7 +8,7 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/reads_one_copy.yaml --seed 0
 about: >-
-  Violates linearizable: a read at the strong level consults only one replica.
+  Violates linearizable: a strongly consistent read consults only one replica.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: reads_one_copy }

@@ -1,5 +1,5 @@
-# served_in_time does not hold under the flaw renews_on_read: A serves x = nothing (version 0) as
-# late as 104ms after the database sent it.
+# served_in_time does not hold under the flaw renews_on_read: A served an expired copy of x (version
+# 0) 104ms after the database sent it.
 # Shrunk from seed 0 of scenarios/cache/flaws/renews_on_read.yaml:
 #   from 0 faults, 3 requests, 2 nodes, 120ms, 13 events
 #   to   0 faults, 3 requests, 2 nodes, 105ms, 13 events

@@ -8,7 +8,7 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/replies_before_filling.yaml --seed 0
 about: >-
-  Violates linearizable: a client gets a new value while a majority of the replicas still has the
+  Violates linearizable: a read returns a new value while a majority of the replicas still hold the
   old one.
 protocol: cache
 nodes: [database, A, B, D, E]

@@ -1,5 +1,5 @@
-# on_its_replicas does not hold under the flaw salts_its_ring: A treats B as a replica of x, but its
-# replicas are C, D and A.
+# on_its_replicas does not hold under the flaw salts_its_ring: A treated B as a replica of x, but
+# the replicas of that key are C, D and A.
 # Shrunk from seed 0 of scenarios/cache/lossy.yaml with config.flaw=salts_its_ring:
 #   from 0 faults, 5 requests, 6 nodes, 14.4ms, 14 events
 #   to   0 faults, 1 request, 5 nodes, 0ns, 7 events

@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/forgets_the_causes.yaml --seed 12
 about: >-
-  Violates same_copies: writes are ordered only per key, so a reader can see an answer without the
-  question that caused it.
+  Violates same_copies: writes are ordered only per key, so a reader can see a write without the
+  writes to other keys that it depends on.
 protocol: causal_memory
 nodes: [A, B, C]
 config: { flaw: forgets_the_causes }

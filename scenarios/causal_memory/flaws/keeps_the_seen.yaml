@@ -1,5 +1,5 @@
-# seen_is_replaced does not hold under the flaw keeps_the_seen: B keeps write 1/B of x, although a
-# client read it and then overwrote it.
+# seen_is_replaced does not hold under the flaw keeps_the_seen: B kept write 1/B to x, although a
+# client had read and then overwritten it.
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=keeps_the_seen:
 #   from 1 fault, 5 requests, 2 nodes, 4.00s, 87 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/keeps_the_seen.yaml --seed 0
 about: >-
-  Violates seen_is_replaced: a write does not replace the siblings that its client has read, so
-  conflicts accumulate.
+  Violates seen_is_replaced: a write does not replace the concurrent values that its client has
+  read, so conflicts accumulate.
 protocol: causal_memory
 nodes: [B]
 config: { flaw: keeps_the_seen }

@@ -1,5 +1,5 @@
-# nothing_unseen_is_lost does not hold under the flaw last_arrival_wins: B drops write 1/B of x,
-# which no writer of the key had read.
+# nothing_unseen_is_lost does not hold under the flaw last_arrival_wins: B discarded write 1/B to x,
+# although no client had read and then overwritten it.
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=last_arrival_wins:
 #   from 1 fault, 2 requests, 2 nodes, 2.02s, 37 events

@@ -1,5 +1,5 @@
-# nothing_unseen_is_lost does not hold under the flaw replaces_its_past: A drops write 1/A of x,
-# which no writer of the key had read.
+# nothing_unseen_is_lost does not hold under the flaw replaces_its_past: A discarded write 1/A to x,
+# although no client had read and then overwritten it.
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=replaces_its_past and faults=~ and run.for=1s and clients={count: 1} and script=[{at:
 # 0s, through: A, do: put x 1}, {at: 100ms, by: c1, do: put y 2}, {at: 200ms, by: c1, do: put x 3}]

@@ -1,5 +1,5 @@
-# handed_over does not hold under the flaw retires_at_once: A has finished retiring, but no
-# remaining node has all of [].
+# handed_over does not hold under the flaw retires_at_once: A retired before any remaining node had
+# received all of its writes: [].
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/joins_and_leaves.yaml with
 # config.flaw=retires_at_once and nodes=[A, B] and clients=~ and faults=~ and network={latency:
 # 10ms} and script=[{at: 0s, through: A, do: put x 1}, {at: 2ms, through: A, do: retire}] and

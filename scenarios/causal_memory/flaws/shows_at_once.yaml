@@ -1,5 +1,5 @@
-# causes_first does not hold under the flaw shows_at_once: B makes y = 2 (2/A) after 1/A visible
-# without all of its dependencies: it has applied only [].
+# causes_first does not hold under the flaw shows_at_once: B made a write visible before its
+# dependencies: the write was y = 2 (2/A) after 1/A, but B had applied only [].
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/two_keys.yaml with
 # config.flaw=shows_at_once:
 #   from 0 faults, 2 requests, 2 nodes, 1 decision, 1.10s, 14 events

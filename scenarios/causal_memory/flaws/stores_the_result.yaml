@@ -1,5 +1,5 @@
-# nothing_unseen_is_lost does not hold under the flaw stores_the_result: A drops write 1/A of x,
-# which no writer of the key had read.
+# nothing_unseen_is_lost does not hold under the flaw stores_the_result: A discarded write 1/A to x,
+# although no client had read and then overwritten it.
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
 # config.flaw=stores_the_result and faults=~ and script=[{at: 0s, through: A, do: put x 1}, {at:
 # 100ms, through: B, do: put x 2}, {at: 200ms, through: B, do: put x 3}] and run.for=1s and
@@ -10,8 +10,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/stores_the_result.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: when it replies, a node stores the resolved value of a conflict
-  under the dot of one of the conflicting writes.
+  Violates nothing_unseen_is_lost: a node that resolves a conflict for a reply also stores the
+  result, under the ID of one of the conflicting writes.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: stores_the_result }

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw tells_before_it_stores: A sent replies based on
-# [1/A], but restarted with [].
+# answered_is_kept does not hold under the flaw tells_before_it_stores: A lost writes in a crash:
+# its replies reflected [1/A], but it recovered only [].
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/moving.yaml with
 # config.flaw=tells_before_it_stores and nodes=[A] and clients=~ and network={latency: 10ms} and
 # disk={fsync: 1ms} and faults=[{crash: A, at: 1ms, until: 2ms}] and script=[{at: 0s, through: A,
@@ -10,7 +10,7 @@
 #   sim replay scenarios/causal_memory/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
   Violates answered_is_kept: a node sends a write before it is durable, loses it in a crash, and
-  reuses its dot for the next write.
+  reuses its ID for the next write.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: tells_before_it_stores }

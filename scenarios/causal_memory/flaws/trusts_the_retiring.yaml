@@ -1,5 +1,5 @@
-# handed_over does not hold under the flaw trusts_the_retiring: A has finished retiring, but no
-# remaining node has all of [1/A 1/B].
+# handed_over does not hold under the flaw trusts_the_retiring: A retired before any remaining node
+# had received all of its writes: [1/A 1/B].
 # Shrunk from seed 4 of scenarios/causal_memory/two_leave.yaml with config.flaw=trusts_the_retiring:
 #   from 2 faults, 3 requests, 3 nodes, 2.20s, 79 events
 #   to   0 faults, 2 requests, 2 nodes, 201ms, 22 events

@@ -1,4 +1,4 @@
-# written_once does not hold under the flaw writes_again: A executes write c1#1 a second time.
+# written_once does not hold under the flaw writes_again: A executed write c1#1 a second time.
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/lossy.yaml with
 # config.flaw=writes_again and network={latency: 1ms} and clients={count: 1, retry: 100ms} and
 # script=[{at: 0s, by: c1, do: put x 1}] and schedule=[{message: A -> c1 reply#1, drop: true}] and

@@ -1,5 +1,5 @@
-# shows_what_was_seen does not hold under the flaw answers_behind: c2#2 get y returned nothing as of
-# [], but its client had already seen [1/B].
+# shows_what_was_seen does not hold under the flaw answers_behind: c2#2 get y returned a stale
+# result (nothing): it reflected the writes [], but the client had already seen [1/B].
 # Shrunk from seed 2 of scenarios/causal_store/offline.yaml with config.flaw=answers_behind:
 #   from 4 faults, 167 requests, 3 nodes, 12.0s, 1,291 events
 #   to   2 faults, 2 requests, 2 nodes, 300ms, 14 events

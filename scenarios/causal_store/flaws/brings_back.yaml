@@ -1,5 +1,5 @@
-# overwritten_stays_away does not hold under the flaw brings_back: B has x = 1 again (1/B), although
-# it knew that this value was overwritten.
+# overwritten_stays_away does not hold under the flaw brings_back: B restored x = 1 (write 1/B)
+# after learning that this value had been overwritten.
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=brings_back:
 #   from 4 faults, 58 requests, 3 nodes, 3.07s, 352 events
 #   to   0 faults, 3 requests, 2 nodes, 24.0ms, 23 events

@@ -1,5 +1,5 @@
-# overwritten_stays_away does not hold under the flaw forgets_the_deleted: A has x = 1 again (1/A),
-# although it knew that this value was overwritten.
+# overwritten_stays_away does not hold under the flaw forgets_the_deleted: A restored x = 1 (write
+# 1/A) after learning that this value had been overwritten.
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=forgets_the_deleted:
 #   from 4 faults, 108 requests, 3 nodes, 6.31s, 747 events
 #   to   0 faults, 2 requests, 1 node, 11.0ms, 8 events

@@ -1,13 +1,13 @@
-# nothing_unseen_is_lost does not hold under the flaw more_wins: A drops write 1/B of z, which no
-# later write had seen.
+# nothing_unseen_is_lost does not hold under the flaw more_wins: A discarded write 1/B to z,
+# although no later write had superseded it.
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=more_wins:
 #   from 4 faults, 58 requests, 3 nodes, 3.07s, 352 events
 #   to   0 faults, 2 requests, 2 nodes, 12.0ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/more_wins.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: when two nodes differ, the one that has seen more writes wins,
-  and the other's values are lost.
+  Violates nothing_unseen_is_lost: when two replicas of a key differ, the replica that has seen
+  fewer writes is discarded instead of merged.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: more_wins }

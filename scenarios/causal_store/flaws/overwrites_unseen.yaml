@@ -1,13 +1,13 @@
-# nothing_unseen_is_lost does not hold under the flaw overwrites_unseen: A drops write 1/A of z,
-# which no later write had seen.
+# nothing_unseen_is_lost does not hold under the flaw overwrites_unseen: A discarded write 1/A to z,
+# although no later write had superseded it.
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=overwrites_unseen:
 #   from 4 faults, 13 requests, 3 nodes, 701ms, 82 events
 #   to   0 faults, 2 requests, 1 node, 11.0ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/overwrites_unseen.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: a write replaces all the values on its node, including those that
-  its client had not seen.
+  Violates nothing_unseen_is_lost: a write replaces all stored values of its key, including those
+  that its client had not seen.
 protocol: causal_store
 nodes: [A]
 config: { flaw: overwrites_unseen }

@@ -1,4 +1,4 @@
-# written_once does not hold under the flaw writes_again: A executes write c1#1 a second time.
+# written_once does not hold under the flaw writes_again: A executed write c1#1 a second time.
 # Shrunk from seed 0 of scenarios/causal_store/lossy.yaml with config.flaw=writes_again:
 #   from 0 faults, 6 requests, 3 nodes, 221ms, 38 events
 #   to   0 faults, 1 request, 1 node, 1 decision, 101ms, 5 events

@@ -1,5 +1,5 @@
-# outcome_is_true does not hold under the flaw confirms_the_unanswered: Caller replies paid to c1#1,
-# which is not what happened.
+# outcome_is_true does not hold under the flaw confirms_the_unanswered: Caller replied `paid` to
+# c1#1, but that was not the actual outcome.
 # From scenarios/circuit_breaker/five_failures.yaml with config.flaw=confirms_the_unanswered:
 #   from 1 fault, 36 requests, 2 nodes, 5.85s, 266 events
 #   to   1 fault, 1 request, 2 nodes, 210ms, 7 events

@@ -1,5 +1,5 @@
-# opens_for_a_reason does not hold under the flaw counts_own_errors: Caller opened its circuit after
-# 0 failures, but the threshold is 1.
+# opens_for_a_reason does not hold under the flaw counts_own_errors: Caller opened its circuit at a
+# failure count of 0, but the threshold is 1.
 # Shrunk from seed 4 of scenarios/circuit_breaker/invalid_requests.yaml with
 # config.flaw=counts_own_errors:
 #   from 1 fault, 2 requests, 2 nodes, 181ms, 10 events

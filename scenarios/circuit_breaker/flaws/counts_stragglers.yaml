@@ -1,5 +1,5 @@
 # closes_when_answered does not hold under the flaw counts_stragglers: Shop closed its circuit
-# without a call to the service.
+# without first probing the service.
 # Shrunk from seed 0 of scenarios/circuit_breaker/pauses.yaml with config.flaw=counts_stragglers:
 #   from 10 faults, 151 requests, 4 nodes, 2.60s, 884 events
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 203ms, 12 events

@@ -1,5 +1,5 @@
-# left_alone does not hold under the flaw floods_half_open: Shop called the service after 1ms, but
-# the cool-down period is 200ms.
+# left_alone does not hold under the flaw floods_half_open: Shop waited only 1ms before calling the
+# service, but the cool-down period is 200ms.
 # Shrunk from seed 0 of scenarios/circuit_breaker/pauses.yaml with config.flaw=floods_half_open:
 #   from 10 faults, 37 requests, 4 nodes, 640ms, 194 events
 #   to   0 faults, 3 requests, 2 nodes, 1 decision, 406ms, 20 events

@@ -1,5 +1,5 @@
-# backs_off does not hold under the flaw never_pauses: c1#1 backs off for 0s after 1 calls, instead
-# of 0s..100ms.
+# backs_off does not hold under the flaw never_pauses: the back-off after attempt 1 of c1#1 was 0s,
+# but should have been 0s..100ms.
 # Shrunk from seed 0 of scenarios/circuit_breaker/lossy.yaml with config.flaw=never_pauses:
 #   from 0 faults, 9 requests, 4 nodes, 307ms, 18 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 201ms, 7 events

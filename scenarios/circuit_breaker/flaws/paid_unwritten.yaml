@@ -1,5 +1,5 @@
-# paid_once does not hold under the flaw paid_unwritten: c1#1 was already paid and confirmed, but is
-# paid again.
+# paid_once does not hold under the flaw paid_unwritten: c1#1 was paid a second time after the first
+# payment had been confirmed.
 # Shrunk from seed 0 of scenarios/circuit_breaker/crashes.yaml with config.flaw=paid_unwritten:
 #   from 29 faults, 156 requests, 4 nodes, 2.76s, 1,238 events
 #   to   1 fault, 1 request, 2 nodes, 2 decisions, 217ms, 14 events

@@ -1,12 +1,13 @@
-# paid_once does not hold under the flaw pays_again: c1#1 was already paid and confirmed, but is
-# paid again.
+# paid_once does not hold under the flaw pays_again: c1#1 was paid a second time after the first
+# payment had been confirmed.
 # Shrunk from seed 0 of scenarios/circuit_breaker/lossy.yaml with config.flaw=pays_again:
 #   from 0 faults, 16 requests, 4 nodes, 598ms, 103 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 22.0ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/pays_again.yaml --seed 0
 about: >-
-  Violates paid_once: a call that is retried because its answer was lost makes the payment twice.
+  Violates paid_once: if a reply is lost and the call is retried, the service makes the payment
+  twice.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: pays_again }

@@ -1,5 +1,5 @@
-# left_alone does not hold under the flaw rests_by_wall_clock: Shop called the service after 29ms,
-# but the cool-down period is 500ms.
+# left_alone does not hold under the flaw rests_by_wall_clock: Shop waited only 29ms before calling
+# the service, but the cool-down period is 500ms.
 # Shrunk from seed 0 of scenarios/circuit_breaker/wrong_clocks.yaml with
 # config.flaw=rests_by_wall_clock:
 #   from 3 faults, 139 requests, 4 nodes, 2.51s, 972 events

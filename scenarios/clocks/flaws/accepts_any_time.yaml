@@ -1,5 +1,5 @@
-# hybrid_near_wall does not hold under the flaw accepts_any_time: B#1 has time 1:00:00.000+1, which
-# is 3599999ms ahead of its wall clock.
+# hybrid_near_wall does not hold under the flaw accepts_any_time: event B#1 was stamped
+# 1:00:00.000+1, which is 3599999ms ahead of its node's wall clock.
 # Shrunk from seed 0 of scenarios/clocks/far_ahead.yaml with config.flaw=accepts_any_time:
 #   from 0 faults, 13 requests, 3 nodes, 226ms, 77 events
 #   to   0 faults, 1 request, 2 nodes, 1.00ms, 6 events

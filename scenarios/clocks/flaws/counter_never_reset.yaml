@@ -1,5 +1,5 @@
-# hybrid_is_latest_reading does not hold under the flaw counter_never_reset: A#1 has time 0.500ms+1,
-# but is only 0 events after that wall-clock reading.
+# hybrid_is_latest_reading does not hold under the flaw counter_never_reset: event A#1 was stamped
+# 0.500ms+1, but its logical counter should be at most 0.
 # Shrunk from seed 0 of scenarios/clocks/wrong_clocks.yaml with config.flaw=counter_never_reset:
 #   from 3 faults, 1 request, 3 nodes, 1.02s, 6 events
 #   to   0 faults, 1 request, 1 node, 500us, 3 events

@@ -1,5 +1,5 @@
-# hybrid_order does not hold under the flaw keeps_senders_counter: C#2 has time 50.000ms+1, but its
-# cause C#1 has time 50.000ms+1.
+# hybrid_order does not hold under the flaw keeps_senders_counter: event C#2 was stamped 50.000ms+1,
+# which is not later than the timestamp of its causal predecessor C#1 (50.000ms+1).
 # Shrunk from seed 0 of scenarios/clocks/wrong_clocks.yaml with config.flaw=keeps_senders_counter:
 #   from 3 faults, 15 requests, 3 nodes, 1.12s, 83 events
 #   to   0 faults, 2 requests, 3 nodes, 2.00ms, 11 events

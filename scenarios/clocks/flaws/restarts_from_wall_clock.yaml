@@ -1,13 +1,13 @@
-# hybrid_order does not hold under the flaw restarts_from_wall_clock: A#2 has time 0.000ms+1, but
-# its cause A#1 has time 1.000ms+0.
+# hybrid_order does not hold under the flaw restarts_from_wall_clock: event A#2 was stamped
+# 0.000ms+1, which is not later than the timestamp of its causal predecessor A#1 (1.000ms+0).
 # Shrunk from seed 0 of scenarios/clocks/restarts.yaml with config.flaw=restarts_from_wall_clock:
 #   from 3 faults, 244 requests, 3 nodes, 2.28s, 1,352 events
 #   to   2 faults, 2 requests, 1 node, 51.0ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/restarts_from_wall_clock.yaml --seed 0
 about: >-
-  Violates hybrid_order: after a crash, the hybrid clock restarts from the wall clock, which may be
-  behind it.
+  Violates hybrid_order: after a crash, the hybrid clock is reset to the wall clock, which can move
+  it backwards.
 protocol: clocks
 nodes: [A]
 config: { flaw: restarts_from_wall_clock }

@@ -1,13 +1,13 @@
-# vector_order does not hold under the flaw stops_at_shorter_vector: A#1 has the vector [1], but its
-# causal history gives [1, 1].
+# vector_order does not hold under the flaw stops_at_shorter_vector: event A#1 has the vector clock
+# [1], but its causal history implies [1, 1].
 # Shrunk from seed 0 of scenarios/clocks/nodes_join.yaml with config.flaw=stops_at_shorter_vector:
 #   from 3 faults, 5 requests, 5 nodes, 49.0ms, 22 events
 #   to   0 faults, 1 request, 2 nodes, 1.00ms, 6 events
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/stops_at_shorter_vector.yaml --seed 0
 about: >-
-  Violates vector_order: merging two vectors stops at the end of the shorter one, which drops the
-  nodes that joined later.
+  Violates vector_order: merging two vector clocks truncates the longer one, which drops the entries
+  of nodes that joined later.
 protocol: clocks
 nodes: [A, B]
 config: { flaw: stops_at_shorter_vector }

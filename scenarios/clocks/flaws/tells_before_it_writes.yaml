@@ -1,5 +1,5 @@
-# lamport_order does not hold under the flaw tells_before_it_writes: A#1 has time 1, but its cause
-# A#1 has time 1.
+# lamport_order does not hold under the flaw tells_before_it_writes: event A#1 was stamped 1, which
+# is not later than the timestamp of its causal predecessor A#1 (1).
 # Shrunk from seed 0 of scenarios/clocks/restarts.yaml with config.flaw=tells_before_it_writes:
 #   from 3 faults, 20 requests, 3 nodes, 170ms, 111 events
 #   to   1 fault, 2 requests, 1 node, 21.0ms, 7 events

@@ -1,6 +1,6 @@
 # final_stamps does not hold under the flaw tells_the_live_clock: c1#1 returned A#1 with the
-# timestamp wall 2.000ms, Lamport 2, vector [2], hybrid 2.000ms+0, but it was stamped wall 1.000ms,
-# Lamport 1, vector [1], hybrid 1.000ms+0.
+# timestamp wall 2.000ms, Lamport 2, vector [2], hybrid 2.000ms+0, but that event was originally
+# stamped wall 1.000ms, Lamport 1, vector [1], hybrid 1.000ms+0.
 # Shrunk from seed 0 of scenarios/clocks/restarts.yaml with config.flaw=tells_the_live_clock:
 #   from 3 faults, 46 requests, 3 nodes, 429ms, 258 events
 #   to   0 faults, 1 request, 1 node, 1 decision, 51.0ms, 6 events

@@ -1,12 +1,12 @@
-# changes_are_kept does not hold under the flaw answers_before_sync: Ring had the servers
-# {"server3": 1}, but has {} after its restart.
+# changes_are_kept does not hold under the flaw answers_before_sync: Ring listed the servers
+# {"server3": 1} before its restart, but {} afterwards.
 # From scenarios/consistent_hashing/swarm.yaml with config.flaw=answers_before_sync:
 #   from 5 faults, 8 requests, 2 nodes, 910ms, 44 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/answers_before_sync.yaml --seed 0
 about: >-
-  Violates changes_are_kept: a change is acknowledged before it is durable.
+  Violates changes_are_kept: a change to the ring is acknowledged before it is durable.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: answers_before_sync, keys: 10 }

@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/consistent_hashing/flaws/counts_virtual_nodes.yaml --seed 23
 about: >-
-  Violates replicas_differ: the replicas of a key are the next virtual nodes, even if two of them
-  belong to the same server.
+  Violates replicas_differ: a key is replicated on the next virtual nodes on the ring, even if two
+  of them belong to the same server.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: counts_virtual_nodes }

@@ -1,5 +1,5 @@
-# moves_little does not hold under the flaw hashes_modulo: key_0 moves from server6 to server5,
-# although neither was added or removed.
+# moves_little does not hold under the flaw hashes_modulo: key_0 moved from server6 to server5,
+# although neither server was added or removed.
 # Shrunk (stopped early) from seed 2 of scenarios/consistent_hashing/churn.yaml with
 # config.flaw=hashes_modulo:
 #   from 0 faults, 9 requests, 1 node, 174ms, 33 events

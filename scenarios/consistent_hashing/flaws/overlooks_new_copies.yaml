@@ -1,13 +1,13 @@
-# counts_the_affected does not hold under the flaw overlooks_new_copies: c1#1 changes the servers of
-# 10 keys, but Ring replies that it affects 0.
+# counts_the_affected does not hold under the flaw overlooks_new_copies: c1#1 changed the placement
+# of 10 keys, but Ring reported 0.
 # From scenarios/consistent_hashing/swarm.yaml with config.flaw=overlooks_new_copies:
 #   from 5 faults, 2 requests, 2 nodes, 158ms, 9 events
 #   to   0 faults, 1 request, 1 node, 0ns, 3 events
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/overlooks_new_copies.yaml --seed 0
 about: >-
-  Violates counts_the_affected: a key that gains a server without losing one is not counted as
-  affected.
+  Violates counts_the_affected: the count of affected keys omits keys that gain a replica without
+  losing one.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: overlooks_new_copies, keys: 10 }

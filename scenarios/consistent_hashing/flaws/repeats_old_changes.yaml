@@ -1,4 +1,4 @@
-# changes_once does not hold under the flaw repeats_old_changes: Ring executes c1#1 add server1 a
+# changes_once does not hold under the flaw repeats_old_changes: Ring executed c1#1 add server1 a
 # second time.
 # From scenarios/consistent_hashing/swarm.yaml with config.flaw=repeats_old_changes:
 #   from 1 fault, 17 requests, 2 nodes, 2.67s, 115 events
@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/repeats_old_changes.yaml --seed 0
 about: >-
-  Violates changes_once: a delayed duplicate of a client's earlier change is executed again.
+  Violates changes_once: a delayed duplicate of an earlier request to change the ring is executed
+  again.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: repeats_old_changes, keys: 10 }

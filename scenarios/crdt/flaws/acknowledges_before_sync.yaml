@@ -1,5 +1,5 @@
-# nothing_is_forgotten does not hold under the flaw acknowledges_before_sync: A had update 1/B
-# before its crash, but has lost it.
+# nothing_is_forgotten does not hold under the flaw acknowledges_before_sync: A lost update 1/B in a
+# crash.
 # Shrunk from seed 1 of scenarios/crdt/offline.yaml with config.flaw=acknowledges_before_sync:
 #   from 4 faults, 137 requests, 3 nodes, 7.50s, 855 events
 #   to   1 fault, 1 request, 2 nodes, 251ms, 12 events

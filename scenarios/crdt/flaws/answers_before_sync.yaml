@@ -1,5 +1,5 @@
-# nothing_is_forgotten does not hold under the flaw answers_before_sync: A had update 1/A before its
-# crash, but has lost it.
+# nothing_is_forgotten does not hold under the flaw answers_before_sync: A lost update 1/A in a
+# crash.
 # Shrunk from seed 0 of scenarios/crdt/offline.yaml with config.flaw=answers_before_sync:
 #   from 4 faults, 95 requests, 3 nodes, 5.20s, 601 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events

@@ -1,4 +1,4 @@
-# counted_once does not hold under the flaw counts_retries: A applies c1#1 a second time.
+# counted_once does not hold under the flaw counts_retries: A applied c1#1 a second time.
 # Shrunk from seed 0 of scenarios/crdt/lossy.yaml with config.flaw=counts_retries:
 #   from 0 faults, 5 requests, 4 nodes, 293ms, 56 events
 #   to   0 faults, 1 request, 1 node, 1 decision, 220ms, 6 events

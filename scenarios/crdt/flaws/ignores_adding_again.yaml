@@ -1,5 +1,5 @@
-# additions_win does not hold under the flaw ignores_adding_again: B does not have k3, although it
-# has received no removal that observed the addition 1/B.
+# additions_win does not hold under the flaw ignores_adding_again: k3 is missing from the set on B,
+# although no removal received there cancels its addition (1/B).
 # Shrunk from seed 0 of scenarios/crdt/offline.yaml with config.flaw=ignores_adding_again:
 #   from 4 faults, 56 requests, 3 nodes, 3.04s, 392 events
 #   to   0 faults, 3 requests, 2 nodes, 411ms, 24 events

@@ -1,5 +1,5 @@
-# additions_win does not hold under the flaw removed_comes_back: C still has y, although it has
-# received its removal.
+# additions_win does not hold under the flaw removed_comes_back: y is still in the set on C,
+# although C has received its removal.
 # Shrunk from seed 0 of scenarios/crdt/by_state.yaml with config.flaw=removed_comes_back:
 #   from 0 faults, 46 requests, 4 nodes, 3.97s, 991 events
 #   to   0 faults, 2 requests, 3 nodes, 3 decisions, 120ms, 19 events

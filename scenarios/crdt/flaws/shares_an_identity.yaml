@@ -1,13 +1,13 @@
-# one_update_per_dot does not hold under the flaw shares_an_identity: node2 gives c2#1 the dot
-# 1/node1, which already belongs to c1#1.
+# one_update_per_dot does not hold under the flaw shares_an_identity: node2 assigned the update ID
+# 1/node1 to c2#1, but that ID already belonged to c1#1.
 # Shrunk from seed 0 of scenarios/crdt/eleven.yaml with config.flaw=shares_an_identity:
 #   from 1 fault, 3 requests, 3 nodes, 101ms, 15 events
 #   to   0 faults, 2 requests, 2 nodes, 0ns, 6 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/shares_an_identity.yaml --seed 0
 about: >-
-  Violates one_update_per_dot: two replicas share one counter entry, so increments of 4 and 3 merge
-  to 4 instead of 7.
+  Violates one_update_per_dot: two replicas use the same counter entry, so concurrent increments of
+  4 and 3 yield 4 instead of 7.
 protocol: crdt
 nodes: [node1, node2]
 config: { flaw: shares_an_identity }

@@ -1,5 +1,5 @@
-# writes_take_effect does not hold under the flaw stamps_by_clock: c2#1 wrote 1 @0/B at B, which
-# still has 1 @1/A.
+# writes_take_effect does not hold under the flaw stamps_by_clock: c2#1 wrote 1 @0/B to the register
+# on B, but the register kept the old value 1 @1/A.
 # Shrunk from seed 0 of scenarios/crdt/slow_clock.yaml with config.flaw=stamps_by_clock:
 #   from 1 fault, 3 requests, 2 nodes, 5.10s, 62 events
 #   to   0 faults, 2 requests, 2 nodes, 201ms, 10 events

@@ -1,5 +1,5 @@
-# last_write_wins does not hold under the flaw tie_by_arrival: A holds 1 @100/A, but has received
-# the later write 1 @100/B.
+# last_write_wins does not hold under the flaw tie_by_arrival: the register on A holds 1 @100/A,
+# although that node has received the later write 1 @100/B.
 # Shrunk from seed 0 of scenarios/crdt/one_instant.yaml with config.flaw=tie_by_arrival:
 #   from 1 fault, 4 requests, 2 nodes, 1.01s, 28 events
 #   to   0 faults, 2 requests, 2 nodes, 210ms, 12 events

@@ -1,5 +1,5 @@
 # acknowledged_is_held does not hold under the flaw acknowledges_before_sync: c1#1 was acknowledged
-# at level quorum, but too few replicas have version 1/A of x.
+# at consistency level `quorum`, but too few replicas stored version 1/A of x.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
 # network={latency: 1ms} and faults=~ and clients=~ and script=[{at: 0s, through: A, do: put x 1}]
 # and run.for=1s and expect={always: [acknowledged_is_held]} and

@@ -1,5 +1,5 @@
-# acknowledged_is_held does not hold under the flaw answers_alone: c1#1 was acknowledged at level
-# quorum, but too few replicas have version 1/A of y.
+# acknowledged_is_held does not hold under the flaw answers_alone: c1#1 was acknowledged at
+# consistency level `quorum`, but too few replicas stored version 1/A of y.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=answers_alone:
 #   from 2 faults, 4 requests, 5 nodes, 34.1ms, 17 events
 #   to   0 faults, 1 request, 2 nodes, 0ns, 4 events

@@ -1,5 +1,5 @@
 # up_to_date does not hold under the flaw answers_for_others: c1#2 read k3 = nothing, although an
-# earlier quorum operation had seen 1 (1/B).
+# earlier quorum operation had already observed 1 (1/B).
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=answers_for_others:
 #   from 2 faults, 127 requests, 5 nodes, 12.0s, 4,525 events
 #   to   0 faults, 2 requests, 4 nodes, 3.20ms, 22 events

@@ -1,5 +1,5 @@
-# one_version_per_write does not hold under the flaw counts_from_one: c1#2 writes x with version
-# 1/A, which already belongs to c1#1.
+# one_version_per_write does not hold under the flaw counts_from_one: c1#2 wrote x with version 1/A,
+# which was already used by c1#1.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/joins.yaml with nodes=[A, B] and
 # config={places: 1, replicas: 1} and clients=~ and script=[{at: 0s, through: A, do: put x 1}, {at:
 # 1s, through: A, do: put x 2}] and run.for=2s and measure=~ and expect={always:

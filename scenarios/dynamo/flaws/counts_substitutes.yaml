@@ -1,5 +1,5 @@
 # acknowledged_is_held does not hold under the flaw counts_substitutes: c1#1 was acknowledged at
-# level quorum, but too few replicas have version 1/A of x.
+# consistency level `quorum`, but too few replicas stored version 1/A of x.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/half_written.yaml with nodes=[A, B, C] and
 # network={latency: 1ms, links: {A -> B: {latency: 1s}}} and config={replicas: 2} and faults=~ and
 # clients=~ and script=[{at: 2ms, through: A, do: put x 1}] and run.for=500ms and expect={always:

@@ -1,5 +1,5 @@
-# acknowledged_is_held does not hold under the flaw drops_unacknowledged: A drops x = 1 (1/A) before
-# all replicas have it.
+# acknowledged_is_held does not hold under the flaw drops_unacknowledged: A discarded x = 1 (1/A)
+# before all replicas had stored it.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/joins_and_leaves.yaml with nodes=[A, B]
 # and network={latency: 50ms} and config={replicas: 1, places: 1} and swarm=~ and clients=~ and
 # script=[{at: 80ms, through: A, do: put x 1}] and run={for: 500ms, seeds: 0..10} and
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/drops_unacknowledged.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: a hint is dropped as soon as it is sent, without waiting for an
-  acknowledgement.
+  Violates acknowledged_is_held: a hinted write is deleted as soon as it is handed off, without
+  waiting for an acknowledgement.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: drops_unacknowledged, replicas: 1 }

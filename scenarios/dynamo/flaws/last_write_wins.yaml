@@ -1,13 +1,13 @@
-# nothing_unseen_is_lost does not hold under the flaw last_write_wins: B loses write 1/A of k3,
-# which no later write had seen.
+# nothing_unseen_is_lost does not hold under the flaw last_write_wins: B lost write 1/A to k3,
+# although no later write had superseded it.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=last_write_wins:
 #   from 2 faults, 22 requests, 5 nodes, 853ms, 507 events
 #   to   0 faults, 2 requests, 2 nodes, 1.00ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/last_write_wins.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: of two concurrent writes, the one with the higher version wins
-  and the other is silently lost.
+  Violates nothing_unseen_is_lost: when two writes are concurrent, the one with the lower version is
+  silently discarded.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: last_write_wins }

@@ -1,5 +1,5 @@
 # members_are_up does not hold under the flaw never_fails_over: not satisfied within 3s of the last
-# fault: {C} are down but still members of the ring.
+# fault: the ring still includes nodes that are down: {C}.
 # Shrunk from seed 0 of scenarios/dynamo/failover.yaml with config.flaw=never_fails_over:
 #   from 1 fault, 381 requests, 5 nodes, 6.00s, 4,990 events
 #   to   1 fault, 0 requests, 4 nodes, 3.00s, 333 events

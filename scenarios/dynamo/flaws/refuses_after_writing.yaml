@@ -1,13 +1,13 @@
 # refused_has_no_effect does not hold under the flaw refuses_after_writing: c1#2 read y = 1,
-# although its write c1#1 was refused.
+# although the request that wrote this value (c1#1) was refused.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=refuses_after_writing:
 #   from 2 faults, 128 requests, 5 nodes, 12.0s, 4,617 events
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 110ms, 20 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/refuses_after_writing.yaml --seed 0
 about: >-
-  Violates refused_has_no_effect: a write that misses its quorum is reported as failed, but some
-  replicas keep it and clients can read it.
+  Violates refused_has_no_effect: a write that fails to reach a quorum is reported as failed, but
+  some replicas keep it and clients can read it.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: refuses_after_writing }

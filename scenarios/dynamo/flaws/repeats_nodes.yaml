@@ -1,13 +1,13 @@
-# acknowledged_is_held does not hold under the flaw repeats_nodes: c1#1 was acknowledged at level
-# all, but too few replicas have version 1/A of k4.
+# acknowledged_is_held does not hold under the flaw repeats_nodes: c1#1 was acknowledged at
+# consistency level `all`, but too few replicas stored version 1/A of k4.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=repeats_nodes:
 #   from 2 faults, 7 requests, 5 nodes, 174ms, 65 events
 #   to   0 faults, 1 request, 1 node, 0ns, 3 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/repeats_nodes.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: replicas are the next virtual nodes even if they belong to one
-  node, so a whole quorum can be on one disk.
+  Violates acknowledged_is_held: a key's replicas may be virtual nodes of the same physical node,
+  which can put a whole quorum on one disk.
 protocol: dynamo
 nodes: [A]
 config: { flaw: repeats_nodes }

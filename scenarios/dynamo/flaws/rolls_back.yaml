@@ -1,13 +1,13 @@
-# acknowledged_is_held does not hold under the flaw rolls_back: A drops z = 1 (1/A) before all
-# replicas have it.
+# acknowledged_is_held does not hold under the flaw rolls_back: A discarded z = 1 (1/A) before all
+# replicas had stored it.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=rolls_back:
 #   from 2 faults, 8 requests, 5 nodes, 185ms, 75 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 100ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/rolls_back.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: a write that misses its quorum is undone by deleting the key, which
-  also destroys the previous value.
+  Violates acknowledged_is_held: a write that fails to reach a quorum is undone by deleting the key,
+  which also destroys the previous value.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: rolls_back }

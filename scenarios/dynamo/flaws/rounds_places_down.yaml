@@ -7,7 +7,7 @@
 #   sim replay scenarios/dynamo/flaws/rounds_places_down.yaml --seed 0
 about: >-
   Violates places_by_weight: the virtual node count of a low-weight node is rounded down to zero, so
-  it is a member without keys.
+  the node owns no keys.
 protocol: dynamo
 nodes:
   - name: small

@@ -1,5 +1,5 @@
 # up_to_date does not hold under the flaw serves_old_rings: c2#1 read x = nothing, although an
-# earlier quorum operation had seen 1 (1/B).
+# earlier quorum operation had already observed 1 (1/B).
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/old_ring.yaml with
 # config.flaw=serves_old_rings:
 #   from 3 faults, 4 requests, 5 nodes, 8.00s, 219 events

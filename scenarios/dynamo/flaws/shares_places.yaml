@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/shares_places.yaml --seed 0
 about: >-
-  Violates places_by_weight: ring positions have only 16 bits, so when two nodes collide, the later
-  one takes the other's position.
+  Violates places_by_weight: ring positions have only 16 bits, and a node that hashes to an occupied
+  position displaces its owner.
 protocol: dynamo
 nodes: [server1]
 config: { flaw: shares_places }

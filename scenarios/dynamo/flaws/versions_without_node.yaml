@@ -1,12 +1,12 @@
-# one_version_per_write does not hold under the flaw versions_without_node: c1#2 writes z with
-# version 1/A, which already belongs to c1#1.
+# one_version_per_write does not hold under the flaw versions_without_node: c1#2 wrote z with
+# version 1/A, which was already used by c1#1.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=versions_without_node:
 #   from 2 faults, 15 requests, 5 nodes, 576ms, 331 events
 #   to   0 faults, 2 requests, 4 nodes, 3.00ms, 21 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/versions_without_node.yaml --seed 0
 about: >-
-  Violates one_version_per_write: versions do not include the node, so two nodes can give the same
+  Violates one_version_per_write: versions do not include a node ID, so two nodes can give the same
   version to different writes.
 protocol: dynamo
 nodes: [A, B, C, D]

@@ -1,5 +1,5 @@
-# one_version_per_write does not hold under the flaw writes_again: c1#1 writes x as 1/A, and again
-# as 2/A.
+# one_version_per_write does not hold under the flaw writes_again: c1#1 wrote x twice, as versions
+# 1/A and 2/A.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
 # network={latency: 1ms} and faults=~ and clients={count: 1, retry: 100ms} and script=[{at: 0s, by:
 # c1, do: put x 1}] and schedule=[{message: A -> c1 reply#1, drop: true}] and run.for=1s and

@@ -1,5 +1,5 @@
-# restorable does not hold under the flaw acknowledges_before_sync: only 0 of the 1 shards needed to
-# reconstruct x version 1/A are left.
+# restorable does not hold under the flaw acknowledges_before_sync: cannot reconstruct version 1/A
+# of x: too few shards remain (0 left, 1 needed).
 # Shrunk (stopped early) from seed 0 of scenarios/erasure_code/flaws/acknowledges_before_sync.yaml:
 #   from 1 fault, 1 request, 3 nodes, 30.0ms, 18 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events

@@ -1,5 +1,5 @@
-# restorable does not hold under the flaw overwrites_in_place: only 2 of the 3 shards needed to
-# reconstruct x version 1/A are left.
+# restorable does not hold under the flaw overwrites_in_place: cannot reconstruct version 1/A of x:
+# too few shards remain (2 left, 3 needed).
 # Shrunk (stopped early) from seed 0 of scenarios/erasure_code/flaws/overwrites_in_place.yaml:
 #   from 1 fault, 2 requests, 4 nodes, 23.0ms, 31 events
 #   to   0 faults, 2 requests, 4 nodes, 23.0ms, 31 events

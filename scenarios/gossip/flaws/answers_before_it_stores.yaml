@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw answers_before_it_stores: A acknowledged the write
-# of k3 with version 1/A, but has lost it.
+# answered_is_kept does not hold under the flaw answers_before_it_stores: A lost version 1/A of k3
+# after acknowledging the write.
 # Shrunk from seed 0 of scenarios/gossip/crashes.yaml with config.flaw=answers_before_it_stores:
 #   from 2 faults, 18 requests, 4 nodes, 180ms, 71 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events

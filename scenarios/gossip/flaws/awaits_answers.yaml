@@ -1,13 +1,13 @@
 # same_copies does not hold under the flaw awaits_answers: not satisfied within 2s of the last
-# fault: 1 of 2 nodes have the same values; the others are B.
+# fault: the values agree on only 1 of 2 nodes, and differ on B.
 # Shrunk from seed 0 of scenarios/gossip/one_down.yaml with config.flaw=awaits_answers:
 #   from 2 faults, 2 requests, 3 nodes, 6.00s, 100 events
 #   to   2 faults, 1 request, 3 nodes, 2 decisions, 2.10s, 13 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/awaits_answers.yaml --seed 0
 about: >-
-  Violates same_copies: each round waits for a reply to the previous one, so a node that is down
-  stops others from gossiping.
+  Violates same_copies: each round waits for a reply to the previous one, so a crashed node blocks
+  every node that contacts it.
 protocol: gossip
 nodes: [A, B, C]
 config: { flaw: awaits_answers, fanout: 1 }

@@ -1,13 +1,13 @@
 # same_copies does not hold under the flaw counter_only: not satisfied within 2s of the last fault:
-# 1 of 2 nodes have the same values; the others are A.
+# the values agree on only 1 of 2 nodes, and differ on A.
 # Shrunk from seed 0 of scenarios/gossip/exercise.yaml with config.flaw=counter_only:
 #   from 1 fault, 467 requests, 10 nodes, 4.00s, 3,458 events
 #   to   0 faults, 2 requests, 2 nodes, 2.00s, 86 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/counter_only.yaml --seed 0
 about: >-
-  Violates same_copies: versions do not include the node, so concurrent writes can tie and the nodes
-  never converge.
+  Violates same_copies: versions have no node ID to break ties, so replicas may never converge after
+  concurrent writes.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: counter_only }

@@ -6,7 +6,7 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/never_stops.yaml --seed 0
 about: >-
-  Violates rumours_end: a rumour is spread forever, even when all nodes know it.
+  Violates rumours_end: a rumour is spread forever, even after every node has received it.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: never_stops, spread: rumours }

@@ -1,4 +1,4 @@
-# gossips_with_others does not hold under the flaw picks_itself: A gossips with itself.
+# gossips_with_others does not hold under the flaw picks_itself: A gossiped with itself.
 # Shrunk from seed 0 of scenarios/gossip/exercise.yaml with config.flaw=picks_itself:
 #   from 1 fault, 24 requests, 10 nodes, 100ms, 83 events
 #   to   0 faults, 0 requests, 1 node, 100ms, 2 events

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/reads_its_own_writes.yaml --seed 0
 about: >-
-  Violates reply_fits: a node reads only the keys that it wrote itself, and reports all others as
-  absent.
+  Violates reply_fits: a node serves only the keys that were written through it, and reports all
+  others as absent.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: reads_its_own_writes }

@@ -1,5 +1,5 @@
 # same_copies does not hold under the flaw same_partner: not satisfied within 2s of the last fault:
-# 2 of 3 nodes have the same values; the others are C.
+# the values agree on only 2 of 3 nodes, and differ on C.
 # Shrunk from seed 0 of scenarios/gossip/exercise.yaml with config.flaw=same_partner:
 #   from 1 fault, 467 requests, 10 nodes, 4.00s, 2,342 events
 #   to   0 faults, 1 request, 3 nodes, 2.00s, 108 events

@@ -1,5 +1,5 @@
-# versions_never_regress does not hold under the flaw takes_the_latest: A had y = 1 (2/A), but goes
-# back to 1 (1/B).
+# versions_never_regress does not hold under the flaw takes_the_latest: A reverted y from 1 (2/A) to
+# an older version: 1 (1/B).
 # Shrunk (stopped early) from seed 0 of scenarios/gossip/lossy.yaml with
 # config.flaw=takes_the_latest:
 #   from 1 fault, 8 requests, 5 nodes, 80.6ms, 44 events

@@ -1,4 +1,4 @@
-# written_once does not hold under the flaw writes_again: write c1#1 is executed a second time.
+# written_once does not hold under the flaw writes_again: write c1#1 was executed a second time.
 # Shrunk from seed 0 of scenarios/gossip/lossy.yaml with config.flaw=writes_again:
 #   from 1 fault, 17 requests, 5 nodes, 224ms, 151 events
 #   to   0 faults, 1 request, 1 node, 1 decision, 52.0ms, 7 events

@@ -1,4 +1,5 @@
-# one_at_a_time does not hold under the flaw answers_at_once: A and D both serve x.
+# one_at_a_time does not hold under the flaw answers_at_once: A and D both served x at the same
+# time.
 # Shrunk from seed 0 of scenarios/hash_ring/busy.yaml with config.flaw=answers_at_once:
 #   from 0 faults, 60 requests, 5 nodes, 1.76s, 589 events
 #   to   0 faults, 2 requests, 5 nodes, 1.00ms, 11 events

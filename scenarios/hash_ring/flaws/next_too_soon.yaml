@@ -1,4 +1,4 @@
-# one_at_a_time does not hold under the flaw next_too_soon: A and D both serve x.
+# one_at_a_time does not hold under the flaw next_too_soon: A and D both served x at the same time.
 # Shrunk from seed 0 of scenarios/hash_ring/busy.yaml with config.flaw=next_too_soon:
 #   from 0 faults, 184 requests, 5 nodes, 6.21s, 2,069 events
 #   to   0 faults, 3 requests, 5 nodes, 1 decision, 6.00ms, 44 events

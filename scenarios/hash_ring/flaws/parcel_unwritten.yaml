@@ -1,5 +1,5 @@
 # settled does not hold under the flaw parcel_unwritten: not satisfied within 6110151847ns of the
-# last fault: C is waiting for {B}.
+# last fault: C is still transferring keys to or from {B}.
 # Shrunk from seed 1 of scenarios/hash_ring/crashes.yaml with config.flaw=parcel_unwritten:
 #   from 19 faults, 146 requests, 5 nodes, 14.0s, 3,289 events
 #   to   1 fault, 1 request, 3 nodes, 6.20s, 14 events

@@ -1,4 +1,4 @@
-# one_at_a_time does not hold under the flaw ring_unwritten: A and D both serve x.
+# one_at_a_time does not hold under the flaw ring_unwritten: A and D both served x at the same time.
 # Shrunk from seed 3 of scenarios/hash_ring/crashes.yaml with config.flaw=ring_unwritten:
 #   from 17 faults, 672 requests, 5 nodes, 6.35s, 4,289 events
 #   to   1 fault, 3 requests, 5 nodes, 10.5ms, 58 events

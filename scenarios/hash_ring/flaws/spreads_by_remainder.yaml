@@ -1,5 +1,5 @@
-# moves_little does not hold under the flaw spreads_by_remainder: ring 2 moves k7 from A to B, but
-# both remain members.
+# moves_little does not hold under the flaw spreads_by_remainder: version 2 of the ring moved k7
+# from A to B, although neither node joined or left.
 # Shrunk from seed 0 of scenarios/hash_ring/grows_and_shrinks.yaml with
 # config.flaw=spreads_by_remainder:
 #   from 0 faults, 112 requests, 5 nodes, 2.01s, 567 events

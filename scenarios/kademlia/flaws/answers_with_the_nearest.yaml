@@ -1,5 +1,5 @@
-# returned_was_stored does not hold under the flaw answers_with_the_nearest: c1#2 asked for 2 and
-# got 1.
+# returned_was_stored does not hold under the flaw answers_with_the_nearest: c1#2 looked up document
+# 2 and received document 1.
 # Shrunk from seed 1 of scenarios/kademlia/dies.yaml with config.flaw=answers_with_the_nearest:
 #   from 3 faults, 944 requests, 12 nodes, 20.0s, 10,588 events
 #   to   0 faults, 2 requests, 1 node, 7ns, 8 events

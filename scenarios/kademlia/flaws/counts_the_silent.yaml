@@ -6,7 +6,7 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/counts_the_silent.yaml --seed 0
 about: >-
-  Violates closest_are_asked: a node that does not answer counts as one of the closest.
+  Violates closest_are_asked: a lookup counts unresponsive nodes among the k closest nodes.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: counts_the_silent, k: 1, refresh: 1s }

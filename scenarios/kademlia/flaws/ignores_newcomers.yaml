@@ -1,5 +1,5 @@
 # replicated does not hold under the flaw ignores_newcomers: not satisfied within 1s of the last
-# fault: C is missing 1.
+# fault: C is missing document 1.
 # Shrunk from seed 0 of scenarios/kademlia/joins.yaml with config.flaw=ignores_newcomers and
 # config.k=1 and nodes=[A, B, {name: C, start: later}] and faults=[{start: C, at: 1s}] and clients=~
 # and script=[{at: 500ms, through: A, do: store 1}] and run.for=3s and expect.sometimes=~:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/ignores_newcomers.yaml --seed 0
 about: >-
-  Violates replicated: a joining node is not given the documents for which it is now among the
-  closest nodes.
+  Violates replicated: documents are not copied to a joining node, even if it is now among the nodes
+  closest to them.
 protocol: kademlia
 nodes:
   - A

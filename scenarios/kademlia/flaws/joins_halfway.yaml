@@ -1,5 +1,5 @@
 # replicated does not hold under the flaw joins_halfway: not satisfied within 1s of the last fault:
-# B is missing 1.
+# B is missing document 1.
 # Shrunk from seed 0 of scenarios/kademlia/joins.yaml with config.flaw=joins_halfway and config.k=1
 # and nodes=[A, B, C, {name: D, start: later}] and faults=[{start: D, at: 1s}] and clients=~ and
 # script=[{at: 500ms, through: A, do: store 5}] and run.for=3s and expect.sometimes=~:

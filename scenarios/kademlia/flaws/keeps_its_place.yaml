@@ -1,5 +1,5 @@
-# buckets_in_order does not hold under the flaw keeps_its_place: A has an invalid bucket, with the
-# contacts B at 2.000ms, D at 1.000ms.
+# buckets_in_order does not hold under the flaw keeps_its_place: A has a bucket that is overfull,
+# out of order or contains the node itself: B seen at 2.000ms, D seen at 1.000ms.
 # Shrunk from seed 1 of scenarios/kademlia/dies.yaml with config.flaw=keeps_its_place:
 #   from 3 faults, 0 requests, 12 nodes, 15.7ms, 64 events
 #   to   0 faults, 0 requests, 4 nodes, 2.00ms, 13 events

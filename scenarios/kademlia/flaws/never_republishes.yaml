@@ -1,5 +1,5 @@
 # replicated does not hold under the flaw never_republishes: not satisfied within 4s of the last
-# fault: B is missing 1.
+# fault: B is missing document 1.
 # Shrunk from seed 0 of scenarios/kademlia/dies.yaml with config.flaw=never_republishes and
 # config.k=2 and nodes=[A, B, C, D] and faults=[{crash: A, at: 2s}] and clients=~ and script=[{at:
 # 500ms, through: A, do: store 1}] and run.for=7s and expect.sometimes=~:

@@ -1,5 +1,5 @@
-# stored_at_closest does not hold under the flaw stores_at_the_first: B stores 1 on {}, but the
-# closest nodes are {A}.
+# stored_at_closest does not hold under the flaw stores_at_the_first: B stored document 1 on the
+# nodes {}, but the closest nodes were {A}.
 # Shrunk from seed 1 of scenarios/kademlia/dies.yaml with config.flaw=stores_at_the_first:
 #   from 3 faults, 12 requests, 12 nodes, 1.23s, 719 events
 #   to   0 faults, 1 request, 2 nodes, 4.00ms, 12 events

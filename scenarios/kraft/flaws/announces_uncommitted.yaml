@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw announces_uncommitted: B is leader in epoch 2
-# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# acknowledged_is_kept does not hold under the flaw announces_uncommitted: B became leader in epoch
+# 2, but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk (stopped early) from seed 0 of scenarios/kraft/isolated_controller.yaml with
 # config.flaw=announces_uncommitted:
 #   from 2 faults, 46 requests, 7 nodes, 2.49s, 1,635 events

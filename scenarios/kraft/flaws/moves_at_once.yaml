@@ -1,12 +1,13 @@
-# acknowledged_is_kept does not hold under the flaw moves_at_once: D is leader in epoch 2 without
-# the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# acknowledged_is_kept does not hold under the flaw moves_at_once: D became leader in epoch 2, but
+# was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk (stopped early) from seed 4 of scenarios/kraft/moves.yaml with config.flaw=moves_at_once:
 #   from 0 faults, 35 requests, 9 nodes, 2.03s, 1,700 events
 #   to   0 faults, 2 requests, 9 nodes, 4 decisions, 263ms, 249 events
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/moves_at_once.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: the old replicas are removed before the new ones have the records.
+  Violates acknowledged_is_kept: a reassignment removes the old replicas before the new ones have
+  copied the records.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D, E, F]
 config: { flaw: moves_at_once }

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw stays_eligible: B is leader in epoch 3 without
-# the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# acknowledged_is_kept does not hold under the flaw stays_eligible: B became leader in epoch 3, but
+# was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk (stopped early) from seed 0 of scenarios/kraft/eligible_leader.yaml with
 # config.flaw=stays_eligible:
 #   from 3 faults, 3 requests, 6 nodes, 8.02s, 2,349 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/stays_eligible.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a replica stays eligible for leadership while records are committed
-  without it, and can then be elected.
+  Violates acknowledged_is_kept: a replica that is missing committed records remains eligible for
+  election as leader.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 config: { flaw: stays_eligible }

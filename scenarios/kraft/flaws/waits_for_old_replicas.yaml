@@ -1,5 +1,5 @@
 # in_sync does not hold under the flaw waits_for_old_replicas: not satisfied within 3s of the last
-# fault: the partition is still moving to {A, B, D}, and {A, B, D} are in sync.
+# fault: the reassignment to {A, B, D} has not finished (in-sync replicas: {A, B, D}).
 # Shrunk (stopped early) from seed 1 of scenarios/kraft/dead_replica.yaml with
 # config.flaw=waits_for_old_replicas:
 #   from 1 fault, 27 requests, 7 nodes, 7.00s, 3,296 events

@@ -1,5 +1,5 @@
-# tokens_grow does not hold under the flaw grant_not_durable: c1#2 on C got x with token #1, which
-# is not higher than the latest token, #2.
+# tokens_grow does not hold under the flaw grant_not_durable: c1#2 on C was granted lock x with
+# fencing token #1, although token #2 had already been issued.
 # Shrunk from seed 0 of scenarios/lock_manager/crashes.yaml with config.flaw=grant_not_durable:
 #   from 47 faults, 66 requests, 5 nodes, 5.09s, 2,552 events
 #   to   1 fault, 2 requests, 3 nodes, 12.0ms, 24 events

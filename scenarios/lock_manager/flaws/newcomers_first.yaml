@@ -1,5 +1,5 @@
-# first_come_first_served does not hold under the flaw newcomers_first: c2#1 on C got y before c1#1
-# on C, which has waited longer.
+# first_come_first_served does not hold under the flaw newcomers_first: c2#1 on C was granted lock y
+# before c1#1 on C, which had waited longer.
 # Shrunk from seed 0 of scenarios/lock_manager/busy.yaml with config.flaw=newcomers_first:
 #   from 0 faults, 6 requests, 5 nodes, 87.1ms, 55 events
 #   to   0 faults, 3 requests, 3 nodes, 7.00ms, 23 events

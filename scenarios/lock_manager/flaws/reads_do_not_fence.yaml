@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/reads_do_not_fence.yaml --seed 0
 about: >-
-  Violates serializable: the store records fencing tokens only on writes, so it accepts a stale
-  write after a newer holder's read.
+  Violates serializable: the store records fencing tokens only on writes, so a former lock holder
+  can still write after the new holder has read.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: reads_do_not_fence }

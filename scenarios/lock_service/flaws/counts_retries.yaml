@@ -1,5 +1,5 @@
-# counted does not hold under the flaw counts_retries: c1#2 release x: the lock is held 1 times, but
-# was acquired at most 0 times.
+# counted does not hold under the flaw counts_retries: c1#2 release x: the lock's hold count was 1,
+# but should have been at most 0.
 # Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/counts_retries.yaml:
 #   from 0 faults, 2 requests, 2 nodes, 3.00s, 84 events
 #   to   0 faults, 2 requests, 2 nodes, 2.10s, 60 events

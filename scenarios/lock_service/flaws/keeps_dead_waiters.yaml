@@ -1,4 +1,4 @@
-# wanted does not hold under the flaw keeps_dead_waiters: a lock was passed to c1#1, which is no
+# wanted does not hold under the flaw keeps_dead_waiters: a lock was granted to c1#1, which was no
 # longer waiting for it.
 # Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/keeps_dead_waiters.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.40s, 44 events

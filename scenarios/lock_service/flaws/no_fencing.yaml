@@ -1,5 +1,5 @@
 # newest_token does not hold under the flaw no_fencing: c2#2 wrote x with token #1, after another
-# holder had used #2.
+# lock holder had used token #2.
 # Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/no_fencing.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.40s, 48 events
 #   to   0 faults, 4 requests, 2 nodes, 1.40s, 48 events

@@ -1,5 +1,5 @@
 # by_the_rules does not hold under the flaw overlooks_long_cycles: c1#2 Acquire { key: x, within:
-# None } got no reply yet, but should have got `deadlock`.
+# None } was expected to receive `deadlock`, not to wait.
 # Shrunk (stopped early) from seed 51 of scenarios/lock_service/busy.yaml with
 # config.flaw=overlooks_long_cycles:
 #   from 0 faults, 16 requests, 4 nodes, 490ms, 335 events

@@ -1,5 +1,5 @@
-# first_come_first_served does not hold under the flaw serves_the_last: c3#1 got y before c1#1,
-# which has waited longer.
+# first_come_first_served does not hold under the flaw serves_the_last: c3#1 was granted lock y
+# before c1#1, which had waited longer.
 # Shrunk from seed 99 of scenarios/lock_service/busy.yaml with config.flaw=serves_the_last:
 #   from 0 faults, 6 requests, 4 nodes, 205ms, 170 events
 #   to   0 faults, 3 requests, 2 nodes, 1 decision, 111ms, 46 events

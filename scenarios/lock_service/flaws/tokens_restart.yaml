@@ -1,12 +1,13 @@
-# tokens_grow does not hold under the flaw tokens_restart: B went back from token #1 to #0.
+# tokens_grow does not hold under the flaw tokens_restart: the fencing token counter on B went back
+# from #1 to #0.
 # Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/tokens_restart.yaml:
 #   from 1 fault, 1 request, 4 nodes, 2.50s, 143 events
 #   to   1 fault, 1 request, 4 nodes, 2.50s, 143 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/tokens_restart.yaml --seed 0
 about: >-
-  Violates tokens_grow: a new leader restarts the token counter, so the store rejects writes from
-  valid lock holders.
+  Violates tokens_grow: a new leader resets the fencing token counter, so the store rejects writes
+  from valid lock holders.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { flaw: tokens_restart }

@@ -7,7 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/counts_again.yaml --seed 0
 about: >-
-  Violates right_sum: an addition that is delivered twice is counted twice.
+  Violates right_sum: a counter update that is delivered twice is applied twice.
 protocol: maelstrom
 nodes: [n0, n1]
 config: { flaw: counts_again, workload: pn-counter }

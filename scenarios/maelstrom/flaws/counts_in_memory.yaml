@@ -8,7 +8,7 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/counts_in_memory.yaml --seed 0
 about: >-
-  Violates unique_ids: the ID counter is kept only in memory, so it starts again after a crash.
+  Violates unique_ids: the ID counter is kept only in memory, so IDs are reused after a crash.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: counts_in_memory }

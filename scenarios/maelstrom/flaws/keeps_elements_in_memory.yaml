@@ -9,7 +9,7 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/keeps_elements_in_memory.yaml --seed 0
 about: >-
-  Violates all_elements: an element is acknowledged before it is written to disk.
+  Violates all_elements: a node acknowledges adding an element to the set before writing it to disk.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: keeps_elements_in_memory }

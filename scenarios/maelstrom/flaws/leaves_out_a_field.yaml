@@ -1,5 +1,5 @@
-# well_formed does not hold under the flaw leaves_out_a_field: c1#1 echo 1: the reply lacks
-# `echo`: {"type":"echo_ok"}.
+# well_formed does not hold under the flaw leaves_out_a_field: c1#1 echo 1: the reply lacks `echo`:
+# {"type":"echo_ok"}.
 # Shrunk from seed 0 of scenarios/maelstrom/echo.yaml with config.flaw=leaves_out_a_field:
 #   from 1 fault, 27 requests, 1 node, 10.0s, 84 events
 #   to   0 faults, 1 request, 1 node, 1ns, 4 events

@@ -8,7 +8,7 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/reads_an_old_state.yaml --seed 0
 about: >-
-  Violates strict_serializable: a transaction reads the state from before the most recent
+  Violates strict_serializable: a transaction reads a stale state that omits the most recent
   transaction.
 protocol: maelstrom
 nodes: [n0]

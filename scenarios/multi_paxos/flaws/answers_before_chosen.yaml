@@ -1,5 +1,5 @@
 # acknowledged_is_chosen does not hold under the flaw answers_before_chosen: B replied to c1#1,
-# whose command has not been chosen.
+# whose command had not been chosen.
 # Shrunk from seed 0 of scenarios/multi_paxos/partition.yaml with config.flaw=answers_before_chosen:
 #   from 2 faults, 3 requests, 3 nodes, 179ms, 61 events
 #   to   0 faults, 1 request, 2 nodes, 106ms, 14 events

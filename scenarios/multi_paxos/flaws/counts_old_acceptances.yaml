@@ -1,5 +1,5 @@
-# counts_its_own_ballot does not hold under the flaw counts_old_acceptances: A counts a reply from
-# D, which sent none in ballot 2/A.
+# counts_its_own_ballot does not hold under the flaw counts_old_acceptances: A counted a reply from
+# D, although D had not replied in ballot 2/A.
 # From scenarios/multi_paxos/swarm.yaml with config.flaw=counts_old_acceptances:
 #   from 38 faults, 95 requests, 7 nodes, 14.6s, 5,070 events
 #   to   3 faults, 1 request, 4 nodes, 561ms, 45 events

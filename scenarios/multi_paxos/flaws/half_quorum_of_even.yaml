@@ -1,5 +1,5 @@
 # acknowledged_is_chosen does not hold under the flaw half_quorum_of_even: B replied to c1#1, whose
-# command has not been chosen.
+# command had not been chosen.
 # Shrunk from seed 0 of scenarios/multi_paxos/even_cluster.yaml with
 # config.flaw=half_quorum_of_even:
 #   from 1 fault, 3 requests, 4 nodes, 215ms, 73 events

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/outbids_itself.yaml --seed 0
 about: >-
-  Violates reply: a candidate that receives nothing keeps starting higher ballots, and deposes every
-  leader.
+  Violates reply: a candidate that cannot receive messages keeps starting higher ballots, which
+  deposes every leader.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: outbids_itself, election_timeout: 150ms }

@@ -1,5 +1,5 @@
-# promises_are_kept does not hold under the flaw promise_not_durable: A promised ballot 1/B, but has
-# forgotten that promise.
+# promises_are_kept does not hold under the flaw promise_not_durable: A forgot its promise for
+# ballot 1/B.
 # Shrunk from seed 0 of scenarios/multi_paxos/swarm.yaml with config.flaw=promise_not_durable:
 #   from 30 faults, 21 requests, 4 nodes, 8.42s, 870 events
 #   to   1 fault, 0 requests, 2 nodes, 111ms, 11 events

@@ -1,5 +1,5 @@
 # collected does not hold under the flaw aborts_pin_horizon: not satisfied within 500ms of the last
-# fault: old versions are still kept by A, B.
+# fault: old versions have not been garbage collected on A, B.
 # Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/aborts_pin_horizon.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.00s, 77 events
 #   to   0 faults, 3 requests, 2 nodes, 500ms, 44 events

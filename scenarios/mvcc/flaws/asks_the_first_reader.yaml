@@ -1,13 +1,13 @@
-# open_snapshots_are_kept does not hold under the flaw asks_the_first_reader: c4 is reading as of
-# @0, but the versions before @1 have been garbage collected.
+# open_snapshots_are_kept does not hold under the flaw asks_the_first_reader: the versions before @1
+# were garbage collected while c4 was still reading from snapshot @0.
 # Shrunk from seed 0 of scenarios/mvcc/busy.yaml with config.flaw=asks_the_first_reader:
 #   from 0 faults, 75 requests, 3 nodes, 350ms, 279 events
 #   to   0 faults, 5 requests, 1 node, 16.0ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/mvcc/flaws/asks_the_first_reader.yaml --seed 0
 about: >-
-  Violates open_snapshots_are_kept: the first client's snapshot is assumed to be the oldest in use,
-  so versions that older snapshots need are collected.
+  Violates open_snapshots_are_kept: garbage collection considers only the first client's snapshot,
+  and drops versions that older snapshots still need.
 protocol: mvcc
 nodes: [A]
 config: { flaw: asks_the_first_reader }

@@ -1,5 +1,5 @@
-# snapshot_reads does not hold under the flaw collects_visible: c1#10 read None from x at @1 on A,
-# but should have read Some(1).
+# snapshot_reads does not hold under the flaw collects_visible: c1#10 read x = absent from snapshot
+# @1 on A, but the correct result was 1.
 # Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/collects_visible.yaml:
 #   from 0 faults, 5 requests, 1 node, 40.0ms, 15 events
 #   to   0 faults, 5 requests, 1 node, 20.0ms, 15 events

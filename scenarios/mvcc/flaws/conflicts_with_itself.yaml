@@ -1,13 +1,13 @@
-# no_false_conflict does not hold under the flaw conflicts_with_itself: c1#4 was refused, but no
-# other transaction has written x since @0.
+# no_false_conflict does not hold under the flaw conflicts_with_itself: c1#4 was refused as a
+# conflict, but no other transaction had written x since snapshot @0.
 # Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/conflicts_with_itself.yaml:
 #   from 0 faults, 2 requests, 2 nodes, 115ms, 26 events
 #   to   0 faults, 2 requests, 2 nodes, 115ms, 26 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/conflicts_with_itself.yaml --seed 0
 about: >-
-  Violates no_false_conflict: a commit that is retried because its reply was lost is refused as a
-  conflict, although it succeeded.
+  Violates no_false_conflict: if the reply to a successful commit is lost, the retry is refused as a
+  conflict.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: conflicts_with_itself }

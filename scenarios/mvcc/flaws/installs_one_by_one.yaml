@@ -1,5 +1,5 @@
-# snapshot_reads does not hold under the flaw installs_one_by_one: c2#3 read None from y at @1 on B,
-# but should have read Some(2).
+# snapshot_reads does not hold under the flaw installs_one_by_one: c2#3 read y = absent from
+# snapshot @1 on B, but the correct result was 2.
 # Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/installs_one_by_one.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 22.0ms, 16 events
 #   to   0 faults, 4 requests, 2 nodes, 22.0ms, 16 events

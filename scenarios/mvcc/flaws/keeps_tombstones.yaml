@@ -1,5 +1,5 @@
 # collected does not hold under the flaw keeps_tombstones: not satisfied within 500ms of the last
-# fault: old versions are still kept by A.
+# fault: old versions have not been garbage collected on A.
 # Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/keeps_tombstones.yaml:
 #   from 0 faults, 2 requests, 1 node, 1.00s, 7 events
 #   to   0 faults, 2 requests, 1 node, 500ms, 7 events

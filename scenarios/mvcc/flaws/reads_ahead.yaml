@@ -1,5 +1,5 @@
-# snapshot_reads does not hold under the flaw reads_ahead: c2#3 read None from x at @1 on B, but
-# should have read Some(1).
+# snapshot_reads does not hold under the flaw reads_ahead: c2#3 read x = absent from snapshot @1 on
+# B, but the correct result was 1.
 # Shrunk (stopped early) from seed 0 of scenarios/mvcc/flaws/reads_ahead.yaml:
 #   from 0 faults, 3 requests, 2 nodes, 1 decision, 22.0ms, 14 events
 #   to   0 faults, 3 requests, 2 nodes, 1 decision, 22.0ms, 14 events

@@ -1,12 +1,12 @@
-# most_work does not hold under the flaw counts_blocks: A is mining on a chain with work 1813, but
-# knows one with work 7090.
+# most_work does not hold under the flaw counts_blocks: A mined on a chain with total work 1813,
+# although it had received a chain with total work 7090.
 # Shrunk from seed 2 of scenarios/nakamoto/partition.yaml with config.flaw=counts_blocks:
 #   from 1 fault, 92 requests, 4 nodes, 94,054s, 3,521 events
 #   to   1 fault, 0 requests, 2 nodes, 9 decisions, 32,433s, 26 events
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/counts_blocks.yaml --seed 0
 about: >-
-  Violates most_work: the longest chain is preferred to the one with the most work.
+  Violates most_work: a node prefers the longest chain to the chain with the most total work.
 protocol: nakamoto
 nodes: [A, B]
 config: { flaw: counts_blocks, retarget: 1 }

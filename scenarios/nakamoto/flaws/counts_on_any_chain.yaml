@@ -1,5 +1,5 @@
-# ships_when_confirmed does not hold under the flaw counts_on_any_chain: B shipped goods for coin 2
-# to B after too few confirmations: 1.
+# ships_when_confirmed does not hold under the flaw counts_on_any_chain: B shipped goods before the
+# payment of coin 2 to B had enough confirmations (it had 1).
 # Shrunk from seed 81 of scenarios/nakamoto/slow_network.yaml with config.flaw=counts_on_any_chain:
 #   from 0 faults, 5 requests, 5 nodes, 1,708s, 160 events
 #   to   0 faults, 1 request, 4 nodes, 7 decisions, 1,589s, 26 events

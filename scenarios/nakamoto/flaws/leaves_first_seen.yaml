@@ -1,13 +1,13 @@
 # first_seen_kept does not hold under the flaw leaves_first_seen: A switched from the chain ending
-# in 843ed to the one ending in 49de6, which has the same work.
+# in block 843ed to the chain ending in block 49de6, although both had the same total work.
 # Shrunk from seed 0 of scenarios/nakamoto/slow_network.yaml with config.flaw=leaves_first_seen:
 #   from 0 faults, 5 requests, 5 nodes, 1,330s, 93 events
 #   to   0 faults, 0 requests, 2 nodes, 2 decisions, 517s, 5 events
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/leaves_first_seen.yaml --seed 0
 about: >-
-  Violates first_seen_kept: of two chains with the same work, a node prefers the one that arrived
-  last.
+  Violates first_seen_kept: when two chains have the same total work, a node prefers the one that
+  arrived last.
 protocol: nakamoto
 nodes: [A, B]
 config: { flaw: leaves_first_seen }

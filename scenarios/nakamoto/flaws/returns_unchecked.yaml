@@ -1,5 +1,4 @@
-# spent_once does not hold under the flaw returns_unchecked: coin 1 is spent twice on the chain of
-# A.
+# spent_once does not hold under the flaw returns_unchecked: coin 1 was spent twice on A's chain.
 # Shrunk from seed 0 of scenarios/nakamoto/slow_network.yaml with config.flaw=returns_unchecked:
 #   from 0 faults, 6 requests, 5 nodes, 3,860s, 186 events
 #   to   0 faults, 1 request, 3 nodes, 7 decisions, 1,859s, 32 events

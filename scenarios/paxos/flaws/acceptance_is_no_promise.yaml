@@ -1,5 +1,5 @@
 # promises_kept does not hold under the flaw acceptance_is_no_promise: C promised ballot 1/A after
-# it had promised 2/A.
+# it had promised the higher ballot 2/A.
 # Shrunk from seed 7 of scenarios/paxos/lost_proposals.yaml with
 # config.flaw=acceptance_is_no_promise:
 #   from 1 fault, 24 requests, 3 nodes, 2.35s, 785 events

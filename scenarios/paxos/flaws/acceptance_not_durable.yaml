@@ -1,5 +1,5 @@
-# chosen_stays does not hold under the flaw acceptance_not_durable: 1 was chosen in ballot 1/B, and
-# 2 is proposed in 2/B.
+# chosen_stays does not hold under the flaw acceptance_not_durable: value 1 was chosen in ballot
+# 1/B, but value 2 was proposed in the higher ballot 2/B.
 # Shrunk from seed 0 of scenarios/paxos/crashes.yaml with config.flaw=acceptance_not_durable:
 #   from 33 faults, 28 requests, 5 nodes, 1.25s, 301 events
 #   to   1 fault, 2 requests, 3 nodes, 4 decisions, 62.0ms, 24 events

@@ -1,5 +1,5 @@
-# promises_kept does not hold under the flaw accepts_against_promise: B accepted in ballot 2/A after
-# it had promised 3/B.
+# promises_kept does not hold under the flaw accepts_against_promise: B accepted a value in ballot
+# 2/A after it had promised the higher ballot 3/B.
 # Shrunk from seed 0 of scenarios/paxos/lossy.yaml with config.flaw=accepts_against_promise:
 #   from 0 faults, 5 requests, 7 nodes, 482ms, 96 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 350ms, 14 events

@@ -1,5 +1,5 @@
-# chosen_stays does not hold under the flaw adopts_lowest: 1 was chosen in ballot 2/A, and 2 is
-# proposed in 2/B.
+# chosen_stays does not hold under the flaw adopts_lowest: value 1 was chosen in ballot 2/A, but
+# value 2 was proposed in the higher ballot 2/B.
 # Shrunk (stopped early) from seed 1 of scenarios/paxos/lost_proposals.yaml with
 # config.flaw=adopts_lowest:
 #   from 1 fault, 11 requests, 3 nodes, 814ms, 246 events

@@ -1,12 +1,13 @@
-# answered_is_chosen does not hold under the flaw answers_as_asked: A replied to c1#1 that 1 was
-# chosen, but it was not.
+# answered_is_chosen does not hold under the flaw answers_as_asked: A returned value 1 for c1#1,
+# although that value had not been chosen.
 # Shrunk from seed 0 of scenarios/paxos/two_proposers.yaml with config.flaw=answers_as_asked:
 #   from 0 faults, 2 requests, 5 nodes, 64.8ms, 71 events
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 43.0ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/answers_as_asked.yaml --seed 0
 about: >-
-  Violates answered_is_chosen: a client is told that its value was chosen, although another one was.
+  Violates answered_is_chosen: a node returns the value that the client proposed, even if a
+  different value was chosen.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: answers_as_asked }

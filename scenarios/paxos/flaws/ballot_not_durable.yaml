@@ -1,5 +1,5 @@
-# one_value_per_ballot does not hold under the flaw ballot_not_durable: in ballot 1/C, A accepted 1
-# but A accepted 2.
+# one_value_per_ballot does not hold under the flaw ballot_not_durable: two values were accepted in
+# ballot 1/C: A accepted 1, and A accepted 2.
 # Shrunk from seed 1 of scenarios/paxos/reborn_proposers.yaml with config.flaw=ballot_not_durable:
 #   from 2 faults, 12 requests, 5 nodes, 138ms, 164 events
 #   to   1 fault, 2 requests, 3 nodes, 9 decisions, 87.0ms, 62 events

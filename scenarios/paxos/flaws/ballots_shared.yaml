@@ -1,5 +1,5 @@
-# agreement does not hold under the flaw ballots_shared: 1 was chosen in ballot 1/A, but 2 was
-# chosen in 1/A.
+# agreement does not hold under the flaw ballots_shared: value 1 was chosen in ballot 1/A, but value
+# 2 was chosen in ballot 1/A.
 # Shrunk from seed 0 of scenarios/paxos/duel.yaml with config.flaw=ballots_shared:
 #   from 0 faults, 5 requests, 5 nodes, 99.1ms, 131 events
 #   to   0 faults, 2 requests, 2 nodes, 12.0ms, 13 events

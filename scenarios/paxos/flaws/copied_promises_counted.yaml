@@ -1,5 +1,5 @@
-# chosen_stays does not hold under the flaw copied_promises_counted: 1 was chosen in ballot 1/Q, and
-# 2 is proposed in 2/P.
+# chosen_stays does not hold under the flaw copied_promises_counted: value 1 was chosen in ballot
+# 1/Q, but value 2 was proposed in the higher ballot 2/P.
 # Shrunk (stopped early) from seed 19 of scenarios/paxos/lossy.yaml with
 # config.flaw=copied_promises_counted:
 #   from 0 faults, 11 requests, 7 nodes, 1.01s, 167 events

@@ -1,5 +1,5 @@
-# answered_is_chosen does not hold under the flaw exercise_as_written: A replied to c2#1 that 2 was
-# chosen, but it was not.
+# answered_is_chosen does not hold under the flaw exercise_as_written: A returned value 2 for c2#1,
+# although that value had not been chosen.
 # Shrunk from seed 0 of scenarios/paxos/two_proposers.yaml with config.flaw=exercise_as_written:
 #   from 0 faults, 3 requests, 5 nodes, 519ms, 54 events
 #   to   0 faults, 2 requests, 2 nodes, 256ms, 18 events

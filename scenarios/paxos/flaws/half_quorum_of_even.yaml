@@ -1,5 +1,5 @@
-# answered_is_chosen does not hold under the flaw half_quorum_of_even: A replied to c1#1 that 1 was
-# chosen, but it was not.
+# answered_is_chosen does not hold under the flaw half_quorum_of_even: A returned value 1 for c1#1,
+# although that value had not been chosen.
 # Shrunk from seed 0 of scenarios/paxos/even_cluster.yaml with config.flaw=half_quorum_of_even:
 #   from 1 fault, 2 requests, 4 nodes, 24.1ms, 27 events
 #   to   0 faults, 1 request, 2 nodes, 0ns, 4 events

@@ -1,12 +1,13 @@
-# chosen_stays does not hold under the flaw ignores_accepted: 1 was chosen in ballot 2/A, and 2 is
-# proposed in 3/B.
+# chosen_stays does not hold under the flaw ignores_accepted: value 1 was chosen in ballot 2/A, but
+# value 2 was proposed in the higher ballot 3/B.
 # Shrunk from seed 0 of scenarios/paxos/lossy.yaml with config.flaw=ignores_accepted:
 #   from 0 faults, 10 requests, 7 nodes, 987ms, 197 events
 #   to   0 faults, 2 requests, 2 nodes, 2 decisions, 52.0ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/ignores_accepted.yaml --seed 0
 about: >-
-  Violates chosen_stays: a proposer proposes its own value even though another has been accepted.
+  Violates chosen_stays: a proposer proposes its own value even though a different value has already
+  been accepted.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: ignores_accepted, patience: 50ms, back_off: 1ms }

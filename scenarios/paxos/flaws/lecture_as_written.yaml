@@ -1,5 +1,5 @@
-# agreement does not hold under the flaw lecture_as_written: 1 was chosen in ballot 0/A, but 2 was
-# chosen in 1/A.
+# agreement does not hold under the flaw lecture_as_written: value 1 was chosen in ballot 0/A, but
+# value 2 was chosen in ballot 1/A.
 # Shrunk from seed 0 of scenarios/paxos/two_proposers.yaml with config.flaw=lecture_as_written:
 #   from 0 faults, 3 requests, 5 nodes, 514ms, 48 events
 #   to   0 faults, 2 requests, 2 nodes, 255ms, 17 events

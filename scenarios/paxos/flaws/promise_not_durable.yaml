@@ -1,13 +1,13 @@
 # promises_kept does not hold under the flaw promise_not_durable: A promised ballot 1/B after it had
-# promised 1/C.
+# promised the higher ballot 1/C.
 # Shrunk from seed 0 of scenarios/paxos/crashes.yaml with config.flaw=promise_not_durable:
 #   from 33 faults, 26 requests, 5 nodes, 1.24s, 317 events
 #   to   1 fault, 0 requests, 3 nodes, 220ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/promise_not_durable.yaml --seed 0
 about: >-
-  Violates promises_kept: promises are not written to disk, so an acceptor that restarts may break
-  one.
+  Violates promises_kept: promises are not written to disk, so an acceptor may break its promise
+  after a restart.
 protocol: paxos
 nodes:
   - A

@@ -1,4 +1,5 @@
-# validity does not hold under the flaw proposes_nothing: c1#1 returned 0, which no client proposed.
+# validity does not hold under the flaw proposes_nothing: c1#1 returned value 0, which no client had
+# proposed.
 # Shrunk from seed 0 of scenarios/paxos/crashes.yaml with config.flaw=proposes_nothing:
 #   from 33 faults, 92 requests, 5 nodes, 5.00s, 727 events
 #   to   0 faults, 1 request, 1 node, 51.0ms, 5 events

@@ -1,5 +1,5 @@
-# chosen_stays does not hold under the flaw stale_promises_counted: 1 was chosen in ballot 3/A, and
-# 2 is proposed in 3/B.
+# chosen_stays does not hold under the flaw stale_promises_counted: value 1 was chosen in ballot
+# 3/A, but value 2 was proposed in the higher ballot 3/B.
 # Shrunk from seed 42 of scenarios/paxos/lost_proposals.yaml with
 # config.flaw=stale_promises_counted:
 #   from 1 fault, 3 requests, 3 nodes, 254ms, 57 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/stale_promises_counted.yaml --seed 0
 about: >-
-  Violates chosen_stays: a promise for a proposer's earlier ballot counts towards its current one.
+  Violates chosen_stays: a proposer counts promises for its earlier ballots towards its current
+  ballot.
 protocol: paxos
 nodes: [A, B, C]
 config: { flaw: stale_promises_counted, patience: 50ms, back_off: 10ms }

@@ -1,5 +1,5 @@
-# agreement does not hold under the flaw commit_quorum_2f: sequence number 1: A executed batch fec8,
-# but B executed 6932.
+# agreement does not hold under the flaw commit_quorum_2f: at sequence number 1, A executed batch
+# fec8, but B executed batch 6932.
 # Shrunk from seed 0 of scenarios/pbft/lone_commit.yaml with config.flaw=commit_quorum_2f:
 #   from 3 faults, 2 requests, 4 nodes, 2 decisions, 106ms, 59 events
 #   to   3 faults, 2 requests, 4 nodes, 2 decisions, 106ms, 62 events

@@ -1,12 +1,13 @@
-# in_order does not hold under the flaw executes_out_of_order: B executed sequence number 2 instead
-# of 1.
+# in_order does not hold under the flaw executes_out_of_order: B executed sequence number 2 when 1
+# was next.
 # Shrunk from seed 0 of scenarios/pbft/normal.yaml with config.flaw=executes_out_of_order:
 #   from 0 faults, 13 requests, 4 nodes, 480ms, 522 events
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 4.00ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/executes_out_of_order.yaml --seed 0
 about: >-
-  Violates in_order: a committed batch is executed before those of earlier sequence numbers.
+  Violates in_order: a replica executes a committed batch without waiting for batches with lower
+  sequence numbers.
 protocol: pbft
 nodes: [A, B]
 config: { flaw: executes_out_of_order }

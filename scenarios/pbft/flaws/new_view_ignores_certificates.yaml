@@ -1,5 +1,5 @@
-# agreement does not hold under the flaw new_view_ignores_certificates: sequence number 2: C
-# executed batch 4ee2, but B executed f03a.
+# agreement does not hold under the flaw new_view_ignores_certificates: at sequence number 2, C
+# executed batch 4ee2, but B executed batch f03a.
 # Shrunk from seed 0 of scenarios/pbft/hunted_primaries.yaml with
 # config.flaw=new_view_ignores_certificates:
 #   from 2 faults, 59 requests, 4 nodes, 2.96s, 2,826 events

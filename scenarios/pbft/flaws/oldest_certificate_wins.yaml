@@ -1,5 +1,5 @@
-# agreement does not hold under the flaw oldest_certificate_wins: sequence number 1: A executed
-# batch 6f33, but D executed 2179.
+# agreement does not hold under the flaw oldest_certificate_wins: at sequence number 1, A executed
+# batch 6f33, but D executed batch 2179.
 # Shrunk from seed 0 of scenarios/pbft/two_certificates.yaml with
 # config.flaw=oldest_certificate_wins:
 #   from 7 faults, 3 requests, 4 nodes, 1.30s, 147 events

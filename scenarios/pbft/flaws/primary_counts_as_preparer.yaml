@@ -1,5 +1,5 @@
-# one_certificate does not hold under the flaw primary_counts_as_preparer: view 0, sequence number
-# 1: B prepared batch 5a31, but C prepared 6f33.
+# one_certificate does not hold under the flaw primary_counts_as_preparer: in view 0 at sequence
+# number 1, B prepared batch 5a31, but C prepared batch 6f33.
 # Shrunk from seed 0 of scenarios/pbft/equivocating_primary.yaml with
 # config.flaw=primary_counts_as_preparer and faults.0.towards=C:
 #   from 1 fault, 1 request, 4 nodes, 70.1ms, 15 events

@@ -1,13 +1,13 @@
-# agreement does not hold under the flaw quorum_2f_plus_1: sequence number 1: C executed batch 189b,
-# but D executed b79f.
+# agreement does not hold under the flaw quorum_2f_plus_1: at sequence number 1, C executed batch
+# 189b, but D executed batch b79f.
 # Shrunk from seed 0 of scenarios/pbft/six_nodes.yaml with config.flaw=quorum_2f_plus_1:
 #   from 1 fault, 14 requests, 6 nodes, 1.22s, 929 events
 #   to   1 fault, 2 requests, 6 nodes, 655ms, 163 events
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/quorum_2f_plus_1.yaml --seed 0
 about: >-
-  Violates agreement: a quorum is 2f + 1 nodes even if there are more than 3f + 1, so both halves of
-  six nodes make progress.
+  Violates agreement: the quorum is 2f + 1 even with more than 3f + 1 nodes, so each half of a
+  six-node cluster can commit on its own.
 protocol: pbft
 nodes: [A, B, C, D, E, F]
 config: { flaw: quorum_2f_plus_1 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/sign_of_life_suffices.yaml --seed 0
 about: >-
-  Violates reply: a backup keeps waiting as long as the primary sends any message, even if it serves
-  no requests.
+  Violates reply: a backup does not time out while the primary keeps sending messages, even if no
+  requests are served.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: sign_of_life_suffices }

@@ -1,5 +1,5 @@
-# agreement does not hold under the flaw signs_digest_only: sequence number 2: B executed batch
-# 5a31, but C executed 974b.
+# agreement does not hold under the flaw signs_digest_only: at sequence number 2, B executed batch
+# 5a31, but C executed batch 974b.
 # Shrunk from seed 0 of scenarios/pbft/relabelled_votes.yaml with config.flaw=signs_digest_only:
 #   from 2 faults, 20 requests, 4 nodes, 935ms, 1,031 events
 #   to   1 fault, 2 requests, 4 nodes, 3 decisions, 202ms, 84 events

@@ -1,5 +1,5 @@
-# patience_returns does not hold under the flaw stays_patient: c1#1 has been executed, but C waits
-# 800ms for the next request instead of 400ms.
+# patience_returns does not hold under the flaw stays_patient: after c1#1 was executed, C used a
+# view-change timeout of 800ms instead of resetting it to 400ms.
 # Shrunk from seed 0 of scenarios/pbft/dead_primary.yaml with config.flaw=stays_patient:
 #   from 1 fault, 43 requests, 4 nodes, 1.83s, 1,571 events
 #   to   1 fault, 2 requests, 3 nodes, 655ms, 77 events

@@ -1,5 +1,5 @@
-# one_certificate does not hold under the flaw votes_not_per_digest: view 0, sequence number 1: C
-# prepared batch 6f33, but D prepared 5a31.
+# one_certificate does not hold under the flaw votes_not_per_digest: in view 0 at sequence number 1,
+# C prepared batch 6f33, but D prepared batch 5a31.
 # Shrunk from seed 0 of scenarios/pbft/equivocating_primary.yaml with
 # config.flaw=votes_not_per_digest and faults.0.towards=C:
 #   from 1 fault, 1 request, 4 nodes, 73.5ms, 19 events

@@ -1,4 +1,4 @@
-# one_fate does not hold under the flaw commits_without_lock: transaction @1 is undone on B, but
+# one_fate does not hold under the flaw commits_without_lock: transaction @1 was undone on B, but
 # committed @2 on A.
 # Shrunk from seed 0 of scenarios/percolator/late.yaml with config.flaw=commits_without_lock:
 #   from 0 faults, 109 requests, 3 nodes, 3.57s, 2,038 events
@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/commits_without_lock.yaml --seed 0
 about: >-
-  Violates one_fate: a client that commits too late is told that its aborted transaction committed.
+  Violates one_fate: a late commit request is reported as successful, although the transaction has
+  already been aborted.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: commits_without_lock, patience: 40ms }

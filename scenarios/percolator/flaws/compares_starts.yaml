@@ -1,13 +1,13 @@
-# first_committer_wins does not hold under the flaw compares_starts: z was written by two concurrent
-# transactions: (@1, @3) and (@2, @4).
+# first_committer_wins does not hold under the flaw compares_starts: key z was written by two
+# concurrent transactions, with start and commit timestamps (@1, @3) and (@2, @4).
 # Shrunk from seed 0 of scenarios/percolator/busy.yaml with config.flaw=compares_starts:
 #   from 0 faults, 7 requests, 3 nodes, 115ms, 61 events
 #   to   0 faults, 2 requests, 1 node, 9.00ms, 21 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/compares_starts.yaml --seed 0
 about: >-
-  Violates first_committer_wins: a write checks for transactions that started later instead of those
-  that committed since it started, so an update is lost.
+  Violates first_committer_wins: write conflicts are detected by start timestamp instead of commit
+  timestamp, which causes lost updates.
 protocol: percolator
 nodes: [A]
 config: { flaw: compares_starts }

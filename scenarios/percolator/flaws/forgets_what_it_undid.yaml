@@ -1,4 +1,4 @@
-# one_fate does not hold under the flaw forgets_what_it_undid: transaction @1 is undone on A, but
+# one_fate does not hold under the flaw forgets_what_it_undid: transaction @1 was undone on A, but
 # committed @2 on B.
 # Shrunk from seed 1 of scenarios/percolator/late.yaml with config.flaw=forgets_what_it_undid:
 #   from 0 faults, 46 requests, 3 nodes, 2.41s, 1,656 events
@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/forgets_what_it_undid.yaml --seed 0
 about: >-
-  Violates one_fate: a node reports a transaction as aborted, and later lets it lock and commit.
+  Violates one_fate: a node reports a transaction as aborted, but later allows it to acquire locks
+  and commit.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: forgets_what_it_undid, patience: 40ms }

@@ -1,5 +1,5 @@
-# first_committer_wins does not hold under the flaw locks_twice: k3 was written by two concurrent
-# transactions: (@1, @3) and (@2, @4).
+# first_committer_wins does not hold under the flaw locks_twice: key k3 was written by two
+# concurrent transactions, with start and commit timestamps (@1, @3) and (@2, @4).
 # Shrunk from seed 0 of scenarios/percolator/busy.yaml with config.flaw=locks_twice:
 #   from 0 faults, 9 requests, 3 nodes, 167ms, 114 events
 #   to   0 faults, 2 requests, 1 node, 9.00ms, 21 events

@@ -1,5 +1,5 @@
-# timestamps_grow does not hold under the flaw reuses_timestamps: c1#1 got timestamp @1, which is
-# not greater than the latest one, @1.
+# timestamps_grow does not hold under the flaw reuses_timestamps: c1#1 was assigned timestamp @1,
+# although @1 had already been issued.
 # Shrunk from seed 0 of scenarios/percolator/crashes.yaml with config.flaw=reuses_timestamps:
 #   from 16 faults, 18 requests, 3 nodes, 392ms, 218 events
 #   to   1 fault, 2 requests, 1 node, 2.00ms, 10 events

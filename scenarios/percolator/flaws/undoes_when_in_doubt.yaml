@@ -1,4 +1,4 @@
-# one_fate does not hold under the flaw undoes_when_in_doubt: transaction @1 is committed @2 on B,
+# one_fate does not hold under the flaw undoes_when_in_doubt: transaction @1 was committed @2 on B,
 # but undone on A.
 # Shrunk from seed 0 of scenarios/percolator/lossy.yaml with config.flaw=undoes_when_in_doubt:
 #   from 0 faults, 9 requests, 3 nodes, 829ms, 259 events
@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/undoes_when_in_doubt.yaml --seed 0
 about: >-
-  Violates one_fate: a node aborts a silent client's transaction, although it may have committed on
-  another node.
+  Violates one_fate: a node aborts the transaction of an unresponsive client, although another node
+  may have committed it.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: undoes_when_in_doubt, patience: 100ms }

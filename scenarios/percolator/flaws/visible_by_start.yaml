@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/visible_by_start.yaml --seed 0
 about: >-
-  Violates snapshot_isolation: a snapshot includes every transaction that started before it, so it
-  changes when one of them commits.
+  Violates snapshot_isolation: a snapshot includes transactions that started before it was taken,
+  even if they committed afterwards.
 protocol: percolator
 nodes: [A, B, C]
 config: { flaw: visible_by_start }

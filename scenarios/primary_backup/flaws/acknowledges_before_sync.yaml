@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw acknowledges_before_sync: C is primary of view 2 but
-# lacks c1#1, which was already acknowledged.
+# answered_is_kept does not hold under the flaw acknowledges_before_sync: C became the primary in
+# view 2 without request c1#1, which had already been acknowledged.
 # Shrunk from seed 0 of scenarios/primary_backup/reborn_backup.yaml with
 # config.flaw=acknowledges_before_sync:
 #   from 3 faults, 15 requests, 4 nodes, 2.18s, 545 events

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw answers_alone: C is primary of view 2 but lacks
-# c1#1, which was already acknowledged.
+# answered_is_kept does not hold under the flaw answers_alone: C became the primary in view 2
+# without request c1#1, which had already been acknowledged.
 # Shrunk from seed 3 of scenarios/primary_backup/deposed_unawares.yaml with
 # config.flaw=answers_alone:
 #   from 1 fault, 108 requests, 4 nodes, 2.18s, 1,035 events

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw moves_on_unacknowledged: D is primary of view 3 but
-# lacks c1#1, which was already acknowledged.
+# answered_is_kept does not hold under the flaw moves_on_unacknowledged: D became the primary in
+# view 3 without request c1#1, which had already been acknowledged.
 # Shrunk from seed 9 of scenarios/primary_backup/hunted_primaries.yaml with
 # config.flaw=moves_on_unacknowledged:
 #   from 1 fault, 9 requests, 4 nodes, 1.54s, 504 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/moves_on_unacknowledged.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the view service promotes a backup that may not have the state yet.
+  Violates answered_is_kept: the view service promotes a backup that may not have received the
+  primary's state yet.
 protocol: primary_backup
 nodes: [A, B, C, D]
 config: { flaw: moves_on_unacknowledged }

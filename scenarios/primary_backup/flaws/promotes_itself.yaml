@@ -1,5 +1,5 @@
-# one_primary_per_view does not hold under the flaw promotes_itself: B and C are both primary of
-# view 1.
+# one_primary_per_view does not hold under the flaw promotes_itself: B and C both acted as the
+# primary in view 1.
 # Shrunk from seed 0 of scenarios/primary_backup/hunted_primaries.yaml with
 # config.flaw=promotes_itself:
 #   from 1 fault, 9 requests, 4 nodes, 585ms, 257 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/promotes_itself.yaml --seed 0
 about: >-
-  Violates one_primary_per_view: a backup that does not hear from the primary takes over without the
-  view service.
+  Violates one_primary_per_view: a backup that stops hearing from the primary takes over without
+  consulting the view service.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: promotes_itself }

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw ready_at_once: D is primary of view 3 but lacks
-# c1#1, which was already acknowledged.
+# answered_is_kept does not hold under the flaw ready_at_once: D became the primary in view 3
+# without request c1#1, which had already been acknowledged.
 # Shrunk from seed 22 of scenarios/primary_backup/hunted_primaries.yaml with
 # config.flaw=ready_at_once:
 #   from 1 fault, 24 requests, 4 nodes, 5.33s, 1,654 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/ready_at_once.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the primary acknowledges a view before the backup has the state.
+  Violates answered_is_kept: the primary acknowledges a new view before it has finished transferring
+  its state to the backup.
 protocol: primary_backup
 nodes: [A, B, C, D]
 config: { flaw: ready_at_once, patience: 250ms }

@@ -1,12 +1,12 @@
-# counted_once does not hold under the flaw answers_without: c1#1 asked for sum 1 and got 0 instead
-# of 1: some rows were not counted.
+# counted_once does not hold under the flaw answers_without: c1#1 (`sum 1`) returned 0 instead of 1:
+# some rows were not counted.
 # Shrunk from seed 36 of scenarios/query_tasks/slow_worker.yaml with config.flaw=answers_without:
 #   from 1 fault, 69 requests, 5 nodes, 12.0s, 4,269 events
 #   to   1 fault, 1 request, 3 nodes, 310ms, 64 events
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/answers_without.yaml --seed 0
 about: >-
-  Violates counted_once: the result omits the rows of a worker that is late.
+  Violates counted_once: a query result omits the rows of a worker that replies late.
 protocol: query_tasks
 nodes: [coordinator, exchange, B]
 config: { flaw: answers_without }

@@ -1,5 +1,5 @@
-# counted_once does not hold under the flaw begins_at_one: c1#2 asked for sum 2 and got 1 instead of
-# 3: some rows were not counted.
+# counted_once does not hold under the flaw begins_at_one: c1#2 (`sum 2`) returned 1 instead of 3:
+# some rows were not counted.
 # Shrunk from seed 89 of scenarios/query_tasks/coordinator_restarts.yaml with
 # config.flaw=begins_at_one:
 #   from 1 fault, 89 requests, 5 nodes, 12.0s, 4,865 events
@@ -7,7 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/begins_at_one.yaml --seed 0
 about: >-
-  Violates counted_once: a restarted coordinator reuses the ID of an earlier query, and gets that
+  Violates counted_once: a restarted coordinator reuses the ID of an earlier query and collects that
   query's outputs.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]

@@ -1,5 +1,5 @@
-# counted_once does not hold under the flaw counts_every_attempt: c1#1 asked for sum 808 and got
-# 393193 instead of 326836: some rows were counted more than once.
+# counted_once does not hold under the flaw counts_every_attempt: c1#1 (`sum 808`) returned 393193
+# instead of 326836: some rows were counted more than once.
 # Shrunk from seed 40 of scenarios/query_tasks/slow_worker.yaml with
 # config.flaw=counts_every_attempt:
 #   from 1 fault, 46 requests, 5 nodes, 12.0s, 3,761 events

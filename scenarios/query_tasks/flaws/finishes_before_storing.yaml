@@ -1,5 +1,5 @@
-# outputs_exist does not hold under the flaw finishes_before_storing: c1:1/0.1 counts as finished,
-# but its output is not stored.
+# outputs_exist does not hold under the flaw finishes_before_storing: task attempt c1:1/0.1 was
+# treated as finished, but its output had not been stored.
 # Shrunk from seed 95 of scenarios/query_tasks/lossy.yaml with config.flaw=finishes_before_storing:
 #   from 1 fault, 3 requests, 5 nodes, 159ms, 45 events
 #   to   0 faults, 1 request, 3 nodes, 102ms, 37 events

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/keeps_outputs_in_memory.yaml --seed 0
 about: >-
-  Violates reply: the exchange loses outputs in a crash, so their queries wait forever.
+  Violates reply: the exchange node loses task outputs in a crash, and the queries that need them
+  wait forever.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: keeps_outputs_in_memory }

@@ -1,5 +1,5 @@
-# answered_is_held does not hold under the flaw ack_not_durable: c1#1 was acknowledged while x was
-# on only 1 of the required 2 disks.
+# answered_is_held does not hold under the flaw ack_not_durable: c1#1 was acknowledged when key x
+# had been stored on only 1 of the required 2 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=ack_not_durable:
 #   from 0 faults, 4 requests, 5 nodes, 49.7ms, 36 events
 #   to   0 faults, 1 request, 2 nodes, 17.0ms, 9 events

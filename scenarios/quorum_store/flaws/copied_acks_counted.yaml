@@ -1,5 +1,5 @@
-# answered_is_held does not hold under the flaw copied_acks_counted: c1#1 was acknowledged while z
-# was on only 2 of the required 3 disks.
+# answered_is_held does not hold under the flaw copied_acks_counted: c1#1 was acknowledged when key
+# z had been stored on only 2 of the required 3 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=copied_acks_counted:
 #   from 0 faults, 70 requests, 5 nodes, 1.36s, 1,388 events
 #   to   0 faults, 3 requests, 4 nodes, 2 decisions, 66.0ms, 62 events

@@ -1,12 +1,13 @@
 # answers_never_regress does not hold under the flaw first_answer_wins: c1#1 returned version 0/A of
-# z after a client had already seen 1/B.
+# z after a client had already seen the newer version 1/B.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=first_answer_wins:
 #   from 0 faults, 46 requests, 5 nodes, 982ms, 959 events
 #   to   0 faults, 2 requests, 3 nodes, 1 decision, 28.0ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/first_answer_wins.yaml --seed 0
 about: >-
-  Violates answers_never_regress: a coordinator takes the first version reported, not the newest.
+  Violates answers_never_regress: a coordinator uses the first version that a replica reports
+  instead of the newest one.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: first_answer_wins }

@@ -1,5 +1,5 @@
-# answered_is_held does not hold under the flaw half_quorum_of_even: c1#1 was acknowledged while x
-# was on only 1 of the required 2 disks.
+# answered_is_held does not hold under the flaw half_quorum_of_even: c1#1 was acknowledged when key
+# x had been stored on only 1 of the required 2 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/even_cluster.yaml with
 # config.flaw=half_quorum_of_even:
 #   from 1 fault, 4 requests, 4 nodes, 92.7ms, 32 events

@@ -1,5 +1,5 @@
 # answers_never_regress does not hold under the flaw late_answers_counted: c1#2 returned version 0/A
-# of x after a client had already seen 1/B.
+# of x after a client had already seen the newer version 1/B.
 # Shrunk from seed 19 of scenarios/quorum_store/half_written.yaml with
 # config.flaw=late_answers_counted:
 #   from 2 faults, 46 requests, 3 nodes, 481ms, 369 events

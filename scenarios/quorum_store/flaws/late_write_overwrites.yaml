@@ -1,5 +1,5 @@
 # versions_never_regress does not hold under the flaw late_write_overwrites: B replaced version 1/B
-# of y with the older 1/A.
+# of y with the older version 1/A.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=late_write_overwrites:
 #   from 0 faults, 4 requests, 5 nodes, 58.7ms, 46 events
 #   to   0 faults, 2 requests, 2 nodes, 14.0ms, 15 events

@@ -1,5 +1,5 @@
 # versions_never_regress does not hold under the flaw no_tombstone: B replaced version 1/B of y with
-# the older 1/A.
+# the older version 1/A.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=no_tombstone:
 #   from 0 faults, 29 requests, 5 nodes, 531ms, 547 events
 #   to   0 faults, 2 requests, 2 nodes, 14.0ms, 16 events

@@ -1,5 +1,5 @@
 # answers_never_regress does not hold under the flaw no_write_back: c7#1 returned version 0/A of x
-# after a client had already seen 1/C.
+# after a client had already seen the newer version 1/C.
 # Shrunk from seed 0 of scenarios/quorum_store/half_written.yaml with config.flaw=no_write_back:
 #   from 2 faults, 18 requests, 3 nodes, 156ms, 123 events
 #   to   0 faults, 3 requests, 3 nodes, 2 decisions, 7.00ms, 21 events

@@ -1,5 +1,5 @@
 # answers_never_regress does not hold under the flaw older_holders_counted: c3#1 returned version
-# 0/A of x after a client had already seen 1/C.
+# 0/A of x after a client had already seen the newer version 1/C.
 # Shrunk from seed 25 of scenarios/quorum_store/half_written_of_five.yaml with
 # config.flaw=older_holders_counted:
 #   from 2 faults, 38 requests, 5 nodes, 388ms, 476 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/older_holders_counted.yaml --seed 0
 about: >-
-  Violates answers_never_regress: a read that finds a newer version counts the nodes with the older
-  version as having the new one.
+  Violates answers_never_regress: a read counts replicas that hold an older version towards the
+  quorum for the newest version.
 protocol: quorum_store
 nodes: [A, B, C, D, E]
 config: { flaw: older_holders_counted, anti_entropy: 1min }

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/retry_writes_again.yaml --seed 0
 about: >-
-  Violates linearizable: a retried write gets a new version, and overwrites later writes of other
-  clients.
+  Violates linearizable: a retried write is assigned a new version and overwrites later writes by
+  other clients.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: retry_writes_again }

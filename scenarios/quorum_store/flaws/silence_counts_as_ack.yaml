@@ -1,13 +1,13 @@
-# answered_is_held does not hold under the flaw silence_counts_as_ack: c1#1 was acknowledged while y
-# was on only 1 of the required 2 disks.
+# answered_is_held does not hold under the flaw silence_counts_as_ack: c1#1 was acknowledged when
+# key y had been stored on only 1 of the required 2 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=silence_counts_as_ack:
 #   from 0 faults, 48 requests, 5 nodes, 882ms, 923 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 54.0ms, 10 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/silence_counts_as_ack.yaml --seed 0
 about: >-
-  Violates answered_is_held: on a retry, nodes that have not acknowledged the write are counted as
-  having it.
+  Violates answered_is_held: when a write is retried, nodes that never acknowledged it are counted
+  towards the quorum.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: silence_counts_as_ack }

@@ -1,5 +1,5 @@
-# one_value_per_version does not hold under the flaw tells_before_it_stores: A has y = 2 (1/A), but
-# another node has 1 (1/A).
+# one_value_per_version does not hold under the flaw tells_before_it_stores: A stored y = 2 (1/A),
+# but another node stored 1 (1/A) under the same version.
 # Shrunk from seed 4 of scenarios/quorum_store/reborn.yaml with config.flaw=tells_before_it_stores:
 #   from 1 fault, 86 requests, 3 nodes, 4.29s, 1,996 events
 #   to   1 fault, 2 requests, 3 nodes, 1 decision, 151ms, 26 events

@@ -1,13 +1,13 @@
 # versions_never_regress does not hold under the flaw undoes_by_deleting: A replaced version 1/A of
-# y with the older 0/A.
+# y with the older version 0/A.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=undoes_by_deleting:
 #   from 0 faults, 15 requests, 5 nodes, 243ms, 254 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 55.0ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/undoes_by_deleting.yaml --seed 0
 about: >-
-  Violates versions_never_regress: a write that misses its quorum is rolled back by deleting the
-  key, which also loses the previous value.
+  Violates versions_never_regress: a write that does not reach a quorum is rolled back by deleting
+  the key, which also loses the previous value.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: undoes_by_deleting }

@@ -1,13 +1,13 @@
 # versions_never_regress does not hold under the flaw version_by_clock: B replaced version
-# 402000000/A of y with the older 3000000/B.
+# 402000000/A of y with the older version 3000000/B.
 # Shrunk from seed 0 of scenarios/quorum_store/wrong_clocks.yaml with config.flaw=version_by_clock:
 #   from 0 faults, 22 requests, 3 nodes, 1.46s, 302 events
 #   to   0 faults, 2 requests, 2 nodes, 3.00ms, 11 events
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/version_by_clock.yaml --seed 0
 about: >-
-  Violates versions_never_regress: versions are wall-clock times, so a write loses to an earlier one
-  from a node with a fast clock.
+  Violates versions_never_regress: versions are wall-clock timestamps, so a write from a node with a
+  fast clock overrides later writes.
 protocol: quorum_store
 nodes:
   - name: A

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/reply_with_log_length.yaml --seed 0
 about: >-
-  Violates leader_completeness: a follower acknowledges its whole log, not only the part known to
-  match.
+  Violates leader_completeness: a follower acknowledges its whole log instead of only the part that
+  is known to match the leader's.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: reply_with_log_length, election_timeout: 150ms, noop: false }

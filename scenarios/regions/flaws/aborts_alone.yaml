@@ -1,5 +1,5 @@
-# atomic does not hold under the flaw aborts_alone: only one of the two rows of c1#2 x,y = 1 was
-# written.
+# atomic does not hold under the flaw aborts_alone: transaction `c1#2 x,y = 1` wrote only one of its
+# two rows.
 # Shrunk from seed 3 of scenarios/regions/swarm.yaml with config.flaw=aborts_alone:
 #   from 17 faults, 80 requests, 4 nodes, 9.80s, 2,501 events
 #   to   0 faults, 3 requests, 2 nodes, 706ms, 89 events

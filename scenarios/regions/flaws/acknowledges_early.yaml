@@ -1,12 +1,13 @@
-# survives does not hold under the flaw acknowledges_early: us acknowledged version 1.2 of shard 2,
-# which only one region has.
+# survives does not hold under the flaw acknowledges_early: node us acknowledged version 1.2 of
+# shard 2 when it was stored in only one region.
 # Shrunk from seed 0 of scenarios/regions/region_lost.yaml with config.flaw=acknowledges_early:
 #   from 1 fault, 3 requests, 3 nodes, 146ms, 34 events
 #   to   0 faults, 1 request, 3 nodes, 100ms, 18 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/acknowledges_early.yaml --seed 0
 about: >-
-  Violates survives: a write is acknowledged when only the leaseholder's region has it.
+  Violates survives: a write is acknowledged before it has been replicated outside the leaseholder's
+  region.
 protocol: regions
 nodes:
   - name: eu

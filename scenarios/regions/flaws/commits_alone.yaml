@@ -1,5 +1,5 @@
-# atomic does not hold under the flaw commits_alone: only one of the two rows of c1#2 x,k3 = 1 was
-# written.
+# atomic does not hold under the flaw commits_alone: transaction `c1#2 x,k3 = 1` wrote only one of
+# its two rows.
 # Shrunk from seed 1 of scenarios/regions/swarm.yaml with config.flaw=commits_alone:
 #   from 19 faults, 53 requests, 3 nodes, 6.47s, 1,273 events
 #   to   0 faults, 3 requests, 2 nodes, 328ms, 61 events

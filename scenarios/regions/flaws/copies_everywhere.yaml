@@ -1,12 +1,12 @@
-# stays_in_region does not hold under the flaw copies_everywhere: berlin stores shard 1, which is
-# pinned to another region.
+# stays_in_region does not hold under the flaw copies_everywhere: node berlin stored shard 1, which
+# was pinned to another region.
 # Shrunk from seed 1 of scenarios/regions/pinned.yaml with config.flaw=copies_everywhere:
 #   from 1 fault, 0 requests, 7 nodes, 43.1ms, 24 events
 #   to   0 faults, 0 requests, 3 nodes, 40.0ms, 4 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/copies_everywhere.yaml --seed 0
 about: >-
-  Violates stays_in_region: a pinned row is replicated to all regions.
+  Violates stays_in_region: a row that is pinned to one region is replicated to all regions.
 protocol: regions
 nodes:
   - name: oregon

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_locks.yaml --seed 0
 about: >-
-  Violates linearizable: a row loses its lock when it is split off, so the transaction that locked
-  it does not write it.
+  Violates linearizable: a shard split drops the lock on a row, and the transaction that held the
+  lock never writes that row.
 protocol: regions
 nodes:
   - name: eu

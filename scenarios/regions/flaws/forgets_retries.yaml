@@ -10,8 +10,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_retries.yaml --seed 0
 about: >-
-  Violates linearizable: a new shard does not know which writes were executed, and executes a retry
-  again.
+  Violates linearizable: after a split, the new shard has no record of completed writes, so a
+  retried write is executed twice.
 protocol: regions
 nodes: [eu]
 config: { flaw: forgets_retries }

@@ -1,13 +1,13 @@
 # reads_its_writes does not hold under the flaw forgets_sessions: c1#2 read version 0.0 of y,
-# although its client had already seen 1.2.
+# although its client had already seen version 1.2.
 # Shrunk from seed 1 of scenarios/regions/swarm.yaml with config.flaw=forgets_sessions:
 #   from 19 faults, 436 requests, 3 nodes, 22.0s, 6,813 events
 #   to   0 faults, 2 requests, 2 nodes, 3.20ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_sessions.yaml --seed 0
 about: >-
-  Violates reads_its_writes: a client writes through the leaseholder, and then does not see its
-  write on a nearby replica.
+  Violates reads_its_writes: a client that reads from a nearby replica may not see its own earlier
+  write.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: forgets_sessions }

@@ -1,13 +1,13 @@
-# stays_in_region does not hold under the flaw ignores_regions: iowa stores shard 3, which is pinned
-# to another region.
+# stays_in_region does not hold under the flaw ignores_regions: node iowa stored shard 3, which was
+# pinned to another region.
 # Shrunk from seed 0 of scenarios/regions/place_by_place.yaml with config.flaw=ignores_regions:
 #   from 1 fault, 0 requests, 3 nodes, 1.00ms, 6 events
 #   to   0 faults, 0 requests, 3 nodes, 0ns, 3 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/ignores_regions.yaml --seed 0
 about: >-
-  Violates stays_in_region: nodes are assigned to regions round-robin, ignoring their real regions,
-  so pinned rows leave their region and one region counts as two.
+  Violates stays_in_region: nodes are assigned to regions round-robin instead of by their actual
+  location, which misplaces replicas and pinned rows.
 protocol: regions
 nodes:
   - { name: paris, region: eu }

@@ -1,4 +1,4 @@
-# one_home does not hold under the flaw keeps_the_epoch: asia and D are both leaseholders of shard 3
+# one_home does not hold under the flaw keeps_the_epoch: asia and D both held the lease for shard 3
 # in Epoch(1).
 # Shrunk from seed 0 of scenarios/regions/swarm.yaml with config.flaw=keeps_the_epoch:
 #   from 18 faults, 32 requests, 4 nodes, 10.3s, 1,369 events

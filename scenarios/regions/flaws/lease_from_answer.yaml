@@ -1,13 +1,13 @@
-# lease_is_exclusive does not hold under the flaw lease_from_answer: eu serves reads as the
-# leaseholder of shard 2 in Epoch(3), but us is its leaseholder in Epoch(4).
+# lease_is_exclusive does not hold under the flaw lease_from_answer: node eu was still serving reads
+# of shard 2 under its lease from Epoch(3) after node us had acquired the lease in Epoch(4).
 # Shrunk from seed 18 of scenarios/regions/swarm.yaml with config.flaw=lease_from_answer:
 #   from 14 faults, 241 requests, 3 nodes, 9.64s, 3,718 events
 #   to   2 faults, 2 requests, 3 nodes, 1.15s, 162 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/lease_from_answer.yaml --seed 0
 about: >-
-  Violates lease_is_exclusive: a lease is timed from when it was granted, not from when it was
-  requested.
+  Violates lease_is_exclusive: a leaseholder measures its lease from the time it was granted instead
+  of the time it was requested.
 protocol: regions
 nodes: [eu, us, asia]
 config: { flaw: lease_from_answer }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/needs_every_region.yaml --seed 0
 about: >-
-  Violates reply: a write waits for all regions, so the loss of one blocks the others.
+  Violates reply: a write waits for all regions, so an outage in one region blocks writes
+  everywhere.
 protocol: regions
 nodes:
   - name: eu

@@ -1,5 +1,5 @@
-# committed_is_final does not hold under the flaw obeys_old_homes: eu committed home eu in shard 1,
-# but another replica committed home asia at the same position.
+# committed_is_final does not hold under the flaw obeys_old_homes: node eu committed `home eu` in
+# shard 1, but another replica committed `home asia` at the same log position.
 # Shrunk from seed 301 of scenarios/regions/swarm.yaml with config.flaw=obeys_old_homes:
 #   from 7 faults, 22 requests, 5 nodes, 1.21s, 600 events
 #   to   1 fault, 0 requests, 3 nodes, 1 decision, 402ms, 50 events

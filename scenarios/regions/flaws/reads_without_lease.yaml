@@ -1,5 +1,5 @@
-# lease_is_exclusive does not hold under the flaw reads_without_lease: eu serves reads as the
-# leaseholder of shard 1 in Epoch(1), but asia is its leaseholder in Epoch(2).
+# lease_is_exclusive does not hold under the flaw reads_without_lease: node eu was still serving
+# reads of shard 1 under its lease from Epoch(1) after node asia had acquired the lease in Epoch(2).
 # Shrunk from seed 0 of scenarios/regions/cut_off.yaml with config.flaw=reads_without_lease:
 #   from 3 faults, 108 requests, 3 nodes, 3.32s, 931 events
 #   to   1 fault, 1 request, 3 nodes, 1.10s, 91 events

@@ -8,7 +8,7 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/repeats_transactions.yaml --seed 0
 about: >-
-  Violates linearizable: a duplicated message writes a row again, overwriting later values.
+  Violates linearizable: a duplicated write is applied a second time and overwrites later values.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: repeats_transactions }

@@ -1,13 +1,13 @@
 # reads_its_writes does not hold under the flaw restarts_epochs: c1#2 read version 1.2 of k3,
-# although its client had already seen 1.3.
+# although its client had already seen version 1.3.
 # Shrunk from seed 0 of scenarios/regions/split.yaml with config.flaw=restarts_epochs:
 #   from 0 faults, 193 requests, 3 nodes, 10.0s, 7,344 events
 #   to   0 faults, 4 requests, 1 node, 4.20ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/restarts_epochs.yaml --seed 0
 about: >-
-  Violates reads_its_writes: a new shard restarts its versions from one, although clients have seen
-  later ones.
+  Violates reads_its_writes: after a split, the new shard restarts its version numbers at 1,
+  although clients have seen higher versions.
 protocol: regions
 nodes: [eu]
 config: { flaw: restarts_epochs }

@@ -1,5 +1,5 @@
-# one_shard does not hold under the flaw serves_both_halves: shard 1 applied prepare c1#3 x,k6 = 2,
-# but k6 has moved to another shard.
+# one_shard does not hold under the flaw serves_both_halves: shard 1 applied `prepare c1#3 x,k6 = 2`
+# after row k6 had moved to another shard.
 # Shrunk (stopped early) from seed 0 of scenarios/regions/split.yaml with
 # config.flaw=serves_both_halves:
 #   from 0 faults, 76 requests, 3 nodes, 2.04s, 1,942 events

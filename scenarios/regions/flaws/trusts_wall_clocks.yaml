@@ -1,5 +1,5 @@
 # within_bound does not hold under the flaw trusts_wall_clocks: c1#1 read version 0.0 of x, although
-# 1.2 had been acknowledged 1002ms earlier.
+# version 1.2 had been acknowledged 1002ms earlier.
 # Shrunk from seed 65 of scenarios/regions/swarm.yaml with config.flaw=trusts_wall_clocks:
 #   from 18 faults, 564 requests, 6 nodes, 22.0s, 12,036 events
 #   to   1 fault, 2 requests, 1 node, 1.10s, 10 events

@@ -1,13 +1,13 @@
-# one_shard does not hold under the flaw writes_what_leaves: shard 1 applied c2#1 k4 = 1, but k4 has
-# moved to another shard.
+# one_shard does not hold under the flaw writes_what_leaves: shard 1 applied `c2#1 k4 = 1` after row
+# k4 had moved to another shard.
 # Shrunk from seed 0 of scenarios/regions/split.yaml with config.flaw=writes_what_leaves:
 #   from 0 faults, 41 requests, 3 nodes, 1.02s, 899 events
 #   to   0 faults, 2 requests, 2 nodes, 4.00ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/writes_what_leaves.yaml --seed 0
 about: >-
-  Violates one_shard: a leaseholder keeps writing rows that are being split off, so the new shard
-  lacks those writes.
+  Violates one_shard: during a shard split, the leaseholder keeps writing to the rows being moved,
+  and the new shard misses those writes.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: writes_what_leaves }

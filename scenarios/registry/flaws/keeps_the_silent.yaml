@@ -1,12 +1,13 @@
-# leased does not hold under the flaw keeps_the_silent: the reply to c1#1 listed B, which had been
-# silent for 1100ms.
+# leased does not hold under the flaw keeps_the_silent: the reply to c1#1 listed service B, which
+# had been silent for 1100ms.
 # Shrunk from seed 0 of scenarios/registry/service_dies.yaml with config.flaw=keeps_the_silent:
 #   from 1 fault, 3 requests, 4 nodes, 5.00s, 109 events
 #   to   1 fault, 1 request, 3 nodes, 1.10s, 17 events
 # It fails on every seed.
 #   sim replay scenarios/registry/flaws/keeps_the_silent.yaml --seed 0
 about: >-
-  Violates leased: a service stays listed after its lease expires, so clients call a dead service.
+  Violates leased: a service stays listed after its lease expires, so clients may call it even
+  though it is down.
 protocol: registry
 nodes: [Registry, B, C]
 config: { flaw: keeps_the_silent }

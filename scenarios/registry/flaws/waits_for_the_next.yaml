@@ -1,13 +1,13 @@
-# up_to_date does not hold under the flaw waits_for_the_next: c1 is waiting for a change, but was
-# not notified of the last one.
+# up_to_date does not hold under the flaw waits_for_the_next: client c1 was watching for changes,
+# but was not notified of the latest one.
 # Shrunk from seed 0 of scenarios/registry/service_dies.yaml with config.flaw=waits_for_the_next:
 #   from 1 fault, 5 requests, 4 nodes, 8.00s, 164 events
 #   to   1 fault, 2 requests, 3 nodes, 1.00s, 24 events
 # It fails on every seed.
 #   sim replay scenarios/registry/flaws/waits_for_the_next.yaml --seed 0
 about: >-
-  Violates up_to_date: a watch always waits for the next change, so the client misses changes
-  between two watches.
+  Violates up_to_date: a watch reports only future changes, so a client misses any change that
+  happens between two watch requests.
 protocol: registry
 nodes: [Registry, B, C]
 config: { flaw: waits_for_the_next }

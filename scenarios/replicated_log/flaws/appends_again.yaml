@@ -1,4 +1,5 @@
-# appended_once does not hold under the flaw appends_again: c1#1 has records at offsets 0 and 1.
+# appended_once does not hold under the flaw appends_again: c1#1 was committed twice, at offsets 0
+# and 1.
 # Shrunk from seed 0 of scenarios/replicated_log/hunted_leaders.yaml with config.flaw=appends_again:
 #   from 2 faults, 15 requests, 4 nodes, 505ms, 353 events
 #   to   1 fault, 1 request, 3 nodes, 2 decisions, 109ms, 43 events

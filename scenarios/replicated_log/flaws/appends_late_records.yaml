@@ -1,5 +1,5 @@
-# no_gaps does not hold under the flaw appends_late_records: C has 2 records, but the last one has
-# offset 0.
+# no_gaps does not hold under the flaw appends_late_records: the offsets in C's log were not
+# consecutive: the log had length 2, but ended at offset 0.
 # Shrunk from seed 0 of scenarios/replicated_log/lossy.yaml with config.flaw=appends_late_records:
 #   from 0 faults, 13 requests, 4 nodes, 368ms, 188 events
 #   to   0 faults, 1 request, 3 nodes, 1 decision, 16.0ms, 22 events

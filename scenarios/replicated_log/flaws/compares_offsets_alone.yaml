@@ -1,5 +1,5 @@
-# same_below_high_watermark does not hold under the flaw compares_offsets_alone: B and C have
-# different records at offset 0, and both consider theirs committed.
+# same_below_high_watermark does not hold under the flaw compares_offsets_alone: B and C committed
+# different records at offset 0.
 # Shrunk (stopped early) from seed 0 of scenarios/replicated_log/fast_failover.yaml with
 # config.flaw=compares_offsets_alone:
 #   from 3 faults, 4 requests, 4 nodes, 3.01s, 379 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/compares_offsets_alone.yaml --seed 0
 about: >-
-  Violates same_below_high_watermark: a follower keeps records from an epoch that the leader never
-  had, so the logs diverge (KIP-279).
+  Violates same_below_high_watermark: a follower keeps records from an epoch that is not in the
+  leader's log, so the two logs diverge (KIP-279).
 protocol: replicated_log
 nodes: [K, A, B, C]
 config: { flaw: compares_offsets_alone }

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw counts_diverged: B is leader in epoch 3 without
-# the records up to offset 0, which were confirmed to c2#1 in epoch 2.
+# acknowledged_is_kept does not hold under the flaw counts_diverged: B became leader in epoch 3, but
+# was missing records up to offset 0 that had been confirmed to c2#1 in epoch 2.
 # Found by a search through all runs of scenarios/replicated_log/every_failover.yaml with a request at
 # each broker and two Silence timers, then shrunk (not to the end):
 #   from 0 faults, 2 requests, 3 nodes, 5 decisions, 11.0ms, 24 events

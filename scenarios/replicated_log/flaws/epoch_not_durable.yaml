@@ -1,5 +1,5 @@
-# one_leader_per_epoch does not hold under the flaw epoch_not_durable: C and B are both leader in
-# epoch 2.
+# one_leader_per_epoch does not hold under the flaw epoch_not_durable: C and B both acted as leader
+# in epoch 2.
 # Shrunk from seed 0 of scenarios/replicated_log/controller_crashes.yaml with
 # config.flaw=epoch_not_durable:
 #   from 2 faults, 89 requests, 4 nodes, 1.71s, 825 events

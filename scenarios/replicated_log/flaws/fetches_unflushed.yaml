@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw fetches_unflushed: B is leader in epoch 3
-# without the records up to offset 0, which were confirmed to c1#1 in epoch 2.
+# acknowledged_is_kept does not hold under the flaw fetches_unflushed: B became leader in epoch 3,
+# but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 2.
 # Shrunk from seed 0 of scenarios/replicated_log/power_cut.yaml with config.flaw=fetches_unflushed:
 #   from 2 faults, 210 requests, 4 nodes, 4.11s, 1,898 events
 #   to   2 faults, 1 request, 3 nodes, 210ms, 47 events

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw ignores_joining: B is leader in epoch 3 without
-# the records up to offset 0, which were confirmed to c1#1 in epoch 2.
+# acknowledged_is_kept does not hold under the flaw ignores_joining: B became leader in epoch 3, but
+# was missing records up to offset 0 that had been confirmed to c1#1 in epoch 2.
 # Found by a search through all runs of scenarios/replicated_log/every_failover.yaml with a request at
 # each broker and two Silence timers, then shrunk (not to the end):
 #   from 0 faults, 1 request, 3 nodes, 5 decisions, 9.00ms, 19 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/ignores_joining.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a record is committed without a follower that the controller has
-  just added to the in-sync replicas.
+  Violates acknowledged_is_kept: a leader commits a record without waiting for a follower that the
+  controller has just added to the in-sync replicas.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: ignores_joining }

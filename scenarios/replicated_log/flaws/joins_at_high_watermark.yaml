@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw joins_at_high_watermark: C is leader in epoch 3
-# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# acknowledged_is_kept does not hold under the flaw joins_at_high_watermark: C became leader in
+# epoch 3, but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk (stopped early) from seed 0 of scenarios/replicated_log/lagging_high_watermark.yaml with
 # config.flaw=joins_at_high_watermark:
 #   from 3 faults, 1 request, 5 nodes, 2.15s, 570 events

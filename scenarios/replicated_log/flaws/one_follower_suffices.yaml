@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw one_follower_suffices: D is leader in epoch 3
-# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# acknowledged_is_kept does not hold under the flaw one_follower_suffices: D became leader in epoch
+# 3, but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/last_one_left.yaml with
 # config.flaw=one_follower_suffices:
 #   from 2 faults, 3 requests, 4 nodes, 1.20s, 250 events

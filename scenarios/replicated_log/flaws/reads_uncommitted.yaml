@@ -1,5 +1,5 @@
-# read_is_kept does not hold under the flaw reads_uncommitted: D is leader in epoch 3 without the
-# records up to offset 0, which were confirmed to c2#1 in epoch 1.
+# read_is_kept does not hold under the flaw reads_uncommitted: D became leader in epoch 3, but was
+# missing records up to offset 0 that had been confirmed to c2#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/last_one_left.yaml with
 # config.flaw=reads_uncommitted:
 #   from 2 faults, 3 requests, 4 nodes, 1.20s, 249 events
@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/reads_uncommitted.yaml --seed 0
 about: >-
-  Violates read_is_kept: consumers read records that the next leader may lack.
+  Violates read_is_kept: consumers can read uncommitted records, which may be missing from the next
+  leader's log.
 protocol: replicated_log
 nodes: [A, B, C, D]
 config: { flaw: reads_uncommitted }

@@ -1,5 +1,5 @@
 # reply_fits does not hold under the flaw remembers_the_removed: D replied offset 0 to c2#1 produce
-# 1, but its log has c1#1 = 1 at 0 (epoch 3) at that offset.
+# 1, but its log contained c1#1 = 1 at 0 (epoch 3) at that offset.
 # Shrunk from seed 6 of scenarios/replicated_log/hunted_leaders.yaml with
 # config.flaw=remembers_the_removed:
 #   from 2 faults, 18 requests, 4 nodes, 1.13s, 643 events

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw removes_unregistered: C is leader in epoch 2
-# without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# acknowledged_is_kept does not hold under the flaw removes_unregistered: C became leader in epoch
+# 2, but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/isolated_leader.yaml with
 # config.flaw=removes_unregistered:
 #   from 1 fault, 3 requests, 3 nodes, 1.70s, 188 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/removes_unregistered.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a leader commits without a slow follower before the controller has
-  removed it from the in-sync replicas.
+  Violates acknowledged_is_kept: a leader stops waiting for a slow follower before the controller
+  has removed that follower from the in-sync replicas.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: removes_unregistered }

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw truncates_to_high_watermark: C is leader in
-# epoch 2 without the records up to offset 0, which were confirmed to c1#1 in epoch 1.
+# acknowledged_is_kept does not hold under the flaw truncates_to_high_watermark: C became leader in
+# epoch 2, but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk from seed 0 of scenarios/replicated_log/lost_message.yaml with
 # config.flaw=truncates_to_high_watermark:
 #   from 2 faults, 2 requests, 3 nodes, 1.20s, 160 events

@@ -1,4 +1,5 @@
-# tries_enough does not hold under the flaw counts_retries: Caller made call 2 of 1 for c1#1.
+# tries_enough does not hold under the flaw counts_retries: Caller made attempt 2 for c1#1, although
+# the limit was 1.
 # Shrunk from seed 0 of scenarios/retries/three_attempts.yaml with config.flaw=counts_retries:
 #   from 1 fault, 1 request, 2 nodes, 8.90s, 14 events
 #   to   1 fault, 1 request, 2 nodes, 1 decision, 1.20s, 15 events

@@ -7,7 +7,7 @@
 # It fails on every seed.
 #   sim replay scenarios/retries/flaws/never_doubles.yaml --seed 0
 about: >-
-  Violates backs_off: the pause between retries never grows.
+  Violates backs_off: the back-off delay stays constant instead of growing with each retry.
 protocol: retries
 nodes: [Service, Caller]
 config: { flaw: never_doubles, jitter: 0ms }

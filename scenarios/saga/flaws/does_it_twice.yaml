@@ -1,12 +1,12 @@
-# done_once does not hold under the flaw does_it_twice: Flight already held a seat for c1#1, and
-# took another.
+# done_once does not hold under the flaw does_it_twice: Flight made a second reservation for trip
+# c1#1.
 # Shrunk from seed 0 of scenarios/saga/lossy.yaml with config.flaw=does_it_twice:
 #   from 0 faults, 4 requests, 4 nodes, 269ms, 24 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 2.00ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/does_it_twice.yaml --seed 0
 about: >-
-  Violates done_once: a service that receives a repeated request charges again.
+  Violates done_once: a service performs its step again when it receives a duplicate request.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: does_it_twice }

@@ -1,5 +1,5 @@
-# all_or_nothing does not hold under the flaw done_unwritten: c1#1 is booked, but Car has no seat
-# for it.
+# all_or_nothing does not hold under the flaw done_unwritten: trip c1#1 was booked, but Car held no
+# reservation for it.
 # Shrunk from seed 0 of scenarios/saga/crashes.yaml with config.flaw=done_unwritten:
 #   from 27 faults, 27 requests, 4 nodes, 2.31s, 867 events
 #   to   1 fault, 1 request, 2 nodes, 3.00ms, 9 events

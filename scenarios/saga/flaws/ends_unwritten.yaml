@@ -1,13 +1,13 @@
-# all_or_nothing does not hold under the flaw ends_unwritten: c1#1 is booked, but Car has no seat
-# for it.
+# all_or_nothing does not hold under the flaw ends_unwritten: trip c1#1 was booked, but Car held no
+# reservation for it.
 # Shrunk from seed 3 of scenarios/saga/crashes.yaml with config.flaw=ends_unwritten:
 #   from 29 faults, 26 requests, 4 nodes, 2.53s, 733 events
 #   to   2 faults, 1 request, 2 nodes, 25.0ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/ends_unwritten.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a client is told that its trip is booked, but after a crash the trip
-  starts again and fails.
+  Violates all_or_nothing: the coordinator confirms a booking to the client, but after a crash it
+  runs the saga again and the booking fails.
 protocol: saga
 nodes: [Agency, Car]
 config: { flaw: ends_unwritten, retry: 20ms, attempts: 1 }

@@ -1,5 +1,5 @@
-# all_or_nothing does not hold under the flaw fails_unwritten: c1#1 is booked, but Flight has no
-# seat for it.
+# all_or_nothing does not hold under the flaw fails_unwritten: trip c1#1 was booked, but Flight held
+# no reservation for it.
 # Shrunk from seed 9 of scenarios/saga/crashes.yaml with config.flaw=fails_unwritten:
 #   from 24 faults, 36 requests, 4 nodes, 3.03s, 911 events
 #   to   1 fault, 1 request, 2 nodes, 4 decisions, 53.0ms, 12 events

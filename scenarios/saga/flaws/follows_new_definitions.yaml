@@ -1,13 +1,13 @@
-# all_or_nothing does not hold under the flaw follows_new_definitions: c3#1 is booked, but Hotel has
-# no seat for it.
+# all_or_nothing does not hold under the flaw follows_new_definitions: trip c3#1 was booked, but
+# Hotel held no reservation for it.
 # Shrunk from seed 0 of scenarios/saga/redefined.yaml with config.flaw=follows_new_definitions:
 #   from 2 faults, 8 requests, 4 nodes, 72.1ms, 43 events
 #   to   0 faults, 3 requests, 3 nodes, 5.00ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/follows_new_definitions.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a trip in progress switches to the steps of a new definition instead of
-  keeping those it started with.
+  Violates all_or_nothing: when a saga is redefined, bookings in progress switch to the new steps
+  instead of keeping their original ones.
 protocol: saga
 nodes: [Agency, Flight, Hotel]
 config: { flaw: follows_new_definitions }

@@ -1,5 +1,5 @@
-# all_or_nothing does not hold under the flaw forgets_what_it_undid: c1#1 was compensated, but
-# Flight still holds a seat for it.
+# all_or_nothing does not hold under the flaw forgets_what_it_undid: trip c1#1 was rolled back, but
+# Flight still held a reservation for it.
 # Shrunk from seed 0 of scenarios/saga/lossy.yaml with config.flaw=forgets_what_it_undid:
 #   from 0 faults, 4 requests, 4 nodes, 326ms, 43 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 200ms, 9 events

@@ -1,13 +1,13 @@
-# all_or_nothing does not hold under the flaw gives_up_undoing: c1#1 was compensated, but Flight
-# still holds a seat for it.
+# all_or_nothing does not hold under the flaw gives_up_undoing: trip c1#1 was rolled back, but
+# Flight still held a reservation for it.
 # Shrunk from seed 1 of scenarios/saga/lossy.yaml with config.flaw=gives_up_undoing:
 #   from 0 faults, 6 requests, 4 nodes, 615ms, 98 events
 #   to   0 faults, 1 request, 2 nodes, 2 decisions, 200ms, 7 events
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/gives_up_undoing.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a service is asked only once to compensate its step, and keeps the seat
-  if that message is lost.
+  Violates all_or_nothing: a compensation request is sent only once, so the reservation is never
+  cancelled if that message is lost.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: gives_up_undoing, attempts: 1 }

@@ -1,13 +1,13 @@
-# all_or_nothing does not hold under the flaw skips_who_is_silent: c1#1 was compensated, but Flight
-# still holds a seat for it.
+# all_or_nothing does not hold under the flaw skips_who_is_silent: trip c1#1 was rolled back, but
+# Flight still held a reservation for it.
 # Shrunk from seed 0 of scenarios/saga/lossy.yaml with config.flaw=skips_who_is_silent:
 #   from 0 faults, 5 requests, 4 nodes, 461ms, 65 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 100ms, 6 events
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/skips_who_is_silent.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a service that performed its step but whose reply was lost is never asked
-  to compensate.
+  Violates all_or_nothing: if a service performs its step but its reply is lost, the step is never
+  compensated.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: skips_who_is_silent, attempts: 1 }

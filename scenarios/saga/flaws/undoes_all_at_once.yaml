@@ -1,5 +1,5 @@
-# last_first does not hold under the flaw undoes_all_at_once: Flight released its seat for c1#2
-# before Hotel did.
+# last_first does not hold under the flaw undoes_all_at_once: Flight cancelled its reservation for
+# trip c1#2 before Hotel did, although steps must be undone in reverse order.
 # Shrunk from seed 0 of scenarios/saga/busy.yaml with config.flaw=undoes_all_at_once:
 #   from 0 faults, 20 requests, 4 nodes, 599ms, 264 events
 #   to   0 faults, 2 requests, 4 nodes, 13.0ms, 22 events

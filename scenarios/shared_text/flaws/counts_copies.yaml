@@ -1,13 +1,13 @@
-# same_edits_same_text does not hold under the flaw counts_copies: A and B know the same edits, but
-# their texts are "cc1c11" and "cc11".
+# same_edits_same_text does not hold under the flaw counts_copies: A and B had received the same
+# edits, but their texts differed: "cc1c11" and "cc11".
 # Shrunk from seed 0 of scenarios/shared_text/lossy.yaml with config.flaw=counts_copies:
 #   from 0 faults, 8 requests, 4 nodes, 462ms, 71 events
 #   to   0 faults, 3 requests, 2 nodes, 60.0ms, 16 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/counts_copies.yaml --seed 0
 about: >-
-  Violates same_edits_same_text: a duplicated edit is counted as the next one, so the real next edit
-  is ignored.
+  Violates same_edits_same_text: a duplicate of an edit is mistaken for the next edit in the
+  sequence, which is then ignored.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: counts_copies }

@@ -1,13 +1,13 @@
-# same_edits_same_text does not hold under the flaw drops_early_erasures: B and A know the same
-# edits, but their texts are "b1" and "b".
+# same_edits_same_text does not hold under the flaw drops_early_erasures: B and A had received the
+# same edits, but their texts differed: "b1" and "b".
 # Shrunk from seed 0 of scenarios/shared_text/lossy.yaml with config.flaw=drops_early_erasures:
 #   from 0 faults, 61 requests, 4 nodes, 5.05s, 799 events
 #   to   0 faults, 2 requests, 3 nodes, 3 decisions, 220ms, 20 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/drops_early_erasures.yaml --seed 0
 about: >-
-  Violates same_edits_same_text: an erasure that arrives before its letter is dropped, so the letter
-  stays visible.
+  Violates same_edits_same_text: a node ignores the deletion of a letter that it has not received
+  yet, so the letter stays visible.
 protocol: shared_text
 nodes: [A, B, C]
 config: { flaw: drops_early_erasures }

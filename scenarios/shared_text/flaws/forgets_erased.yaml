@@ -1,5 +1,5 @@
-# keeps_its_place does not hold under the flaw forgets_erased: A has b in a different place from
-# where it was typed.
+# keeps_its_place does not hold under the flaw forgets_erased: A displayed the letter `b` in a
+# different place from where it had been typed.
 # Shrunk from seed 0 of scenarios/shared_text/offline.yaml with config.flaw=forgets_erased:
 #   from 4 faults, 16 requests, 3 nodes, 914ms, 126 events
 #   to   0 faults, 3 requests, 1 node, 3.00ms, 12 events

@@ -1,5 +1,5 @@
-# words_stay_whole does not hold under the flaw interleaves_words: B has interleaved words:
-# "HHeelllloo".
+# words_stay_whole does not hold under the flaw interleaves_words: B interleaved the letters of
+# different words: "HHeelllloo".
 # Shrunk from seed 0 of scenarios/shared_text/two_words.yaml with config.flaw=interleaves_words:
 #   from 1 fault, 4 requests, 2 nodes, 2.04s, 41 events
 #   to   0 faults, 2 requests, 2 nodes, 10.0ms, 11 events

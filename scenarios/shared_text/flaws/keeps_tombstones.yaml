@@ -1,5 +1,5 @@
 # few_tombstones does not hold under the flaw keeps_tombstones: not satisfied within 9s of the last
-# fault: A keeps 2 erased letters, but shows only 1.
+# fault: A retains more erased letters (2) than visible ones (1).
 # Shrunk from seed 1 of scenarios/shared_text/tombstones.yaml with config.flaw=keeps_tombstones:
 #   from 2 faults, 133 requests, 3 nodes, 13.5s, 2,719 events
 #   to   1 fault, 2 requests, 1 node, 9.10s, 56 events

@@ -1,5 +1,5 @@
-# keeps_its_place does not hold under the flaw no_site_in_path: A has X in a different place from
-# where it was typed.
+# keeps_its_place does not hold under the flaw no_site_in_path: A displayed the letter `X` in a
+# different place from where it had been typed.
 # Shrunk (stopped early) from seed 0 of scenarios/shared_text/between.yaml with
 # config.flaw=no_site_in_path:
 #   from 0 faults, 3 requests, 2 nodes, 2.00s, 57 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/shared_text/flaws/no_site_in_path.yaml --seed 0
 about: >-
-  Violates keeps_its_place: two letters can get the same path, and no letter can be typed between
-  them.
+  Violates keeps_its_place: two letters can be assigned the same position identifier, which makes it
+  impossible to insert between them.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: no_site_in_path }

@@ -1,5 +1,5 @@
-# words_stay_whole does not hold under the flaw position_paths: A has interleaved words:
-# "HWeolrllod".
+# words_stay_whole does not hold under the flaw position_paths: A interleaved the letters of
+# different words: "HWeolrllod".
 # Shrunk (stopped early) from seed 0 of scenarios/shared_text/two_words.yaml with
 # config.flaw=position_paths:
 #   from 1 fault, 4 requests, 2 nodes, 2.04s, 41 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/shared_text/flaws/position_paths.yaml --seed 0
 about: >-
-  Violates words_stay_whole: letters are sorted by position paths, as in Logoot, so words typed at
-  the same position interleave.
+  Violates words_stay_whole: letters are sorted by position identifiers, as in Logoot, so words
+  typed at the same position interleave.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: position_paths }

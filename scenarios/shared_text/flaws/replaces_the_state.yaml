@@ -1,13 +1,13 @@
-# answered_is_kept does not hold under the flaw replaces_the_state: A confirmed 2 of its edits, but
-# has only 0.
+# answered_is_kept does not hold under the flaw replaces_the_state: A had acknowledged 2 of its
+# edits, but retained only 0.
 # Shrunk from seed 0 of scenarios/shared_text/states.yaml with config.flaw=replaces_the_state:
 #   from 3 faults, 3 requests, 3 nodes, 263ms, 20 events
 #   to   0 faults, 1 request, 2 nodes, 10.0ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/replaces_the_state.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a received state replaces the receiver's state instead of being merged,
-  so local edits are lost.
+  Violates answered_is_kept: a node overwrites its state with a peer's state instead of merging the
+  two, and loses its local edits.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: replaces_the_state, spread: state }

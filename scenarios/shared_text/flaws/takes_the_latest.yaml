@@ -1,13 +1,13 @@
-# same_edits_same_text does not hold under the flaw takes_the_latest: B and A know the same edits,
-# but their texts are "c" and "c1c".
+# same_edits_same_text does not hold under the flaw takes_the_latest: B and A had received the same
+# edits, but their texts differed: "c" and "c1c".
 # Shrunk from seed 1 of scenarios/shared_text/lossy.yaml with config.flaw=takes_the_latest:
 #   from 0 faults, 22 requests, 4 nodes, 1.35s, 215 events
 #   to   0 faults, 3 requests, 2 nodes, 2 decisions, 40.0ms, 15 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/takes_the_latest.yaml --seed 0
 about: >-
-  Violates same_edits_same_text: a node that receives an edit claims to have all earlier ones, so it
-  is never sent those it missed.
+  Violates same_edits_same_text: a node that receives an edit also acknowledges all earlier edits,
+  so any that it missed are never resent.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: takes_the_latest }

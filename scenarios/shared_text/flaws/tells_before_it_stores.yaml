@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw tells_before_it_stores: A confirmed 3 of its edits,
-# but has only 0.
+# answered_is_kept does not hold under the flaw tells_before_it_stores: A had acknowledged 3 of its
+# edits, but retained only 0.
 # Shrunk from seed 0 of scenarios/shared_text/offline.yaml with config.flaw=tells_before_it_stores:
 #   from 4 faults, 95 requests, 3 nodes, 5.20s, 514 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events

@@ -1,5 +1,5 @@
-# same_edits_same_text does not hold under the flaw tie_by_arrival: A and B know the same edits, but
-# their texts are "HelloWorld" and "WorldHello".
+# same_edits_same_text does not hold under the flaw tie_by_arrival: A and B had received the same
+# edits, but their texts differed: "HelloWorld" and "WorldHello".
 # Shrunk from seed 0 of scenarios/shared_text/two_words.yaml with config.flaw=tie_by_arrival:
 #   from 1 fault, 4 requests, 2 nodes, 2.04s, 42 events
 #   to   0 faults, 2 requests, 2 nodes, 10.0ms, 12 events

@@ -1,5 +1,5 @@
 # helpers_are_alive does not hold under the flaw asks_the_dead: A asked P to ping R, although it
-# believes that P is dead.
+# believed that P was dead.
 # Shrunk (stopped early) from seed 10 of scenarios/swim/three_left.yaml with
 # config.flaw=asks_the_dead:
 #   from 3 faults, 0 requests, 20 nodes, 650ms, 55 events

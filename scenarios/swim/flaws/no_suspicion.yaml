@@ -1,5 +1,5 @@
-# time_to_refute does not hold under the flaw no_suspicion: B reports A as Dead 0, but that member
-# had only 0s to refute it.
+# time_to_refute does not hold under the flaw no_suspicion: B reported A as `Dead 0` after allowing
+# it only 0s to refute the suspicion.
 # Shrunk from seed 0 of scenarios/swim/lossy.yaml with config.flaw=no_suspicion:
 #   from 1 fault, 0 requests, 10 nodes, 800ms, 249 events
 #   to   0 faults, 0 requests, 2 nodes, 1 decision, 400ms, 10 events

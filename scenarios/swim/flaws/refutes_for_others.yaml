@@ -1,5 +1,5 @@
-# own_incarnation does not hold under the flaw refutes_for_others: A reports B as Alive 1, but that
-# member's latest incarnation is 0.
+# own_incarnation does not hold under the flaw refutes_for_others: A reported B as `Alive 1`, but
+# that member had only reached incarnation 0.
 # Shrunk (stopped early) from seed 0 of scenarios/swim/lossy.yaml with
 # config.flaw=refutes_for_others:
 #   from 1 fault, 0 requests, 10 nodes, 8.65s, 3,002 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/refutes_for_others.yaml --seed 0
 about: >-
-  Violates own_incarnation: a member that gets a reply increments the other member's incarnation,
-  which only that member may do.
+  Violates own_incarnation: a member increments the incarnation number of a peer that replies to it,
+  although only the peer itself may do so.
 protocol: swim
 nodes: [A, B, C]
 config: { flaw: refutes_for_others }

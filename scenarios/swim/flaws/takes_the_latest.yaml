@@ -1,5 +1,5 @@
-# views_never_regress does not hold under the flaw takes_the_latest: C reported A as Alive 1, but
-# now reports Suspect 0.
+# views_never_regress does not hold under the flaw takes_the_latest: C reported A as `Alive 1`, but
+# later reverted to the older status `Suspect 0`.
 # Shrunk from seed 15 of scenarios/swim/lossy.yaml with config.flaw=takes_the_latest:
 #   from 1 fault, 0 requests, 10 nodes, 473ms, 128 events
 #   to   0 faults, 0 requests, 4 nodes, 14 decisions, 451ms, 37 events

@@ -1,5 +1,5 @@
-# files_exist does not hold under the flaw deletes_in_doubt: the current snapshot refers to file A.2
-# for x, which was removed.
+# files_exist does not hold under the flaw deletes_in_doubt: file A.2 of partition x was removed,
+# although the current snapshot referred to it.
 # Shrunk (stopped early) from seed 0 of scenarios/table_commits/flaws/deletes_in_doubt.yaml:
 #   from 0 faults, 1 request, 3 nodes, 1 decision, 253ms, 19 events
 #   to   0 faults, 1 request, 3 nodes, 1 decision, 253ms, 19 events

@@ -1,13 +1,13 @@
-# files_exist does not hold under the flaw remembers_the_new: the current snapshot refers to file
-# B.2 for x, which was removed.
+# files_exist does not hold under the flaw remembers_the_new: file B.2 of partition x was removed,
+# although the current snapshot referred to it.
 # Shrunk from seed 5 of scenarios/table_commits/swarm.yaml with config.flaw=remembers_the_new:
 #   from 19 faults, 16 requests, 7 nodes, 5.03s, 410 events
 #   to   0 faults, 1 request, 4 nodes, 3 decisions, 2.00s, 33 events
 # It fails on every seed.
 #   sim replay scenarios/table_commits/flaws/remembers_the_new.yaml --seed 0
 about: >-
-  Violates files_exist: a file that the cleanup saw before its commit stays marked as unused, and is
-  removed from the table.
+  Violates files_exist: the cleanup marks an uncommitted file as unused, and removes it even though
+  it has since been committed.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 config: { retention: 1s, flaw: remembers_the_new }

@@ -1,13 +1,13 @@
-# files_exist does not hold under the flaw removes_orphans_at_once: the current snapshot refers to
-# file A.2 for x, which was removed.
+# files_exist does not hold under the flaw removes_orphans_at_once: file A.2 of partition x was
+# removed, although the current snapshot referred to it.
 # Shrunk (stopped early) from seed 0 of scenarios/table_commits/flaws/removes_orphans_at_once.yaml:
 #   from 0 faults, 1 request, 3 nodes, 7.00ms, 32 events
 #   to   0 faults, 1 request, 3 nodes, 7.00ms, 32 events
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/removes_orphans_at_once.yaml --seed 0
 about: >-
-  Violates files_exist: a file that is not in any snapshot yet is removed while its commit is still
-  in progress.
+  Violates files_exist: the cleanup removes a new file while the commit that adds it is still in
+  progress.
 protocol: table_commits
 nodes: [catalogue, store, A]
 config: { flaw: removes_orphans_at_once, clean: 1ms }

@@ -1,4 +1,5 @@
-# never_overdrawn does not hold under the flaw compares_before_locking: y has a balance of -32 on A.
+# never_overdrawn does not hold under the flaw compares_before_locking: account y was overdrawn: its
+# balance was -32 on node A.
 # Shrunk from seed 4 of scenarios/transfers/contended.yaml with config.flaw=compares_before_locking:
 #   from 0 faults, 11 requests, 3 nodes, 1.46s, 394 events
 #   to   0 faults, 3 requests, 1 node, 1 decision, 506ms, 93 events

@@ -1,12 +1,13 @@
 # settled does not hold under the flaw locks_payer_first: not satisfied within 8s of the last fault:
-# c1#1 locks k3, c1#2 locks y.
+# c1#1 still holds the lock on k3, c1#2 still holds the lock on y.
 # Shrunk from seed 6 of scenarios/transfers/contended.yaml with config.flaw=locks_payer_first:
 #   from 0 faults, 11 requests, 3 nodes, 9.00s, 1,668 events
 #   to   0 faults, 2 requests, 1 node, 1 decision, 8.10s, 397 events
 # It fails on every seed.
 #   sim replay scenarios/transfers/flaws/locks_payer_first.yaml --seed 0
 about: >-
-  Violates settled: a transfer locks the payer first, and deadlocks with one in the other direction.
+  Violates settled: a transfer locks the payer's account first, so transfers in opposite directions
+  can deadlock.
 protocol: transfers
 nodes: [A]
 config: { flaw: locks_payer_first }

@@ -1,5 +1,5 @@
-# true_answers does not hold under the flaw abort_not_durable: c1#1 returned committed to its
-# client, but was actually aborted.
+# true_answers does not hold under the flaw abort_not_durable: c1#1 was reported to its client as
+# committed, but was actually aborted.
 # Shrunk (stopped early) from seed 16 of scenarios/two_phase_commit/hunted.yaml with
 # config.flaw=abort_not_durable:
 #   from 2 faults, 34 requests, 4 nodes, 1.95s, 947 events

@@ -1,5 +1,5 @@
 # no_lone_decision does not hold under the flaw aborts_when_blocked: B voted yes on c1#1, and then
-# aborted it without the coordinator.
+# aborted it without a decision from the coordinator.
 # Shrunk from seed 0 of scenarios/two_phase_commit/coordinator_away.yaml with
 # config.flaw=aborts_when_blocked:
 #   from 1 fault, 2 requests, 3 nodes, 2.21s, 29 events

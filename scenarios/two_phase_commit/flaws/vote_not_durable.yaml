@@ -1,5 +1,5 @@
-# votes_last does not hold under the flaw vote_not_durable: B voted yes on c1#1, but forgot it in a
-# crash.
+# votes_last does not hold under the flaw vote_not_durable: B voted yes on c1#1, but lost that vote
+# in a crash.
 # Shrunk (stopped early) from seed 0 of scenarios/two_phase_commit/hunted.yaml with
 # config.flaw=vote_not_durable:
 #   from 2 faults, 14 requests, 4 nodes, 572ms, 229 events

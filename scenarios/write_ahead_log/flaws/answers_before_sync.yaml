@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw answers_before_sync: A restarted without c1#1, which
-# had been acknowledged.
+# answered_is_kept does not hold under the flaw answers_before_sync: A lost the acknowledged write
+# c1#1 in a restart.
 # Shrunk from seed 0 of scenarios/write_ahead_log/power_cuts.yaml with
 # config.flaw=answers_before_sync:
 #   from 2 faults, 32 requests, 1 node, 209ms, 146 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/answers_before_sync.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the store replies to clients while the entry is still only in the page
-  cache.
+  Violates answered_is_kept: the store acknowledges a write while its log entry is still only in the
+  page cache.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: answers_before_sync }

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw covers_waiting: A restarted without c1#1, which had
-# been acknowledged.
+# answered_is_kept does not hold under the flaw covers_waiting: A lost the acknowledged write c1#1
+# in a restart.
 # Shrunk from seed 3 of scenarios/write_ahead_log/refusing_disk.yaml with
 # config.flaw=covers_waiting:
 #   from 4 faults, 80 requests, 1 node, 1.20s, 322 events

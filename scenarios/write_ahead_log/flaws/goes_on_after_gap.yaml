@@ -1,5 +1,5 @@
-# recovers_the_past does not hold under the flaw goes_on_after_gap: A recovered a state that differs
-# from its log up to entry 1.
+# recovers_the_past does not hold under the flaw goes_on_after_gap: the state that A recovered did
+# not match the result of replaying its log up to entry 1.
 # Shrunk from seed 0 of scenarios/write_ahead_log/power_cuts.yaml with
 # config.flaw=goes_on_after_gap:
 #   from 2 faults, 61 requests, 1 node, 526ms, 318 events

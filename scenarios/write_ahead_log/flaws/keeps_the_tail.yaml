@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw keeps_the_tail: A restarted without c1#1, which had
-# been acknowledged.
+# answered_is_kept does not hold under the flaw keeps_the_tail: A lost the acknowledged write c1#1
+# in a restart.
 # Shrunk from seed 5 of scenarios/write_ahead_log/power_cuts.yaml with config.flaw=keeps_the_tail:
 #   from 2 faults, 73 requests, 1 node, 533ms, 339 events
 #   to   2 faults, 3 requests, 1 node, 1 decision, 55.0ms, 19 events

@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw marker_before_snapshot: A restarted without c1#1,
-# which had been acknowledged.
+# answered_is_kept does not hold under the flaw marker_before_snapshot: A lost the acknowledged
+# write c1#1 in a restart.
 # Shrunk from seed 0 of scenarios/write_ahead_log/refusing_disk.yaml with
 # config.flaw=marker_before_snapshot:
 #   from 4 faults, 79 requests, 1 node, 1.20s, 316 events

@@ -1,5 +1,5 @@
-# log_stays_short does not hold under the flaw never_truncates: A keeps log.1, which its snapshot
-# covers.
+# log_stays_short does not hold under the flaw never_truncates: A retained segment log.1, although
+# its snapshot already covered that segment.
 # Shrunk from seed 0 of scenarios/write_ahead_log/refusing_disk.yaml with
 # config.flaw=never_truncates:
 #   from 4 faults, 48 requests, 1 node, 679ms, 189 events

@@ -1,5 +1,5 @@
-# recovers_the_past does not hold under the flaw no_checksum: A recovered a state that differs from
-# its log up to entry 1.
+# recovers_the_past does not hold under the flaw no_checksum: the state that A recovered did not
+# match the result of replaying its log up to entry 1.
 # Shrunk from seed 2 of scenarios/write_ahead_log/power_cuts.yaml with config.flaw=no_checksum:
 #   from 2 faults, 60 requests, 1 node, 418ms, 267 events
 #   to   1 fault, 1 request, 1 node, 1 decision, 4.50ms, 9 events

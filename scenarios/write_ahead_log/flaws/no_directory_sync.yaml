@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw no_directory_sync: A restarted without c1#1, which
-# had been acknowledged.
+# answered_is_kept does not hold under the flaw no_directory_sync: A lost the acknowledged write
+# c1#1 in a restart.
 # Shrunk from seed 2 of scenarios/write_ahead_log/refusing_disk.yaml with
 # config.flaw=no_directory_sync:
 #   from 4 faults, 82 requests, 1 node, 1.20s, 324 events

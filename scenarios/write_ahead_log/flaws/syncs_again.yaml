@@ -1,13 +1,12 @@
-# answered_is_kept does not hold under the flaw syncs_again: A restarted without c1#1, which had
-# been acknowledged.
+# answered_is_kept does not hold under the flaw syncs_again: A lost the acknowledged write c1#1 in a
+# restart.
 # Shrunk from seed 6 of scenarios/write_ahead_log/refusing_disk.yaml with config.flaw=syncs_again:
 #   from 4 faults, 79 requests, 1 node, 1.21s, 306 events
 #   to   2 faults, 1 request, 1 node, 27.0ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/syncs_again.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a failed sync is repeated until it succeeds, but the entries are not
-  written again.
+  Violates answered_is_kept: a failed sync is retried without first rewriting the affected entries.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: syncs_again }

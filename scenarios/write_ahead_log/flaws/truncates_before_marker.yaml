@@ -1,5 +1,5 @@
-# answered_is_kept does not hold under the flaw truncates_before_marker: A restarted without c1#1,
-# which had been acknowledged.
+# answered_is_kept does not hold under the flaw truncates_before_marker: A lost the acknowledged
+# write c1#1 in a restart.
 # Shrunk from seed 71 of scenarios/write_ahead_log/power_cuts.yaml with
 # config.flaw=truncates_before_marker:
 #   from 2 faults, 201 requests, 1 node, 1.52s, 966 events
