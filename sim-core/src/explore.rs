@@ -283,7 +283,7 @@ pub enum Ending {
 /// use sim_core::explore::Unexplorable;
 ///
 /// let why = Unexplorable::GoesByTime { node: NodeId(0) };
-/// assert!(why.to_string().starts_with("what n0 does depends on its clock"));
+/// assert!(why.to_string().starts_with("the behaviour of n0 depends on its clock"));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Unexplorable {

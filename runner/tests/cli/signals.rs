@@ -326,7 +326,7 @@ fn a_search_does_not_wait_for_ever_for_a_long_run() {
         end_of(child).ends_with(143)
     };
     // If the signal arrives before such a run begins, there is nothing to wait for.
-    let waited = |said: &Said| said.err.contains("(seed 7, ") && said.err.contains(" elapsed (");
+    let waited = |said: &Said| said.err.contains("(seed 7, for ");
     let said = (0..50).map(|_| interrupted()).find(waited).expect("a run had begun in time");
     assert!(said.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{said:?}");
     assert_eq!(

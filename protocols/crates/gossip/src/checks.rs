@@ -285,7 +285,7 @@ mod tests {
         nodes[1].asked(1, put(7));
         goal.observe(&step(1, &nodes[1], &[]));
         assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "2 of 3 nodes have the same values; the others are n1");
+        assert_eq!(goal.waiting_for(), "the values agree on only 2 of 3 nodes, and differ on n1");
         goal.crashed(Time::ZERO, NodeId(1));
         assert!(goal.met_since().is_some());
     }
