@@ -15,7 +15,7 @@ use sim_core::check::{Violation, builtin};
 const UNNAMED: &str = "wrong reply";
 
 /// The anomaly of a violation; `None` if a step caused it, or the engine itself judged it. A goal that is missed has no
-/// step either, and counts as [`UNNAMED`].
+/// step either, and counts as "wrong reply".
 pub fn of(violation: &Violation) -> Option<&str> {
     use builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
     let is_builtin =

@@ -6,7 +6,7 @@
 //!
 //! The first phase removes parts of the scenario. It tries a few seeds besides the failing one, because removing
 //! something may change the remaining random choices. The second phase replaces random choices by a schedule of
-//! decisions ([`pins`]). The run then fails on every seed, and everything is tried again.
+//! decisions (`pins`). The run then fails on every seed, and everything is tried again.
 
 mod budget;
 mod draft;

@@ -1,7 +1,7 @@
 //! One run as a page: the output of `sim replay --html`. The page is self-contained and needs no network. It is the
 //! same, byte by byte, for the same run.
 //!
-//! It contains the run as JSON ([`data`]), and the scripts that draw it, `page/*.js`.
+//! It contains the run as JSON (`data`), and the scripts that draw it, `page/*.js`.
 
 pub mod address;
 mod bands;

@@ -14,6 +14,7 @@ pub mod prepared;
 pub(crate) mod runs;
 pub(crate) mod seed_runner;
 pub mod shards;
+#[cfg_attr(target_family = "wasm", expect(dead_code, reason = "a browser has no signals"))]
 pub mod signals;
 mod spared;
 pub mod stopwatch;

@@ -2,7 +2,7 @@
 //!
 //! The first one (Ctrl-C, SIGTERM, or SIGHUP when the terminal is closed) ends a sweep or a search with the results so
 //! far; the second one ends the process at once. Both name the running seeds, if these take long. Work without partial
-//! results, such as a replay, ends with the first signal. In any case the process ends within [`LAST`].
+//! results, such as a replay, ends with the first signal. In any case the process ends within `LAST`.
 
 use std::io::{self, Write as _};
 use std::panic::resume_unwind;
@@ -272,6 +272,7 @@ mod system {
         Err(std::io::ErrorKind::Unsupported.into())
     }
 
+    /// Does nothing, because this platform has no signal for a file that is too large.
     pub const fn a_file_too_large_is_an_error() {}
 }
 
@@ -281,5 +282,6 @@ mod system {
         ctrlc::set_handler(|| super::asked_to_end(super::INTERRUPTED))
     }
 
+    /// Does nothing, because this platform has no signal for a file that is too large.
     pub const fn a_file_too_large_is_an_error() {}
 }

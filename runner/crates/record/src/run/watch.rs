@@ -1,6 +1,6 @@
 //! Runs that are watched: the one place where a run can be told to stop.
 //!
-//! Every run goes through [`run`], which shows its position to the watch of its thread after every thousand events. A
+//! Every run goes through `run`, which shows its position to the watch of its thread after every thousand events. A
 //! run that is told to stop has no result, and neither has the code that asked for it: it unwinds up to [`watched`].
 
 use std::cell::{Cell, RefCell};

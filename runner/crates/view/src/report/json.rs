@@ -1,5 +1,5 @@
 //! A sweep for programs: the object that `summary.json` and `--format json` share. Described in
-//! `docs/reference/file-formats.md`; the two change together, and so does [`SCHEMA`].
+//! `docs/reference/file-formats.md`; the two change together, and so does `SCHEMA`.
 //!
 //! It has no wall clock, no thread count and no absolute path. Apart from [`Session`], which only standard output has,
 //! it is a function of build, scenario and seeds. Numbers that may exceed 2^53 are texts.
