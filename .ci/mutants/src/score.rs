@@ -120,7 +120,10 @@ mod tests {
         ];
         let list = |change| BTreeSet::from([mutant(change).name()]);
         let report = report(&verdicts, &list("b"), &list("d"));
-        assert!(report.starts_with("- protocols/crates/toy/src/lib.rs:7 c: other runs\n\n"), "{report}");
+        assert!(
+            report.starts_with("- protocols/crates/toy/src/lib.rs:7 c: other runs\n\n"),
+            "{report}"
+        );
         assert!(report.contains("| toy | 1 | 1 | 1 | 1 | 25 % | 33 % | 50 % |"), "{report}");
     }
 }
