@@ -21,7 +21,7 @@ install_and_run() { # a name for the source, then the arguments of `cargo instal
 
 step_install() {
     needs_release_build
-    install_and_run packages --path target/package/crates/sim-runner
+    install_and_run packages --locked --path target/package/crates/sim-runner
     # Only Raft: the packages have shown that the other protocols build.
     install_and_run git --locked --no-default-features --git "file://$PWD" sim-runner
 }
