@@ -84,9 +84,9 @@ fn cargo_words(program: &Path, here: &Path, package: &Path, name: &str) -> Optio
     let folder = program.parent()?;
     let is_example = folder.file_name() == Some(OsStr::new("examples"));
     let profile = if is_example { folder.parent()? } else { folder };
-    let target = profile.parent()?;
-    let built_here = [target, target.parent()?].iter().any(|at| at.join("CACHEDIR.TAG").exists());
-    if !built_here {
+    // Cargo leaves its lock file in the folder of every profile. `CACHEDIR.TAG` would not do, because Cargo only writes
+    // that into a target folder that it created itself, and not into a mounted or restored one.
+    if !profile.join(".cargo-lock").exists() {
         return None;
     }
     let mut words: Vec<String> = ["cargo", "run"].map(String::from).into();
@@ -175,7 +175,8 @@ mod tests {
         for folder in ["app", "target/release/examples", "target/debug", "elsewhere"] {
             fs::create_dir_all(at(folder)).unwrap();
         }
-        fs::write(at("target/CACHEDIR.TAG"), "").unwrap();
+        fs::write(at("target/debug/.cargo-lock"), "").unwrap();
+        fs::write(at("target/release/.cargo-lock"), "").unwrap();
         fs::write(at("app/Cargo.toml"), "").unwrap();
         let line = |program: &str, here: &str| {
             cargo_words(&at(program), &at(here), &at("app"), "app").map(|words| words.join(" "))
