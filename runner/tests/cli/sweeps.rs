@@ -327,7 +327,7 @@ fn the_summary_of_a_stale_read_shows_that_read() {
     let at = said.out.find("linearizable violated on").expect("it is broken");
     let told = &said.out[at..];
     assert!(told.contains(" get x returned "), "{told}");
-    assert!(told.contains("no order lets c3#242 return "), "{told}");
+    assert!(told.contains("no valid order lets c3#242 return "), "{told}");
 }
 
 #[test]

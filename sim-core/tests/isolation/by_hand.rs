@@ -26,8 +26,10 @@ fn reasons(level: Level, text: &str) -> Vec<String> {
 fn a_lost_update_is_an_anomaly_although_no_later_read_shows_it() {
     let lost = "r x [], append x 1 | r x [], append x 2";
     assert_eq!(allowed(lost), []);
-    let missed =
-        ["c1#1 read x without what c2#1 appended", "c2#1 read x without what c1#1 appended"];
+    let missed = [
+        "c1#1 read x but did not see what c2#1 appended",
+        "c2#1 read x but did not see what c1#1 appended",
+    ];
     LEVELS.iter().for_each(|level| assert_eq!(reasons(*level, lost), missed));
     assert_eq!(allowed(&format!("{lost} | r x [2]")), []);
 }
@@ -54,7 +56,7 @@ fn an_intermediate_read_is_an_anomaly() {
 fn appends_of_one_transaction_in_another_order_are_an_anomaly() {
     assert_eq!(allowed("append x 1, append x 2 | r x [2, 1]"), []);
     assert_eq!(allowed("append x 1, append x 2 | append x 3 | r x [1, 3, 2]"), []);
-    let why = "c2#1 read x and saw what c1#1 appended, but not in one piece and in its order";
+    let why = "c2#1 read x and saw what c1#1 appended, but interleaved or reordered";
     assert_eq!(reasons(Level::Snapshot, "append x 1, append x 2 | r x [2, 1]"), [why]);
 }
 
@@ -62,8 +64,10 @@ fn appends_of_one_transaction_in_another_order_are_an_anomaly() {
 fn write_skew_is_allowed_where_transactions_read_from_snapshots() {
     let skewed = "r x [], append y 1 | r y [], append x 2";
     assert_eq!(allowed(skewed), SNAPSHOTS);
-    let missed =
-        ["c1#1 read x without what c2#1 appended", "c2#1 read y without what c1#1 appended"];
+    let missed = [
+        "c1#1 read x but did not see what c2#1 appended",
+        "c2#1 read y but did not see what c1#1 appended",
+    ];
     assert_eq!(reasons(Level::Serializable, skewed), missed);
 }
 
@@ -72,7 +76,7 @@ fn write_skew_between_transactions_that_append_to_one_list_is_an_anomaly() {
     let skewed = "r x [], append y 1, append z 1 | r y [], append x 2, append z 2";
     assert_eq!(allowed(skewed), []);
     let reasons = reasons(Level::Snapshot, skewed);
-    assert_eq!(reasons[2], "c1#1 and c2#1 appended to z, so they did not overlap");
+    assert_eq!(reasons[2], "c1#1 and c2#1 appended to z, so they must not be concurrent");
     // A read of z that shows one of the appends fixes their order, and so the dependency that is
     // broken.
     assert_eq!(allowed(&format!("{skewed} | r z [1]")), []);
@@ -82,7 +86,8 @@ fn write_skew_between_transactions_that_append_to_one_list_is_an_anomaly() {
 fn half_of_a_transaction_is_an_anomaly() {
     let torn = "append x 1, append y 2 | r x [1], r y []";
     assert_eq!(allowed(torn), []);
-    let why = ["c2#1 read what c1#1 appended to x", "c2#1 read y without what c1#1 appended"];
+    let why =
+        ["c2#1 read what c1#1 appended to x", "c2#1 read y but did not see what c1#1 appended"];
     assert_eq!(reasons(Level::Snapshot, torn), why);
 }
 
@@ -104,14 +109,17 @@ fn a_short_cycle_is_shown_instead_of_a_graver_one() {
     let ring = "append x 1, append z 1 | append x 2, append y 2 | append y 3, append z 3";
     let lost = "r u [], append u 5 | r u [], append u 6";
     let both = format!("{ring} | r x [1 2], r y [2 3], r z [3 1] | {lost}");
-    let why = ["c5#1 read u without what c6#1 appended", "c6#1 read u without what c5#1 appended"];
+    let why = [
+        "c5#1 read u but did not see what c6#1 appended",
+        "c6#1 read u but did not see what c5#1 appended",
+    ];
     assert_eq!(reasons(Level::Serializable, &both), why);
 }
 
 #[test]
 fn a_transaction_reads_the_same_twice_and_its_own_appends() {
     assert_eq!(allowed("append x 1 | r x [], r x [1]"), []);
-    let why = "c2#1 read x twice, and it had changed";
+    let why = "c2#1 read x twice and got different results";
     assert_eq!(reasons(Level::Snapshot, "append x 1 | r x [], r x [1]"), [why]);
     assert_eq!(allowed("append x 1, r x []"), []);
     let why = "c1#1 read x and did not see what it appended";
@@ -123,8 +131,10 @@ fn strong_levels_show_all_transactions_answered_before() {
     assert_eq!(allowed("append x 1 | r x []"), LEVELS);
     let late = "1..2 append x 1 | 3..4 r x []";
     assert_eq!(allowed(late), [Level::Snapshot, Level::Serializable]);
-    let why =
-        ["c1#1 was answered before c2#1 was invoked", "c2#1 read x without what c1#1 appended"];
+    let why = [
+        "c1#1 was answered before c2#1 was invoked",
+        "c2#1 read x but did not see what c1#1 appended",
+    ];
     assert_eq!(reasons(Level::StrongSnapshot, late), why);
 }
 
@@ -133,7 +143,7 @@ fn a_read_of_an_aborted_or_unwritten_value_is_an_anomaly() {
     for end in ["refused", "declined"] {
         let undone = format!("append x 1 {end} | r x [1]");
         assert_eq!(allowed(&undone), []);
-        let why = "c2#1 read x and saw what c1#1 appended, and that was undone";
+        let why = "c2#1 read x and saw what c1#1 appended, although that transaction aborted";
         assert_eq!(reasons(Level::Snapshot, &undone), [why]);
         assert_eq!(allowed(&format!("r x [], append x 1 | r x [], append x 2 {end}")), LEVELS);
     }
@@ -159,7 +169,7 @@ fn all_reads_of_a_list_agree_on_its_order_and_show_each_append_once() {
     assert_eq!(reasons(Level::Snapshot, &disagree), [why]);
     let twice = format!("{appends} | r x [1, 2, 1]");
     assert_eq!(allowed(&twice), []);
-    let why = "c3#1 read x and saw twice what c1#1 appended once";
+    let why = "c3#1 read x and saw a duplicate of what c1#1 appended";
     assert_eq!(reasons(Level::Snapshot, &twice), [why]);
 }
 

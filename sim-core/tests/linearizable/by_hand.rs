@@ -271,11 +271,11 @@ key 'x' is not linearizable: 2 operations conflict (times in ms)
   c3#1  5.000..6.000  Get('x')     returned Value(Some(2))
   c1#2  7.000..9.000  Get('x')     returned Value(Some(1))
 the longest valid order has 3 operations:
-  c1#1  1.000..2.000  Put('x', 1)  state 1
-  c2#1  3.000..       Put('x', 2)  state 2
-  c3#1  5.000..6.000  Get('x')     state 2
-no order lets c1#2 return Value(Some(1)):
-  in state 2 it would return Value(Some(2))
+  c1#1  1.000..2.000  Put('x', 1)  state after: 1
+  c2#1  3.000..       Put('x', 2)  state after: 2
+  c3#1  5.000..6.000  Get('x')     state after: 2
+no valid order lets c1#2 return `Value(Some(1))`:
+  if the state is 2, it must return `Value(Some(2))`
 ";
     assert_eq!(found.to_string(), expected);
 }

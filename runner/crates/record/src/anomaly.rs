@@ -4,7 +4,7 @@
 //! read from the message, which is all that a [`Judge`](sim_core::check::Judge) returns and all that a result file
 //! keeps. The names are those of Adya 1999, and of Kingsbury and Alvaro 2020, where they have one.
 //!
-//! Result files from earlier releases say "told" where today's messages say "returned", so both are accepted.
+//! Result files from earlier releases word these messages differently, so both wordings are accepted.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -33,7 +33,7 @@ fn named(message: &str) -> Option<&str> {
     if first.contains(" is not linearizable: ") {
         return not_linearizable(message);
     }
-    if first.contains(" cannot be isolated") {
+    if first.contains(" the isolation level") || first.contains(" cannot be isolated") {
         return Some(not_isolated(message.split_once("\nbecause\n")?.1));
     }
     // Other judges begin with the name: `lost element: c1#1 added 1, and …`.
@@ -74,12 +74,11 @@ impl<'a> Row<'a> {
 fn not_linearizable(message: &str) -> Option<&'static str> {
     let window = message.lines().skip(1).take_while(|line| line.starts_with(' '));
     let window: Vec<Row<'_>> = window.filter_map(Row::read).collect();
-    let (_, end) = message.split_once("\nno order lets ")?;
+    let (_, end) = message
+        .split_once("\nno valid order lets ")
+        .or_else(|| message.split_once("\nno order lets "))?;
     let stuck = window.iter().find(|row| end.split(' ').next() == Some(row.id))?;
-    let misfit = end.lines().nth(1)?.strip_prefix("  in state ")?;
-    let (state, due) = misfit
-        .split_once(" it would return ")
-        .or_else(|| misfit.split_once(" it would be told "))?;
+    let (state, due) = state_and_result(end.lines().nth(1)?)?;
     let is_read = ["get", "read"].iter().any(|verb| stuck.verb.eq_ignore_ascii_case(verb));
     if is_read || state == due {
         // The window has only the operations that rule out each order. If the read does so alone, no write explains it.
@@ -98,17 +97,36 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
     })
 }
 
+/// A state and the result that it requires, from a line such as ``if the state is 1, it must return `2` ``.
+fn state_and_result(line: &str) -> Option<(&str, &str)> {
+    if let Some(line) = line.strip_prefix("  in state ") {
+        return line
+            .split_once(" it would return ")
+            .or_else(|| line.split_once(" it would be told "));
+    }
+    let (state, result) = line.strip_suffix('`')?.split_once(", it must return `")?;
+    let state = state
+        .strip_prefix("  if the state is ")
+        .or_else(|| state.strip_prefix("  if there is "))?;
+    Some((state, result))
+}
+
 /// The words of a reason that is an anomaly by itself.
-const REASONS: [(&str, &str); 10] = [
+const REASONS: [(&str, &str); 15] = [
     (" what it appended", "own write missed"),
+    (" twice and got different results", "non-repeatable read"),
     (" twice, and it had changed", "non-repeatable read"),
     (" in different orders", "incompatible order"),
     (" which no transaction appended", "garbage read"),
+    (" that transaction aborted", "aborted read"),
     (" and that was undone", "aborted read"),
+    (" a duplicate of what ", "duplicate write"),
     (" twice what ", "duplicate write"),
+    (" interleaved or reordered", "torn appends"),
     (" not in one piece ", "torn appends"),
     (" only a part of ", "intermediate read"),
     (" its own append", "future read"),
+    (" must not be concurrent", "lost update"),
     (" so they did not overlap", "lost update"),
 ];
 
@@ -117,7 +135,9 @@ fn not_isolated(reasons: &str) -> &'static str {
     if let Some((_, name)) = REASONS.iter().find(|(words, _)| reasons.contains(words)) {
         return name;
     }
-    let missed = reasons.lines().filter_map(|line| line.split_once(" without what "));
+    let missed = reasons.lines().filter_map(|line| {
+        line.split_once(" but did not see what ").or_else(|| line.split_once(" without what "))
+    });
     let missed = missed.filter(|(read, _)| !read.contains(" was read with "));
     let keys: Vec<&str> = missed.filter_map(|(read, _)| read.rsplit(' ').next()).collect();
     match (keys.len(), keys.iter().collect::<BTreeSet<_>>().len()) {
@@ -196,6 +216,19 @@ mod tests {
         assert_eq!(of_two([(Add(-1), -1), (Add(-1), -1)], false), "lost write");
         assert_eq!(of_two([(Add(1), 1), (Add(1), 3)], false), "duplicate write");
         assert_eq!(of_two([(Add(1), 1), (Total, 0)], false), "stale read");
+    }
+
+    #[test]
+    fn messages_of_earlier_releases_have_their_anomalies() {
+        let counter = "key () is not linearizable: 2 operations conflict (times in ms)\n  \
+                       c1#1  1.000..2.000  Add(1)  returned 1\n  \
+                       c2#1  3.000..4.000  Add(1)  returned 1\n\
+                       no order lets c2#1 return 1:\n  in state 1 it would return 2\n";
+        assert_eq!(named(counter), Some("lost write"));
+        let lists = "these 2 transactions cannot be isolated from each other\nbecause\n  \
+                     c1#1 read y without what c2#1 appended\n  \
+                     c2#1 read x without what c1#1 appended\n";
+        assert_eq!(named(lists), Some("write skew"));
     }
 
     /// This fails if a judge changes the words that the anomaly is read from.

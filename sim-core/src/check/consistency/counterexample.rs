@@ -35,10 +35,10 @@ impl<'a> Counterexample<'a> {
         let rows: Vec<Row> = among.chunk_by(u32::eq).map(|same| row(same[0])).collect();
         let columns = Columns::of(rows.iter());
         let mut text = match rows.len() {
-            0 => "the transactions cannot be isolated from each other\n".to_owned(),
-            1 => "this transaction cannot be isolated (times in ms)\n".to_owned(),
+            0 => "the transactions violate the isolation level\n".to_owned(),
+            1 => "this transaction violates the isolation level (times in ms)\n".to_owned(),
             n => {
-                format!("these {n} transactions cannot be isolated from each other (times in ms)\n")
+                format!("these {n} transactions violate the isolation level (times in ms)\n")
             }
         };
         for row in &rows {
@@ -71,22 +71,26 @@ impl<'a> Counterexample<'a> {
         vec![match anomaly {
             _ if !cycle.is_empty() => return cycle.iter().map(|it| self.reason(it)).collect(),
             Anomaly::Internal => format!("{reader} read {list} and did not see what it appended"),
-            Anomaly::NonRepeatableRead => format!("{reader} read {list} twice, and it had changed"),
+            Anomaly::NonRepeatableRead => {
+                format!("{reader} read {list} twice and got different results")
+            }
             Anomaly::IncompatibleOrder => {
                 format!("{writer} and {reader} read {list} in different orders")
             }
             Anomaly::GarbageRead => {
                 read(format!("{}, which no transaction appended", self.lists.value(list, *value)))
             }
-            Anomaly::AbortedRead => read(format!("what {writer} appended, and that was undone")),
+            Anomaly::AbortedRead => {
+                read(format!("what {writer} appended, although that transaction aborted"))
+            }
             Anomaly::TornAppends if value.is_none() => {
-                read(format!("twice what {writer} appended once"))
+                read(format!("a duplicate of what {writer} appended"))
             }
             Anomaly::IntermediateRead if self.misses(last, first, list) == Some(true) => {
                 read(format!("only a part of what {writer} appended"))
             }
             Anomaly::IntermediateRead | Anomaly::TornAppends => {
-                read(format!("what {writer} appended, but not in one piece and in its order"))
+                read(format!("what {writer} appended, but interleaved or reordered"))
             }
             Anomaly::FutureRead => self.read_ahead(last, list),
             _ => return self.conflict(),
@@ -112,7 +116,7 @@ impl<'a> Counterexample<'a> {
                 format!("{from} appended to {list} before {to} did, as its own read shows")
             }
             (Kind::Overwrote | Kind::Missed, _) => {
-                format!("{from} read {list} without what {to} appended")
+                format!("{from} read {list} but did not see what {to} appended")
             }
             (Kind::Read, _) => format!("{to} read what {from} appended to {list}"),
             (Kind::Session | Kind::Time, _) => {
@@ -138,7 +142,7 @@ impl<'a> Counterexample<'a> {
             let ids: Vec<String> =
                 writers.iter().map(|it| self.record(*it).id.to_string()).collect();
             let ids = ids.join(" and ");
-            reasons.push(format!("{ids} appended to {list}, so they did not overlap"));
+            reasons.push(format!("{ids} appended to {list}, so they must not be concurrent"));
         }
         reasons
     }

@@ -159,7 +159,7 @@ fn plain(state: &impl fmt::Debug) -> String {
     let state = format!("{state:?}");
     match state.strip_prefix("Some(").and_then(|value| value.strip_suffix(')')) {
         Some(value) => value.to_owned(),
-        None if state == "None" => "no value".into(),
+        None if state == "None" => NO_VALUE.into(),
         None => state,
     }
 }
@@ -194,7 +194,7 @@ impl fmt::Display for Counterexample {
             Row::new(entry.id, entry.invoked, entry.ended, entry.asked.clone(), end)
         };
         let told = |entry: &Entry| row(entry, format!("returned {}", entry.told));
-        let left = |placed: &Placed| row(&placed.entry, format!("state {}", placed.leaves));
+        let left = |placed: &Placed| row(&placed.entry, format!("state after: {}", placed.leaves));
         let window: Vec<_> = self.window[hidden..].iter().map(told).collect();
         let reached: Vec<_> = self.reached.iter().map(left).collect();
         let columns = Columns::of(window.iter().chain(&reached));
@@ -210,15 +210,23 @@ impl fmt::Display for Counterexample {
         for row in &reached {
             columns.line(f, row)?;
         }
-        let told = fit(&self.stuck.told, COLUMNS - 30);
-        writeln!(f, "no order lets {} return {told}:", self.stuck.id)?;
+        let told = fit(&self.stuck.told, COLUMNS - 38);
+        writeln!(f, "no valid order lets {} return `{told}`:", self.stuck.id)?;
         for Misfit { state, expected } in &self.states {
-            let (state, expected) = (fit(state, 32), fit(expected, 20));
-            writeln!(f, "  in state {state} it would return {expected}")?;
+            let expected = fit(expected, 20);
+            if state == NO_VALUE {
+                writeln!(f, "  if there is no value, it must return `{expected}`")?;
+            } else {
+                let state = fit(state, COLUMNS - 37 - expected.chars().count());
+                writeln!(f, "  if the state is {state}, it must return `{expected}`")?;
+            }
         }
         Ok(())
     }
 }
+
+/// The state `None`, in words.
+const NO_VALUE: &str = "no value";
 
 /// The number of operations of a window that are printed.
 const SHOWN: usize = 16;
