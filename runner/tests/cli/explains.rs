@@ -76,7 +76,7 @@ fn an_explanation_has_its_three_parts_in_80_columns() {
 fn it_begins_with_the_evidence_on_one_screen() {
     let place = place();
     let brief = place.sim(&OF_EVEN).ends_with(0).out;
-    for part in ["B and D", "becomes leader", "election.rs:", "<- C Vote(term 1, granted)"] {
+    for part in ["B and D", "becomes leader", "election.rs:", "from C: Vote(term 1, granted)"] {
         assert!(brief.contains(part), "{part}: {brief}");
     }
     assert!(brief.lines().count() <= 20, "{brief}");
@@ -93,7 +93,7 @@ fn it_begins_with_the_evidence_on_one_screen() {
 fn a_violated_history_is_explained_with_the_writes_that_a_crash_lost() {
     let said = Place::new().sim(&["explain", "hash_ring/flaws/answers_before_sync", ENOUGH_TIME]);
     let brief = said.ends_with(0).out;
-    for part in ["disk: loses Entry(x = 1)", "restarts, finds nothing", "c1#2 absent"] {
+    for part in ["disk: loses Entry(x = 1)", "restarts, finds nothing", "replies to c1#2: absent"] {
         assert!(brief.contains(part), "{part}: {brief}");
     }
 }
@@ -103,7 +103,7 @@ fn two_records_of_one_version_are_both_evidence() {
     let said = Place::new().sim(&["explain", "dynamo/flaws/counts_from_one", ENOUGH_TIME]);
     let brief = said.ends_with(0).out;
     assert_eq!(brief.matches("disk: Written(").count(), 2, "{brief}");
-    assert!(brief.contains(" now "), "the state after the violating step: {brief}");
+    assert!(brief.contains(" sets "), "the state after the violating step: {brief}");
 }
 
 /// A missed goal has no violating step, and a timer that stopped leaves no message.
@@ -204,9 +204,9 @@ fn a_missing_answer_is_explained_by_what_did_not_arrive() {
     let said = place.sim(&["explain", "cut.yaml", "--seed", "0", "--all"]).ends_with(0);
     for part in [
         "c1      invokes c1#1 put x 1",
-        "n1      <= c1 c1#1 put x 1",
-        "-> n2, n3 RequestVote(",
-        " (cut)",
+        "n1      receives request c1#1: put x 1",
+        "sends to n2, n3: RequestVote(",
+        " cut)",
         "global  partition n1 | n2,n3",
     ] {
         assert!(said.out.contains(part), "{part}: {}", said.out);

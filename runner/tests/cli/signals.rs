@@ -215,7 +215,7 @@ fn an_interrupted_zoo_prints_the_flaws_so_far() {
     let has_results = |said: &Said| said.last_line().contains("these are partial results");
     let said = (0..20).map(|doubled| interrupted(1 << doubled)).find(has_results);
     let said = said.expect("a search had ended in time");
-    assert!(said.out.contains("violates `one_holder` in lock"), "{said:?}");
+    assert!(said.out.contains("violates `one_holder` in scenario lock"), "{said:?}");
 }
 
 /// The file is read once, before the first seed, so later changes have no effect.

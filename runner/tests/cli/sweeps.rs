@@ -263,7 +263,7 @@ fn a_lesson_is_replayed_as_it_should_be() {
     assert!(said.out.contains("violated in 20 of 20 runs, as expected"), "{}", said.out);
     let replay = ["replay", "scenarios/ring.yaml", "--seed", "0"];
     let said = place.ring(&[&replay[..], &lesson].concat()).ends_with(0);
-    assert!(said.out.contains("VIOLATED: one_holder, as expected"), "{}", said.out);
+    assert!(said.out.contains("VIOLATED: one_holder (the scenario expects this)"), "{}", said.out);
 }
 
 #[test]

@@ -15,7 +15,7 @@ fn a_flaw_of_an_own_protocol_is_found_with_any_number_of_threads() {
         said.last_line(),
         "PASSED: 1 flaw found in every search, with no unexpected violations"
     );
-    assert!(said.out.contains("\n  violates `one_holder` in lock\n"), "{}", said.out);
+    assert!(said.out.contains("\n  violates `one_holder` in scenario lock\n"), "{}", said.out);
     assert_eq!(said.out, hunt("3").ends_with(0).out);
     assert!(!place.at("results").exists(), "a table of one flaw takes the place of none");
 }

@@ -1,6 +1,7 @@
 //! An explanation in words. 80 columns; colour only for headings and for the violation.
 
 mod abridged;
+mod arrows;
 pub mod brief;
 
 use anstyle::Style;
@@ -74,7 +75,10 @@ fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let mut lines = vec![format!("{}, seed {seed}", about.path), String::new()];
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}"));
     lines.extend(
-        about.promise.map(|promise| said(&format!("The property: {promise}."))).unwrap_or_default(),
+        about
+            .promise
+            .map(|promise| said(&format!("The property requires that {promise}.")))
+            .unwrap_or_default(),
     );
     if let Some(Flaw { name, about: what, .. }) = about.flaw {
         lines.extend(said(&format!("The flaw {name} is enabled: {what}.")));
@@ -118,11 +122,11 @@ fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 
 /// `  159.175ms  B      timer Election fires`, then the time that a message travelled and the new role of the node.
 fn link(link: &Link) -> Vec<String> {
-    let (who, what) = (Chronicle::place_label(&link.who), &link.what);
-    let line = format!("{:>13}  {who:<7} {what}", link.time().to_string());
-    let mut lines = vec![clipped(&line, WIDTH)];
+    let who = Chronicle::place_label(&link.who);
+    let head = format!("{:>13}  {who:<7} ", link.time().to_string());
+    let mut lines = beside(&head, &link.what);
     let mut detail = Vec::new();
-    if let Some(travelled) = link.travelled_ns {
+    if let Some(travelled) = link.travelled_ns.filter(|nanos| *nanos > 0) {
         detail.push(format!("in flight for {}", rough(Duration::from_nanos(travelled))));
     }
     if let Some(role) = link.becomes {
@@ -132,8 +136,18 @@ fn link(link: &Link) -> Vec<String> {
         lines.push(format!("{:23}{}", "", detail.join(", ")));
     }
     let undelivered = link.undelivered.iter();
-    lines.extend(undelivered.map(|message| clipped(&format!("{:23}{message}", ""), WIDTH)));
+    lines.extend(undelivered.flat_map(|message| beside(&" ".repeat(23), message)));
     lines
+}
+
+/// A step to the right of `head`, in at most two lines.
+fn beside(head: &str, step: &str) -> Vec<String> {
+    let indent = head.chars().count();
+    let rows = wrapped(&arrows::spelt_out(step), WIDTH.saturating_sub(indent));
+    let Some((first, rest)) = rows.split_first() else { return vec![head.trim_end().to_owned()] };
+    let second = (!rest.is_empty()).then(|| format!("{:indent$}{INDENT}{}", "", rest.join(" ")));
+    let lines = std::iter::once(format!("{head}{first}")).chain(second);
+    lines.map(|line| clipped(&line, WIDTH)).collect()
 }
 
 fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
@@ -148,9 +162,7 @@ fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     };
     let Sibling { entry, was, is_threshold, breaks_ns, .. } = sibling;
     let how = match breaks_ns {
-        None => {
-            String::from("The latest random decision that prevents it when changed on its own:")
-        }
+        None => String::from("The run passes if just this one random decision is changed:"),
         Some(at) => format!(
             "No change to a single random decision prevents all violations. This one \
              postpones the failure the longest, until {}:",
@@ -164,7 +176,10 @@ fn prevented(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     }
     let was = outcome(was);
     let enough = if *is_threshold { " A smaller change is not enough." } else { "" };
-    lines.extend(said(&format!("Originally: {was}, chosen at {}.{enough}", time(sibling.at_ns))));
+    lines.extend(said(&format!(
+        "The original choice, made at {}, was {was}.{enough}",
+        time(sibling.at_ns)
+    )));
     lines.extend(sibling.parting.as_ref().map(parting).unwrap_or_default());
     lines
 }
@@ -186,8 +201,8 @@ fn lost(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     };
     let Futures { of_each, until_ns, points, lost } = futures;
     lines.extend(said(&format!(
-        "The run was repeated {of_each} times from each time below, with new random values from \
-         there on. The bars show how many of these runs violate the property by {}:",
+        "From each point in time below, the run was continued {of_each} times with new random \
+         values. The bars show how many of these runs violate the property by {}:",
         time(*until_ns)
     )));
     for (number, point) in points.iter().enumerate() {

@@ -65,7 +65,7 @@ impl Figures {
 /// Two lines for each flaw: its figures, and the property that it broke in which scenario. Then, if it was measured,
 /// the number of seeds that each flaw takes with randomly drawn faults.
 pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
-    let mut rows = vec![["flaw", "seeds p50", "p95", "simulated", "events"].map(Cell::from)];
+    let mut rows = vec![["flaw", "seeds p50", "p95", "simulated time", "events"].map(Cell::from)];
     for one in results {
         let figures = Figures::of(one, options);
         let style = if one.wrong().is_empty() { Style::new() } else { BAD };
@@ -74,12 +74,18 @@ pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<Strin
         rows.push([name, median.into(), most.into(), simulated.into(), events.into()]);
     }
     let mut rows = aligned(&rows).into_iter();
-    let mut lines: Vec<String> = rows.by_ref().take(1).collect();
+    let title = "Seeds needed to find each flaw, and the median cost of one search:";
+    let mut lines = vec![String::from(title)];
+    lines.extend(rows.by_ref().take(1));
     for (row, one) in rows.zip(results) {
         lines.push(row);
         let (named, found) = (one.as_named(), one.finds().count());
-        let share = if named == found { String::new() } else { format!(" ({named} of {found})") };
-        lines.push(format!("  violates `{}`{share} in {}", one.flaw.breaks, one.flaw.scenario));
+        let share =
+            if named == found { String::new() } else { format!(" ({named} of {found} searches)") };
+        lines.push(format!(
+            "  violates `{}`{share} in scenario {}",
+            one.flaw.breaks, one.flaw.scenario
+        ));
     }
     let swarms = by_strategy(results, options);
     lines.extend((!swarms.is_empty()).then(String::new));
@@ -91,7 +97,7 @@ pub fn for_people(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<Strin
 fn by_strategy(results: &[FlawResult], options: &ZooOptions<'_>) -> Vec<String> {
     let row = |first: &str, [one, other]: [String; 2]| [first.into(), one.into(), other.into()];
     let names = Strategy::ALL.map(|strategy| strategy.name().to_owned());
-    let mut rows = vec![row("seeds with random faults", names)];
+    let mut rows = vec![row("seeds needed with random faults", names)];
     let searched = results.iter().filter(|one| !one.swarms.is_empty());
     rows.extend(searched.map(|one| row(one.flaw.name, Figures::of(one, options).swarms)));
     if rows.len() > 1 { aligned(&rows) } else { Vec::new() }

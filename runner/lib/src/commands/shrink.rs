@@ -153,7 +153,7 @@ fn summary(
     lines.push(String::new());
     let (runs, elapsed) = (many(shrunk.runs, "run"), spent(shrunk.elapsed));
     let threads = many(jobs as u64, "thread");
-    lines.push(format!("tried       {runs} in {elapsed}, {threads}"));
+    lines.push(format!("tried       {runs} in {elapsed} on {threads}"));
     let seeds = match shrunk.failing_seeds {
         _ if shrunk.needs_no_chance() => String::from("every seed fails"),
         None => String::from("this seed fails"),

@@ -54,16 +54,16 @@ fn violated(
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     let is_lesson = story.lessons.contains(&violation.property);
-    let wanted = if is_lesson { ", as expected" } else { "" };
+    let wanted = if is_lesson { " (the scenario expects this)" } else { "" };
     printer.heavy(out, &format!("VIOLATED: {}{wanted}", violation.property))?;
     let Violation { time, event, .. } = violation;
     let place = match violation.seat {
         Some(seat) => {
             let who = story.named.seat(seat);
-            format!("Detected on {who} at {time}, in event {event}.")
+            format!("Detected on node {who} at {time} (event {event} of the run).")
         }
         None if *time == story.named.world.end => "Detected at the end of the run.".into(),
-        None => format!("Detected at {time}, in event {event}."),
+        None => format!("Detected at {time} (event {event} of the run)."),
     };
     printer.paragraph(out, &place, Tone::Plain)?;
     writeln!(out)?;

@@ -83,8 +83,11 @@ const NARROWEST: usize = 8;
 /// The beginning of a line across the page.
 const RULE: &str = "─────";
 
-/// The legend of the arrows.
-const SIGNS: &str = "(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)";
+/// The legend of the notation.
+const SIGNS: [&str; 2] = [
+    "Legend: -> sends a message (* = to all), <- receives one, x = not delivered",
+    "=> and <= are client requests and replies; c1#2 is client c1's second request",
+];
 
 /// The meaning of the colours.
 const MEANINGS: [(Tone, &str); 6] = [
@@ -109,7 +112,9 @@ impl Printer {
     /// The titles of the columns, and the meaning of the colours.
     pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &Columns) -> io::Result<()> {
         let Columns { time, who, op, .. } = *columns;
-        self.paragraph(out, SIGNS, Tone::Dim)?;
+        for line in SIGNS {
+            self.paragraph(out, line, Tone::Dim)?;
+        }
         let title = format!("{:>time$}  {:who$}  {:op$}  details", "time", "who", "action");
         self.pieces(out, vec![(fit(&title, self.width), Tone::Dim)])?;
         if self.color {
@@ -298,24 +303,28 @@ fn name(named: &NamedWorld, actor: Option<Endpoint>) -> String {
     actor.map(|actor| named.endpoint(actor)).unwrap_or_default()
 }
 
-/// The faults that the network imposes on a message: `(lost)`, `(B,C cut, D lost)`.
+/// The faults that the network imposes on a message: `(lost)`, `(to D: lost; to B,C: link cut)`.
 fn fates(named: &NamedWorld, line: &Line) -> Option<String> {
     let (_, first) = line.fates.first()?;
     let alike = line.fates.iter().all(|(_, fault)| fault == first);
-    let word = first.word();
+    let words = |fault: NetworkFault| match fault {
+        NetworkFault::Cut => "link cut",
+        other => other.word(),
+    };
+    let word = words(*first);
     Some(match (line.receivers, line.fates.len()) {
         (1, _) => format!("({word})"),
-        (all, faulty) if all == faulty && alike => format!("(all {word})"),
+        (all, faulty) if all == faulty && alike => format!("(to all: {word})"),
         _ => {
             let with = |fault: NetworkFault| {
                 let ends = line.fates.iter().filter(|fate| fate.1 == fault).map(|fate| fate.0);
                 let ends: Vec<Endpoint> = ends.collect();
-                (!ends.is_empty()).then(|| format!("{} {}", named.group(&ends), fault.word()))
+                (!ends.is_empty()).then(|| format!("to {}: {}", named.group(&ends), words(fault)))
             };
             let each = [NetworkFault::Lost, NetworkFault::Cut, NetworkFault::Twice]
                 .into_iter()
                 .filter_map(with);
-            format!("({})", each.collect::<Vec<_>>().join(", "))
+            format!("({})", each.collect::<Vec<_>>().join("; "))
         }
     })
 }

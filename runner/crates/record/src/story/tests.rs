@@ -36,11 +36,11 @@ fn lossy() -> World {
 #[test]
 fn network_faults_are_told_where_the_message_is_sent() {
     let told = run(lossy(), vec![ask(5, 0, Request::Put(1))], everything());
-    assert!(told.contains("Copy { value: 1 } (B lost, C duplicated)\n"), "{told}");
+    assert!(told.contains("Copy { value: 1 } (to B: lost; to C: duplicated)\n"), "{told}");
     assert!(told.contains("1.000ms  A -> B: latency 1.500ms, loss 100% ──"), "{told}");
     assert!(told.contains("50.000ms  A -> C: as before ──"), "{told}");
     let script = vec![ask(30, 2, Request::Put(7))];
-    assert!(run(with_faults(), script, everything()).contains("=> A      c1#1 retry (cut)\n"));
+    assert!(run(with_faults(), script, everything()).contains("=> A      c1#1 retry (link cut)\n"));
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn of_a_long_run_the_last_events_before_a_violation_are_told_and_the_faults() {
         ..StoryOptions::default()
     };
     let short = run(with_faults(), script(13), options);
-    assert!(short.lines().count() < 35, "{short}");
+    assert!(short.lines().count() < 36, "{short}");
     assert!(short.contains(" 90.000ms  c1         => A      c1#12 Put(13)"), "{short}");
     let all = run(with_faults(), script(13), everything());
     assert!(all.contains("Copy { value: 0 }") && !all.contains('⋮'), "{all}");

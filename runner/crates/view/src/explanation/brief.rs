@@ -1,6 +1,7 @@
 //! An explanation on one screen: the verdict, the steps that are evidence with their lines of code, and what decided.
 
 use super::abridged::Fields;
+use super::arrows::spelt_out;
 use super::{About, BAD, DOUBTFUL, INDENT, link, outcome, time};
 use sim_search::explain::{Explanation, Sibling, Step};
 use sim_text::words::{WIDTH, clipped, wrapped};
@@ -67,17 +68,22 @@ fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
         let width = WIDTH - indent - code.chars().count();
         let (time, name) = (step.time().to_string(), clipped(&step.who, who));
         let line = |what: &str| {
+            let what = clipped(&spelt_out(what), width);
             format!("{time:>at$} {name:<who$} {what:<width$}{code}").trim_end().to_owned()
         };
         let fields = Fields::of(&step.what, &step.weights);
-        let mut row = vec![line(&fields.abridged(width))];
-        if folds > 0 && left > 1 && !fields.suffices(width) {
+        // The verb that replaces an arrow takes some of the width.
+        let verb = spelt_out(&step.what).len().saturating_sub(step.what.len());
+        let free = width.saturating_sub(verb);
+        let mut row = vec![line(&fields.abridged(free))];
+        if folds > 0 && left > 1 && !fields.suffices(free) {
             folds -= 1;
-            let [first, second] = fields.folded(width, WIDTH - indent - INDENT.len());
+            let [first, second] = fields.folded(free, WIDTH - indent - INDENT.len());
             row = vec![line(&first), format!("{:indent$}{INDENT}{second}", "")];
         }
         if with_changes.contains(&step.rank) {
-            row.push(format!("{:indent$}now {}", "", changes(step, WIDTH - indent - "now ".len())));
+            let changes = changes(step, WIDTH - indent - "sets ".len());
+            row.push(format!("{:indent$}sets {changes}", ""));
         }
         row.truncate(left);
         row
@@ -172,7 +178,7 @@ fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 
 fn further(about: &About<'_>) -> Vec<String> {
     let mut lines = vec![String::from(
-        "Use --all for more detail, or `shrink` to minimise the run. To replay it:",
+        "Use --all for more detail, or `sim shrink` to minimise the run. To replay it:",
     )];
     lines.push(format!("{INDENT}{}", about.replay));
     lines.extend(about.drawn.map(|drawn| format!("{INDENT}{drawn}")));

@@ -16,7 +16,8 @@ fn a_write_is_followed_from_its_client_to_every_disk_and_back() {
         "
 seed 7: nodes A, B, C; 1 client; duration 100ms
 
-(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)
+Legend: -> sends a message (* = to all), <- receives one, x = not delivered
+=> and <= are client requests and replies; c1#2 is client c1's second request
      time  who        action    details
 
   0.000ms  A primary  start
@@ -64,7 +65,8 @@ fn faults_stand_across_the_page_with_what_they_do_below() {
         "
 seed 7: nodes A, B, C; 2 clients; duration 100ms
 
-(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)
+Legend: -> sends a message (* = to all), <- receives one, x = not delivered
+=> and <= are client requests and replies; c1#2 is client c1's second request
      time  who        action    details
 
   0.000ms  A primary  start
@@ -75,7 +77,7 @@ seed 7: nodes A, B, C; 2 clients; duration 100ms
  30.000ms  C backup   <= c2#1   Put(7)
                       => c2#1   redirect to A
  30.000ms  c2         <= C      c2#1 redirect to A
-                      => A      c2#1 retry (cut)
+                      => A      c2#1 retry (link cut)
 ───── 60.000ms  heal A,B | C ───────────────────────────────────────────────────
  68.000ms  c1         => A      c1#1 Put(42)
  68.000ms  A primary  <= c1#1   Put(42)
@@ -118,7 +120,8 @@ fn a_violation_cannot_be_overlooked() {
         "
 seed 7: nodes A, B, C; 1 client; duration 100ms
 
-(-> send, <- receive, => and <= client traffic, x not delivered, * broadcast)
+Legend: -> sends a message (* = to all), <- receives one, x = not delivered
+=> and <= are client requests and replies; c1#2 is client c1's second request
      time  who        action    details
 
   0.000ms  A primary  start
@@ -135,7 +138,7 @@ seed 7: nodes A, B, C; 1 client; duration 100ms
                       VIOLATED  no_thirteen
 
 ━━ VIOLATED: no_thirteen ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━
-Detected on A at 6.000ms, in event 6.
+Detected on node A at 6.000ms (event 6 of the run).
 
 n0 stores 13, which no node may store, and which no client that knows the rules
 of this register would ever have asked it to store.

@@ -1,0 +1,42 @@
+//! The arrows of a step, spelt out. Exports and JSON keep the arrows.
+
+/// A step with a verb instead of its arrow: `<- A Vote(term 1)` becomes `receives from A: Vote(term 1)`.
+pub(super) fn spelt_out(step: &str) -> String {
+    with_verb(step).unwrap_or_else(|| step.to_owned())
+}
+
+fn with_verb(step: &str) -> Option<String> {
+    let (arrow, rest) = step.split_once(' ')?;
+    // In a list of receivers, each name but the last is followed by a comma.
+    let (end, _) = rest.match_indices(' ').find(|(at, _)| !rest[..*at].ends_with(','))?;
+    let (peers, message) = (&rest[..end], rest[end + 1..].replace(" (cut)", " (link cut)"));
+    // The ID of a request begins with the name of its client, which need not be repeated.
+    let of_client = message.split_once(' ').filter(|(id, _)| id.starts_with(&format!("{peers}#")));
+    Some(match (arrow, of_client) {
+        ("->", Some((id, reply))) => format!("replies to {id}: {reply}"),
+        ("->", None) => format!("sends to {peers}: {message}"),
+        ("<=", Some((id, request))) => format!("receives request {id}: {request}"),
+        ("<=" | "<-", _) => format!("receives from {peers}: {message}"),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn arrows_become_verbs() {
+        for (step, expected) in [
+            ("<- A Vote(term 1, granted)", "receives from A: Vote(term 1, granted)"),
+            ("-> A, B Ping (cut)", "sends to A, B: Ping (link cut)"),
+            ("<= c1 c1#2 put x 1", "receives request c1#2: put x 1"),
+            ("-> c1 c1#2 done", "replies to c1#2: done"),
+            ("<= A c1#2 done", "receives from A: c1#2 done"),
+            ("timer Election fires", "timer Election fires"),
+            ("starts", "starts"),
+        ] {
+            assert_eq!(spelt_out(step), expected);
+        }
+    }
+}
