@@ -16,7 +16,8 @@ fn lists_have_a_line_for_each() {
     let standard = Catalogue::standard();
     let names: Vec<_> = standard.entries().map(Entry::name).chain(["token_ring"]).collect();
     let protocols = list("protocols");
-    let listed: Vec<_> = protocols.lines().filter_map(|line| line.split(' ').next()).collect();
+    let listed: Vec<_> =
+        protocols.lines().skip(1).filter_map(|line| line.split(' ').next()).collect();
     assert_eq!(listed, names);
     let scenarios = list("scenarios");
     let lines: Vec<&str> = scenarios.lines().collect();
@@ -26,16 +27,21 @@ fn lists_have_a_line_for_each() {
     assert!(list("properties").contains("  one_holder  at most one node has the token\n"));
     assert!(list("properties").contains("  no_panic "));
     let flaws = list("flaws");
-    assert!(flaws.contains("  keeps_a_copy\n    a node keeps a copy of the token"), "{flaws}");
+    let bug = "  keeps_a_copy\n    Bug:        a node keeps a copy of the token";
+    assert!(flaws.contains(bug), "{flaws}");
     assert!(flaws.lines().all(|line| line.chars().count() <= 80), "{flaws}");
+    let violates =
+        "    Violates:   `one_holder`, which requires that at most one node has the token\n";
     assert!(
-        flaws.contains("    violates the `one_holder` property in scenarios/my_ring.yaml\n"),
+        flaws.contains(&format!("{violates}    Exposed by: scenarios/my_ring.yaml\n")),
         "{flaws}"
     );
     assert!(list("points").contains("  went_round  the token returned"));
     let quantities = list("quantities");
-    assert!(quantities.starts_with("every protocol\n  latency "), "{quantities}");
-    assert!(quantities.contains("\nnakamoto\n  revenue "), "{quantities}");
+    assert!(quantities.starts_with("Quantities of every protocol:\n  NAME "), "{quantities}");
+    for part in ["MEASURED\n  latency ", "\nQuantities of nakamoto:\n", "MEASURED\n  revenue "] {
+        assert!(quantities.contains(part), "{part}: {quantities}");
+    }
 }
 
 #[test]

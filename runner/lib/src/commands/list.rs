@@ -19,7 +19,7 @@ use sim_scenario::{Source, files_below, protocol_of};
 use sim_text::paths::shown;
 use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
-use sim_text::words::{WIDTH, clipped, first_sentence, wrapped};
+use sim_text::words::{WIDTH, first_sentence, wrapped};
 use sim_view::terminal::{Color, Out, columns};
 
 const HEADING: Style = Style::new().bold();
@@ -29,7 +29,7 @@ const BAD: Style = AnsiColor::Red.on_default();
 const FOLDER: &str = "scenarios";
 
 pub(super) fn list(catalogue: &Catalogue, args: &List, color: Color) -> anyhow::Result<u8> {
-    // Lines are cut to fit a terminal, but not for a file or a program.
+    // Lines are wrapped to fit a terminal, but not for a file or a program.
     let width = columns().unwrap_or(usize::MAX);
     let (topic, of) = args.asked();
     let lists = Lists { catalogue, of, width };
@@ -83,17 +83,19 @@ impl Lists<'_> {
         all
     }
 
-    /// Names, each with its description: the first sentence on one line or, in a list of one protocol, all of it.
-    fn table(&self, rows: &[[&str; 2]], indent: usize) -> Vec<String> {
+    /// Names with their descriptions, below column headings. A list of all protocols has only the first sentences.
+    fn table(&self, column: &str, rows: &[[&str; 2]], indent: usize) -> Vec<String> {
         let width = self.width.saturating_sub(indent);
         let widest = rows.iter().map(|row| row[0].chars().count()).max().unwrap_or(0);
-        let rest = width.saturating_sub(widest + 2).max(20);
-        let mut cells: Vec<[Cell; 2]> = Vec::new();
+        let rest = width.saturating_sub(widest.max(NAME.len()) + 2).max(20);
+        let mut cells: Vec<[Cell; 2]> = vec![[NAME.into(), column.into()]];
         for &[name, about] in rows {
             let about = match self.of {
                 Some(_) => wrapped(about, rest),
-                None => vec![clipped(&first_sentence(about), rest)],
+                None => wrapped(&first_sentence(about), rest),
             };
+            // A name without a description still has a row.
+            let about = if about.is_empty() { vec![String::new()] } else { about };
             let names = [name].into_iter().chain(std::iter::repeat(""));
             cells.extend(names.zip(about).map(|(name, about)| [name.into(), about.into()]));
         }
@@ -105,8 +107,9 @@ impl Lists<'_> {
         match topic {
             Topic::Scenarios => self.described(),
             Topic::Protocols => {
-                let rows = self.entries().map(|entry| [entry.name(), entry.promise()]);
-                self.table(&rows.collect::<Vec<_>>(), 0)
+                let rows: Vec<_> =
+                    self.entries().map(|entry| [entry.name(), entry.promise()]).collect();
+                if rows.is_empty() { Vec::new() } else { self.table("WHAT IT PROVIDES", &rows, 0) }
             }
             Topic::Properties => self.properties(),
             Topic::Flaws => self.flaws(),
@@ -114,78 +117,81 @@ impl Lists<'_> {
                 let rows = |points: &[Point]| {
                     points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
                 };
-                let sites = (String::from(", buggify sites"), rows(entry.sites()));
-                vec![(String::new(), rows(entry.points())), sites]
+                vec![(POINTS, rows(entry.points())), (SITES, rows(entry.sites()))]
             }),
             Topic::Quantities => {
-                let own = self.of_each(|entry| vec![(String::new(), entry.quantities())]);
-                self.after_those_of_all(&COMMON, own)
+                let own = self.of_each(|entry| vec![(QUANTITIES, entry.quantities())]);
+                [self.of_all(QUANTITIES, &COMMON), own].concat()
             }
             Topic::Lies => {
                 let late = How::Late(Duration::ZERO);
                 let plain = How::PLAIN.into_iter().chain([late]);
                 let plain = plain.map(|how| [how.name(), how.about()]).collect::<Vec<_>>();
-                let own = self.of_each(|entry| vec![(String::new(), entry.forgeries())]);
-                self.after_those_of_all(&plain, own)
+                let own = self.of_each(|entry| vec![(BEHAVIOURS, entry.forgeries())]);
+                [self.of_all(BEHAVIOURS, &plain), own].concat()
             }
-            Topic::Schedulers => self.of_each(|entry| vec![(String::new(), entry.schedulers())]),
+            Topic::Schedulers => self.of_each(|entry| vec![(SCHEDULERS, entry.schedulers())]),
         }
     }
 
-    /// The names that every protocol has, followed by those of each protocol.
-    fn after_those_of_all(&self, rows: &[[&str; 2]], own: Vec<String>) -> Vec<String> {
+    /// The table of names that every protocol has; empty in a list of one protocol.
+    fn of_all(&self, headings: Headings, rows: &[[&str; 2]]) -> Vec<String> {
         if self.of.is_some() {
-            return own;
+            return Vec::new();
         }
-        [vec![String::from("every protocol")], self.table(rows, 2), own].concat()
+        let title = format!("{} of every protocol:", headings.title);
+        [vec![title], self.table(headings.column, rows, 2)].concat()
     }
 
     /// Each flaw with its description, and the property and the scenario that reveal it.
     fn flaws(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for entry in self.entries().filter(|entry| !entry.flaws().is_empty()) {
-            lines.push(String::from(entry.name()));
+            lines.push(format!("Flaws of {}:", entry.name()));
+            let own = entry.properties().into_iter().map(|(name, _, about)| [name, about]);
+            let properties: Vec<_> = own.chain(ALWAYS).chain(EVENTUALLY).collect();
             for flaw in entry.flaws() {
+                let required = properties.iter().find(|[name, _]| *name == flaw.breaks);
+                let required = required
+                    .map(|[_, about]| format!(", which requires that {}", first_sentence(about)))
+                    .unwrap_or_default();
                 lines.push(format!("  {}", flaw.name));
-                let breaks = if flaw.or_breaks.is_empty() {
-                    format!("the `{}` property", flaw.breaks)
-                } else {
-                    format!("`{}` or `{}`", flaw.breaks, flaw.or_breaks.join("` or `"))
-                };
-                let found = format!("    violates {breaks} in {FOLDER}/{}.yaml", flaw.scenario);
-                for text in [format!("    {}", first_sentence(flaw.about)), found] {
-                    lines.extend(wrapped(&text, self.width.clamp(40, WIDTH)));
-                }
+                lines.extend(self.field("Bug:", &first_sentence(flaw.about)));
+                lines.extend(self.field("Violates:", &format!("`{}`{required}", flaw.breaks)));
+                lines
+                    .extend(self.field("Exposed by:", &format!("{FOLDER}/{}.yaml", flaw.scenario)));
             }
         }
         lines
     }
 
+    /// A labelled text about a flaw.
+    fn field(&self, label: &str, text: &str) -> Vec<String> {
+        const LABEL: usize = 12;
+        let rows = wrapped(text, self.width.clamp(40, WIDTH) - 4 - LABEL);
+        let labels = [label].into_iter().chain(std::iter::repeat(""));
+        labels.zip(rows).map(|(label, row)| format!("    {label:LABEL$}{row}")).collect()
+    }
+
     fn properties(&self) -> Vec<String> {
-        let mut lines = self.of_each(|entry| {
+        let own = self.of_each(|entry| {
             let properties = entry.properties();
             let of_tense = |tense: &str| {
                 let rows = properties.iter().filter(|property| property.1 == tense);
-                (format!(", {tense}"), rows.map(|property| [property.0, property.2]).collect())
+                rows.map(|property| [property.0, property.2]).collect::<Vec<_>>()
             };
-            vec![of_tense("always"), of_tense("eventually")]
+            vec![(SAFETY, of_tense("always")), (LIVENESS, of_tense("eventually"))]
         });
-        for (label, own) in [("always", &ALWAYS[..]), ("eventually", &EVENTUALLY[..])] {
-            if self.of.is_none() {
-                lines.push(format!("every protocol, {label}"));
-                lines.extend(self.table(own, 2));
-            }
-        }
-        lines
+        [own, self.of_all(SAFETY, &ALWAYS), self.of_all(LIVENESS, &EVENTUALLY)].concat()
     }
 
     /// The tables of each protocol, without empty ones.
     fn of_each(&self, blocks: impl Fn(&dyn Entry) -> Vec<Block>) -> Vec<String> {
         let mut lines = Vec::new();
         for entry in self.entries() {
-            for (label, rows) in blocks(entry).into_iter().filter(|(_, rows)| !rows.is_empty()) {
-                lines.push(format!("{}{label}", entry.name()));
-                lines.extend(self.table(&rows, 2));
+            for (headings, rows) in blocks(entry).into_iter().filter(|(_, rows)| !rows.is_empty()) {
+                lines.push(format!("{} of {}:", headings.title, entry.name()));
+                lines.extend(self.table(headings.column, &rows, 2));
             }
         }
         lines
@@ -223,10 +229,22 @@ impl Lists<'_> {
             lines.push(format!("{BAD}cannot read the folder `{FOLDER}`: {error}{BAD:#}"));
         }
         for files in self.scenarios() {
-            let widest = files.iter().map(|file| shown(file).chars().count()).max();
-            let rest = self.width.saturating_sub(widest.unwrap_or(0) + 2).max(20);
-            let row = |file: &PathBuf| [shown(file).into(), about(self.catalogue, file, rest)];
-            lines.extend(aligned(&files.iter().map(row).collect::<Vec<[Cell; 2]>>()));
+            let rows: Vec<_> =
+                files.iter().map(|file| (shown(file), about(self.catalogue, file))).collect();
+            let widest = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
+            let rest = self.width.saturating_sub(widest + 2);
+            // If any description is too long for its column, each goes below its name.
+            let fits = rows.iter().all(|(_, (about, _))| about.chars().count() <= rest);
+            for (name, (about, style)) in rows {
+                if fits {
+                    let line = format!("{name:widest$}  {style}{about}{style:#}");
+                    lines.push(line.trim_end().to_owned());
+                } else {
+                    lines.push(name);
+                    let below = wrapped(&about, self.width.saturating_sub(4).max(20));
+                    lines.extend(below.iter().map(|row| format!("    {style}{row}{style:#}")));
+                }
+            }
         }
         lines
     }
@@ -256,28 +274,52 @@ const ALWAYS: [[&str; 2]; 4] = [
     [builtin::NO_PANIC, "no handler panics (always checked)"],
     [builtin::NO_RUNAWAY, "no run exceeds its limits (always checked)"],
     [builtin::SCRIPT, "scripted operations return the expected results (always checked)"],
-    [builtin::ANSWERED_WITHIN, "every request is answered within this time, even during faults"],
+    [builtin::ANSWERED_WITHIN, "every request is answered within a given time, even during faults"],
 ];
 
 /// A goal that a scenario of any protocol can expect.
 const EVENTUALLY: [[&str; 2]; 1] =
-    [[builtin::REPLY, "every request is answered in time once the faults have ended"]];
+    [[builtin::REPLY, "every request is answered within a given time once the faults have ended"]];
 
-/// A table, with the rest of its heading after the protocol's name.
-type Block = (String, Vec<[&'static str; 2]>);
+/// The title of a table, and the heading of its descriptions.
+#[derive(Clone, Copy)]
+struct Headings {
+    title: &'static str,
+    column: &'static str,
+}
 
-/// The description of a scenario, or its first error.
-fn about(catalogue: &Catalogue, file: &Path, width: usize) -> Cell {
+/// The heading of the first column.
+const NAME: &str = "NAME";
+
+const SAFETY: Headings =
+    Headings { title: "Safety properties (`always`)", column: "WHAT MUST HOLD" };
+const LIVENESS: Headings =
+    Headings { title: "Liveness properties (`eventually`)", column: "WHAT MUST BECOME TRUE" };
+const POINTS: Headings = Headings { title: "Coverage points", column: "WHAT HAPPENED IN THE RUN" };
+const SITES: Headings = Headings {
+    title: "Unusual code paths (`buggify` sites)",
+    column: "WHAT HAPPENS IF IT IS ENABLED",
+};
+const QUANTITIES: Headings = Headings { title: "Quantities", column: "WHAT IS MEASURED" };
+const BEHAVIOURS: Headings =
+    Headings { title: "Byzantine behaviours", column: "WHAT THE FAULTY NODE DOES" };
+const SCHEDULERS: Headings = Headings { title: "Schedulers", column: "WHAT THE SCHEDULER DOES" };
+
+/// A table with its headings.
+type Block = (Headings, Vec<[&'static str; 2]>);
+
+/// The description of a scenario, or its first error, with the style to print it in.
+fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
     let prepared = catalogue.read(file).and_then(|source| catalogue.prepare(&source));
     match prepared {
-        Ok(scenario) => clipped(&first_sentence(scenario.about()), width).into(),
+        Ok(scenario) => (first_sentence(scenario.about()), Style::new()),
         Err(errors) => {
             let errors = errors.to_string();
             let first = errors.lines().next().unwrap_or_default();
             let path = shown(file);
             let what = first.strip_prefix(&path).unwrap_or(first).trim_start_matches([':', ' ']);
             let line = if what.starts_with(|c: char| c.is_ascii_digit()) { "line " } else { "" };
-            Cell::styled(clipped(&format!("invalid: {line}{what}"), width), BAD)
+            (format!("invalid: {line}{what}"), BAD)
         }
     }
 }

@@ -41,12 +41,16 @@ pub enum Origin {
 const WIDTH: usize = 98;
 
 impl Opening<'_> {
-    /// A sentence that describes the scenario.
+    /// The description of the scenario.
     pub fn about(&self) -> String {
         let property = self.property;
         match self.flaw {
-            Some(Flaw { about, .. }) => format!("Violates {property}: {about}."),
-            None => format!("Violates {property}: {}", self.said().0),
+            Some(Flaw { about, .. }) => {
+                format!("Reproduces a known bug: {about}. This violates the `{property}` property.")
+            }
+            None => {
+                format!("Reproduces a violation of the `{property}` property: {}", self.said().0)
+            }
         }
     }
 
