@@ -167,7 +167,7 @@ mod tests {
         }
         assert_eq!(printed("get x"), Ok("get x at quorum".into()));
         assert_eq!(printed("add D"), Ok("add n3".into()));
-        assert_eq!(printed("remove E"), Err("there is no node `E`".into()));
+        assert_eq!(printed("remove E"), Err("unknown node `E`".into()));
         for text in ["get x at two", "get x at", "cas x 1 2", "put x at one", ""] {
             assert!(printed(text).is_err_and(|help| help.starts_with("write `put x 1`")), "{text}");
         }

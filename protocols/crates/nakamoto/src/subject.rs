@@ -49,7 +49,7 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
     parse: |text, node| {
         let parts = text.strip_prefix("pay ").and_then(|rest| rest.split_once(" with coin "));
         let (name, coin) = parts.ok_or("write `pay B with coin 7`")?;
-        let to = node(name.trim()).ok_or_else(|| format!("there is no node `{name}`"))?;
+        let to = node(name.trim()).ok_or_else(|| format!("unknown node `{name}`"))?;
         let coin = coin.trim().parse().map_err(|_| format!("`{coin}` is not a coin number"))?;
         Ok(Request(Payment { coin: Coin(coin), to }))
     },
@@ -108,7 +108,7 @@ mod tests {
         let node = |name: &str| (name == "B").then_some(NodeId(1));
         let parsed = |text| (OPERATIONS.parse)(text, &node).map(|task| format!("{task:?}"));
         assert_eq!(parsed("pay B with coin 7"), Ok("pay n1 with coin 7".into()));
-        assert_eq!(parsed("pay D with coin 7"), Err("there is no node `D`".into()));
+        assert_eq!(parsed("pay D with coin 7"), Err("unknown node `D`".into()));
         assert!(parsed("pay B with a coin").is_err());
         assert!(parsed("pay B with coin x").is_err());
     }

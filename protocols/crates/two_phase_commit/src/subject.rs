@@ -54,7 +54,7 @@ const OPERATIONS: OperationsOf<AtomicCommit> = Operations {
                 Err(format!("`{name}` is the coordinator, so it cannot be a participant"))
             }
             Some(node) => Ok(node),
-            None => Err(format!("there is no node `{name}`")),
+            None => Err(format!("unknown node `{name}`")),
         };
         names.split(',').map(participant).collect::<Result<_, _>>().map(Request)
     },
@@ -106,7 +106,7 @@ mod tests {
             parsed("transaction A"),
             Err("`A` is the coordinator, so it cannot be a participant".into())
         );
-        assert_eq!(parsed("transaction D"), Err("there is no node `D`".into()));
+        assert_eq!(parsed("transaction D"), Err("unknown node `D`".into()));
         assert!(parsed("put x 1").is_err());
     }
 }

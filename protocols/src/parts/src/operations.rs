@@ -19,5 +19,5 @@ pub fn node_after(spared: u32, scope: Scope, draw: &mut Draw) -> NodeId {
 /// # Errors
 /// There is no such node.
 pub fn parse_node(name: &str, node: NodeByName<'_>) -> Result<NodeId, String> {
-    node(name).ok_or_else(|| format!("there is no node `{name}`"))
+    node(name).ok_or_else(|| format!("unknown node `{name}`"))
 }

@@ -216,8 +216,8 @@ mod tests {
         ] {
             assert_eq!(parsed(order), Ok(means.into()));
         }
-        assert_eq!(parsed("members A,E"), Err("there is no node `E`".into()));
-        assert_eq!(parsed("transfer E"), Err("there is no node `E`".into()));
+        assert_eq!(parsed("members A,E"), Err("unknown node `E`".into()));
+        assert_eq!(parsed("transfer E"), Err("unknown node `E`".into()));
         assert!(parsed("put x").expect_err("half a command").starts_with("write `put x 1`"));
         assert!(parsed("resign").expect_err("no order").ends_with("or `transfer B`"));
     }

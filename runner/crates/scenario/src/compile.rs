@@ -249,7 +249,7 @@ fn run(check: &mut Checker<'_>, document: &Document) -> Run {
             if length.is_none() && chaos.is_none() && calm.is_none() {
                 check.error(
                     wrong,
-                    "`run` is missing `for`, the length of a run",
+                    "`run` is missing the required key `for`, the length of a run",
                     set("for", "20s"),
                 );
                 return Run { seeds, ..Run::default() };

@@ -26,13 +26,13 @@ pub(super) fn how(
     let Some(written) = how else {
         let first = How::PLAIN[0].name();
         let help = set("how", first).because(format!("the choices are {}", known(forgeries)));
-        check.error(at, "`corrupt` is missing `how`", help);
+        check.error(at, "`corrupt` is missing the required key `how`", help);
         return None;
     };
     let how = named(check, forgeries, written.value.as_deref()?, &written.span, given(late))?;
     if let (Some(late), false) = (late, matches!(how, How::Late(_))) {
         let help = remove("late").because("only `how: late` delays messages");
-        check.error(&late.span, format!("`{}` does not accept `late`", how.name()), help);
+        check.error(&late.span, format!("`{}` does not accept the key `late`", how.name()), help);
     }
     Some(how)
 }
@@ -80,7 +80,7 @@ pub(super) fn drawn(
     let late = given(&spec.late).map(|range| (range.from, range.to));
     let Some(list) = &spec.how else {
         let help = set("how", format!("[{}]", How::PLAIN.map(How::name).join(", ")));
-        check.error(&at.span, "`corrupt` is missing `how`", help);
+        check.error(&at.span, "`corrupt` is missing the required key `how`", help);
         return None;
     };
     let mut how = Vec::new();
@@ -93,7 +93,7 @@ pub(super) fn drawn(
     }
     let Some(field) = &spec.at_most else {
         let help = set("at_most", "f").or(set("at_most", "one"));
-        check.error(&at.span, "`corrupt` is missing `at_most`", help);
+        check.error(&at.span, "`corrupt` is missing the required key `at_most`", help);
         return None;
     };
     let beyond = |more: u32| {

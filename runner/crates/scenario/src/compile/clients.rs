@@ -79,7 +79,11 @@ pub(super) fn clients(
 
 fn count(check: &mut Checker<'_>, at: &At<ClientsSpec>, spec: &ClientsSpec) -> Option<u32> {
     let Some(At { span, value }) = &spec.count else {
-        return check.reject(&at.span, "`clients` is missing `count`", set("count", "3"));
+        return check.reject(
+            &at.span,
+            "`clients` is missing the required key `count`",
+            set("count", "3"),
+        );
     };
     match (*value)? {
         0 => check.reject(
@@ -324,7 +328,8 @@ fn scripted<'d>(
     if let Some(help) = lacking().map(|(key, _, example)| set(key, *example)).reduce(Remedy::and) {
         let names: Vec<String> = lacking().map(|(key, ..)| format!("`{key}`")).collect();
         let names = suggest::list(names.iter().map(String::as_str), "and");
-        check.error(&line.span, format!("this script line is missing {names}"), help);
+        let noun = if lacking().count() == 1 { "key" } else { "keys" };
+        check.error(&line.span, format!("this script line is missing the {noun} {names}"), help);
     }
     let at = check.instant(&spec.at);
     if let (Some(time), Some(field)) = (at, &spec.at)

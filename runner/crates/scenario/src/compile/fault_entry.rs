@@ -69,7 +69,10 @@ impl Entry<'_, '_> {
     /// Records an error if a further key is missing.
     fn needs<T>(&mut self, key: &str, field: &Maybe<T>, help: impl Into<Remedy>) {
         if field.is_none() {
-            self.error(format!("`{}` is missing `{key}`", self.named.kind.key), help);
+            self.error(
+                format!("`{}` is missing the required key `{key}`", self.named.kind.key),
+                help,
+            );
         }
     }
 

@@ -163,7 +163,7 @@ fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
         if let Some(span) = span_of(written, key) {
             check.error(
                 &span,
-                format!("{} does not accept `{key}`", kind.one()),
+                format!("{} does not accept the key `{key}`", kind.one()),
                 remove(key).because(why),
             );
         }

@@ -99,7 +99,7 @@ fn check_extras(check: &mut Checker<'_>, key: &str, spec: &DecisionSpec) {
     ];
     for (extra, span, owner) in extras {
         if let Some(span) = span.filter(|_| owner != key) {
-            let what = format!("a `{key}` entry does not accept `{extra}`");
+            let what = format!("a `{key}` entry does not accept the key `{extra}`");
             check.error(
                 &span,
                 what,
@@ -109,7 +109,7 @@ fn check_extras(check: &mut Checker<'_>, key: &str, spec: &DecisionSpec) {
     }
     if let Some(span) = span(&spec.is).filter(|_| !["choice", "sync"].contains(&key)) {
         let help = remove("is").because("it only applies to `choice` and `sync` entries");
-        check.error(&span, format!("a `{key}` entry does not accept `is`"), help);
+        check.error(&span, format!("a `{key}` entry does not accept the key `is`"), help);
     }
 }
 
@@ -195,7 +195,7 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Some(is) = &spec.is else {
         let is_timer = word.text.contains(' ');
         let help = set("is", if is_timer { "180ms" } else { "0" });
-        return check.reject(at, "`choice` is missing `is`", help);
+        return check.reject(at, "this `choice` entry needs an outcome (the key `is`)", help);
     };
     let Some((node, timer)) = word.split_once(" ") else {
         let (node, nth) = numbered(check, &word)?;
@@ -224,7 +224,7 @@ fn sync(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Entry { topology, spec, at, word, .. } = entry;
     let Some(is) = &spec.is else {
         let help = set("is", "20ms").because("`is` sets how long the sync takes");
-        return check.reject(at, "`sync` is missing `is`", help);
+        return check.reject(at, "this `sync` entry needs a duration (the key `is`)", help);
     };
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
@@ -247,7 +247,7 @@ fn left(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
             "`kept` is the number of records that survive the crash, oldest first; with \
              `torn: true`, half of the next record also survives",
         );
-        return check.reject(at, "`left` is missing `kept`", help);
+        return check.reject(at, "this `left` entry is missing the required key `kept`", help);
     };
     let (node, nth) = numbered(check, &word)?;
     let seat = seat(check, topology, &node)?;
@@ -262,13 +262,13 @@ fn crash(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
     let Some(when) = &spec.when else {
         let step = words.messages.first().copied().unwrap_or("start");
         let help = set("when", format!("{{ step: {step}#1, after_effect: 1 }}"));
-        return check.reject(at, "`crash` is missing `when`", help);
+        return check.reject(at, "`crash` is missing the required key `when`", help);
     };
     let (step, nth) = step(check, words, when)?;
     let Some(after) = &when.value.as_ref()?.after_effect else {
         let help = set("after_effect", "1")
             .because("with 0, the node crashes before the step's first effect");
-        return check.reject(&when.span, "`when` is missing `after_effect`", help);
+        return check.reject(&when.span, "`when` is missing the required key `after_effect`", help);
     };
     let after = usize::try_from(after.value?).ok()?;
     Some(Chosen::Crash { seat: seat?, step, nth, crash: MidStepCrash { after, lasting } })
@@ -280,7 +280,7 @@ fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Optio
         let step = words.messages.first().copied().unwrap_or("start");
         return check.reject(
             &at.span,
-            "`when` is missing `step`",
+            "`when` is missing the required key `step`",
             set("step", format!("{step}#1")),
         );
     };

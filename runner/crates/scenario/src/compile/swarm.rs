@@ -76,7 +76,7 @@ fn keep_each(check: &mut Checker<'_>, at: &At<SwarmSpec>, spec: &SwarmSpec) -> C
                 "`keep_each` is the probability that each setting or fault is enabled in a \
                  run",
             );
-            check.error(&at.span, "`swarm` is missing `keep_each`", help);
+            check.error(&at.span, "`swarm` is missing the required key `keep_each`", help);
         }
         Some(keep) if keep.value.is_some_and(Chance::is_never) => {
             check.error(&keep.span, "`keep_each` must be greater than 0%", write("50%"));
@@ -106,7 +106,11 @@ fn partitions(check: &mut Checker<'_>, faults: &SwarmFaults, chaos: Time) -> Opt
     let spec = at.value.as_ref()?;
     let rhythm = rhythm(check, "partition", at, (&spec.every, &spec.lasting), chaos);
     if spec.shape.is_none() {
-        check.error(&at.span, "`partition` is missing `shape`", set("shape", listed(&Shape::ALL)));
+        check.error(
+            &at.span,
+            "`partition` is missing the required key `shape`",
+            set("shape", listed(&Shape::ALL)),
+        );
     }
     let unknown = |text: &str| format!("unknown partition shape `{text}`");
     let shapes = choices(check, ("shape", &spec.shape), &Shape::ALL, "The shapes are", unknown);
@@ -181,7 +185,11 @@ fn disks(
         let rhythm = (&spec.every, &spec.lasting);
         disks.slow = outages(check, "disk_slow", at, rhythm, &spec.at_most, chaos);
         if spec.fsync.is_none() {
-            check.error(&at.span, "`disk_slow` is missing `fsync`", set("fsync", "20ms..200ms"));
+            check.error(
+                &at.span,
+                "`disk_slow` is missing the required key `fsync`",
+                set("fsync", "20ms..200ms"),
+            );
         }
         disks.slow_fsync = span(&spec.fsync).unwrap_or(disks.slow_fsync);
     }
@@ -218,12 +226,12 @@ fn priorities(
     if latency.is_none() {
         let help = set("latency", "1ms..400ms")
             .because("the two bounds are the latencies at the highest and the lowest priority");
-        check.error(&at.span, "`priorities` is missing `latency`", help);
+        check.error(&at.span, "`priorities` is missing the required key `latency`", help);
     }
     let Some(changes) = changes else {
         let help =
             set("changes", "2").because("`changes` is the number of priority changes in a run");
-        check.error(&at.span, "`priorities` is missing `changes`", help);
+        check.error(&at.span, "`priorities` is missing the required key `changes`", help);
         return None;
     };
     if changes.value.is_some_and(|changes| changes > MOST_CHANGES) {
@@ -298,7 +306,7 @@ fn at_most<T>(check: &mut Checker<'_>, at: &At<T>, field: &Maybe<String>) -> Opt
         let help = set("at_most", "minority").or(set("at_most", "any"));
         check.error(
             &at.span,
-            "this fault is missing `at_most`, the maximum number of nodes affected at once",
+            "this fault is missing the key `at_most`, the maximum number of nodes affected at once",
             help,
         );
         return None;
@@ -319,7 +327,11 @@ fn rhythm<T>(
 ) -> Option<(Span<Duration>, Span<Duration>)> {
     let every = how_often(check, what, at, every, chaos);
     if lasting.is_none() {
-        check.error(&at.span, format!("`{what}` is missing `lasting`"), set("lasting", "50ms..5s"));
+        check.error(
+            &at.span,
+            format!("`{what}` is missing the required key `lasting`"),
+            set("lasting", "50ms..5s"),
+        );
     }
     Some((every?, span(lasting)?))
 }
@@ -333,7 +345,11 @@ fn how_often<T>(
     chaos: Time,
 ) -> Option<Span<Duration>> {
     let Some(field) = every else {
-        check.error(&at.span, format!("`{what}` is missing `every`"), set("every", "1s..10s"));
+        check.error(
+            &at.span,
+            format!("`{what}` is missing the required key `every`"),
+            set("every", "1s..10s"),
+        );
         return None;
     };
     let range = field.value?;

@@ -133,7 +133,11 @@ impl Topology {
                 self.add_details(check, id, full);
                 let Some(name) = &full.name else {
                     let help = set("name", unused(before));
-                    return check.reject(&node.span, "this node is missing `name`", help);
+                    return check.reject(
+                        &node.span,
+                        "this node is missing the required key `name`",
+                        help,
+                    );
                 };
                 (name.value.as_ref()?, &name.span)
             }

@@ -36,7 +36,7 @@ pub(super) fn trap(
     let when = at.value.as_ref()?;
     for (key, span) in [("at", span(&keys.at)), ("until", span(&keys.until))] {
         if let Some(span) = span {
-            let what = format!("a fault with `when` does not accept `{key}`");
+            let what = format!("a fault with `when` does not accept the key `{key}`");
             let help = "the fault starts when it is triggered; to set its duration, use `lasting: \
                  50ms..400ms`";
             check.error(&span, what, remove(key).because(help));
@@ -47,7 +47,7 @@ pub(super) fn trap(
         check.error(&named.span, what, at_a_time("2s"));
     }
     if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
-        let what = format!("{} does not accept `lasting`", kind.one());
+        let what = format!("{} does not accept the key `lasting`", kind.one());
         check.error(&span, what, remove("lasting").because("this fault is instantaneous"));
     }
     let trigger = trigger(check, words, at, when);
@@ -101,7 +101,7 @@ pub(super) fn drawn(
     ];
     for (_, key, example, why) in missing.into_iter().filter(|(is_missing, ..)| *is_missing) {
         let help = set(key, example).because(why);
-        check.error(&at.span, format!("`traps` is missing `{key}`"), help);
+        check.error(&at.span, format!("`traps` is missing the required key `{key}`"), help);
     }
     if let Some(At { value: Some(number), span }) = count {
         match *number {
@@ -179,7 +179,7 @@ fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, w
         );
     }
     if let Some(span) = span(&when.after) {
-        let what = format!("{} does not accept `after`", named.kind.one());
+        let what = format!("{} does not accept the key `after`", named.kind.one());
         check.error(
             &span,
             what,

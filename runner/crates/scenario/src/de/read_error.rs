@@ -23,11 +23,11 @@ impl de::Error for ReadError {
             Unexpected::Unit => "missing value".into(),
             Unexpected::Seq => "a list is not allowed here".into(),
             Unexpected::Map => "a map is not allowed here".into(),
-            Unexpected::Str(text) => format!("`{text}` is not allowed here"),
-            Unexpected::Bool(value) => format!("`{value}` is not allowed here"),
-            Unexpected::Unsigned(number) => format!("`{number}` is not allowed here"),
-            Unexpected::Signed(number) => format!("`{number}` is not allowed here"),
-            Unexpected::Float(number) => format!("`{number}` is not allowed here"),
+            Unexpected::Str(text) => format!("`{text}` is not a valid value here"),
+            Unexpected::Bool(value) => format!("`{value}` is not a valid value here"),
+            Unexpected::Unsigned(number) => format!("`{number}` is not a valid value here"),
+            Unexpected::Signed(number) => format!("`{number}` is not a valid value here"),
+            Unexpected::Float(number) => format!("`{number}` is not a valid value here"),
             other => format!("{other} is not allowed here"),
         };
         let help = Remedy::from_text(&format!("expected {}", in_words(expected)));
