@@ -335,14 +335,14 @@ impl Subject for FocaMembers {
     const PROPERTIES: &'static [Property<Self>] = &[
         Property {
             name: "completeness",
-            about: "every member that is up believes that every member that is down is dead",
+            about: "every running member has marked every crashed member as dead",
             check: Check::Goal(|cluster| {
                 Box::new(Shared(Completeness::new(cluster), Completeness::see))
             }),
         },
         Property {
             name: "accuracy",
-            about: "no member that is up is believed to be dead",
+            about: "no running member is believed to be dead",
             check: Check::Goal(|cluster| Box::new(Shared(Accuracy::new(cluster), Accuracy::see))),
         },
     ];

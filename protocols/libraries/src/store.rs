@@ -86,7 +86,7 @@ where
         ),
         Property::always::<LeaderCompleteness>(
             "leader_completeness",
-            "a leader has every entry that was committed in an earlier term",
+            "a leader's log contains every entry that was committed in an earlier term",
         ),
         Property::always::<StateMachineSafety>(
             "state_machine_safety",

@@ -270,7 +270,8 @@ fn a_trace_of_another_implementation_is_judged_line_by_line() {
     for (event, reason) in [
         (
             r#"{"node": "a", "event": "append", "index": 901, "term": 5, "value": "x=2"}"#,
-            "log_matching line 110: a's log ends with 5/901, as another log does, but the two logs differ",
+            "log_matching line 110: a's log and another log both end at term/index 5/901, but \
+             their entries differ",
         ),
         (r#"{"node": "a", "event": "leader", "term": 5}"#, "b and a are both leader of term 5"),
         (
@@ -325,7 +326,7 @@ fn the_logs_of_all_nodes_are_judged_together_in_any_order() {
             place.sim(&[&["check", "--trace", "raft"][..], &files].concat()).ends_with(1).out;
         let words = said.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(
-            words.contains("VIOLATED: leader_completeness line 2 of n3: n3 leads term 2"),
+            words.contains("VIOLATED: leader_completeness line 2 of n3: n3 is leader of term 2"),
             "{said}"
         );
     }

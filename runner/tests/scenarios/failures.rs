@@ -147,7 +147,7 @@ fn every_kept_failure_still_fails() {
         let property = value["property"].as_str().expect("a text");
         // A later build may put the message in other words.
         let event = &value["violation"]["event"];
-        for part in [format!("VIOLATED: {property}"), format!("in event {event}.")] {
+        for part in [format!("VIOLATED: {property}"), format!("(event {event} of the run).")] {
             assert!(said.contains(&part), "{file:?}: {part}: {said}");
         }
         assert!(fs::metadata(&file).expect("it is there").len() < 100_000, "{file:?} is long");

@@ -32,7 +32,7 @@ pub enum Flaw {
     #[breaks(one_vote, agreement)]
     #[flaw(trigger = "came_late", scenario = "ben_or/poll")]
     LateOnesCounted,
-    /// A node without a proposal reports 1, even if no client proposed 1.
+    /// A node that has no proposal reports the value 1, even if no client proposed it.
     #[breaks(validity)]
     #[flaw(trigger = "joined", scenario = "ben_or/one_opinion")]
     SpeaksUnasked,

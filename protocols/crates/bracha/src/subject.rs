@@ -64,7 +64,7 @@ const POINTS: &[Point] = &[
     ),
     point("two_initials", "a node received two different values from the origin of a broadcast"),
     point("two_echoes", "a node received echoes of two different values from the same node"),
-    point("copied_echo", "a node received the same echo twice"),
+    point("copied_echo", "a node received the same `Echo` message twice"),
 ];
 
 const PROPERTIES: &[Property<ReliableBroadcast>] = &[

@@ -104,16 +104,16 @@ impl Invariant<Cache> for LeasesAreNew {
         let given = before.filter(|(incarnation, _)| *incarnation != step.incarnation);
         match given.filter(|(_, given)| given.0 > node.lease.0) {
             Some((_, given)) => Err(format!(
-                "{} reset its lease counter to {:?} in a restart, although the \
-                 counter had already reached {given:?}",
-                step.node, node.lease
+                "{} reset its lease counter to {} when it restarted, although the \
+                 counter had already reached {}",
+                step.node, node.lease.0, given.0
             )),
             None => Ok(()),
         }
     }
 }
 
-/// `on_its_replicas`: a key is cached only on the nodes that follow its position on the ring.
+/// `on_its_replicas`: a key is cached only on its replicas, the nodes that follow it on the hash ring.
 ///
 /// The check judges where a key is read from, and where it is copied to.
 #[derive(Clone, Hash, Debug, Described)]

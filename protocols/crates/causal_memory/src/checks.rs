@@ -49,8 +49,8 @@ impl Invariant<CausalMemory> for CausesFirst {
             if !known.covers(&write.after) || known.latest(by) + 1 != number {
                 let node = step.node;
                 return Err(format!(
-                    "{node} made a write visible before its dependencies: the write \
-                     was {write:?}, but {node} had applied only [{known:?}]"
+                    "{node} made a write visible before its dependencies: the write was \
+                     `{write:?}`, but {node} had applied only the writes [{known:?}]"
                 ));
             }
             known.insert(write.dot);
@@ -200,7 +200,7 @@ impl Invariant<CausalMemory> for AnsweredIsKept {
             if !state.known().covers(told) {
                 let (node, known) = (step.node, state.known());
                 return Err(format!(
-                    "{node} lost writes in a crash: its replies reflected [{told:?}], \
+                    "{node} lost writes in a crash: its replies reflected the writes [{told:?}], \
                      but it recovered only [{known:?}]"
                 ));
             }
@@ -321,7 +321,9 @@ mod tests {
             (&mut there, None),
             (
                 &mut fresh,
-                Some("n2 made a write visible before its dependencies: the write was y = 2 (2/n0)"),
+                Some(
+                    "n2 made a write visible before its dependencies: the write was `y = 2 (2/n0)",
+                ),
             ),
         ] {
             let mut cx = Context::bare(node.me, 3);
@@ -356,7 +358,7 @@ mod tests {
             kept.observe(&Step { incarnation: 1, ..step(0, &**node, &[]) })
         };
         assert_eq!(restarts(&mut kept.clone(), &node), Ok(()));
-        let error = "n0 lost writes in a crash: its replies reflected [1/n0], but it \
+        let error = "n0 lost writes in a crash: its replies reflected the writes [1/n0], but it \
                      recovered only []";
         assert_eq!(restarts(&mut kept, &fresh), Err(error.into()));
     }

@@ -160,7 +160,7 @@ impl Invariant<CausalStore> for AnsweredIsKept {
                     let node = step.node;
                     return Err(format!(
                         "{node} lost acknowledged writes to {key:?} in a crash (it had \
-                         acknowledged {told:?})"
+                         acknowledged versions up to {told:?})"
                     ));
                 }
             }
@@ -187,7 +187,7 @@ impl Judge<Request, Told> for ShowsWhatWasSeen {
             if command.is_read() && !told.seen.covers(seen) {
                 let (id, knows) = (operation.id, &told.seen);
                 return Judgement::Violated(format!(
-                    "{id} {command:?} returned a stale result ({told:?}): it \
+                    "request {id} (`{command:?}`) returned the stale result `{told:?}`: it \
                      reflected the writes [{knows:?}], but the client had already seen [{seen:?}]"
                 ));
             }

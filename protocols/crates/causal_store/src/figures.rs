@@ -63,13 +63,14 @@ const HASH: u64 = 16;
 pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
     Quantity {
         name: "copies_sent",
-        about: "the number of copies sent by anti-entropy, relative to sending \
-                every copy in every exchange",
+        about: "the number of values that anti-entropy sends, as a fraction of sending all \
+                values in every exchange",
         gauge: Gauge::Share(|run| share(run, |node| [node.figures.sent, node.figures.full])),
     },
     Quantity {
         name: "bytes_sent",
-        about: "like `copies_sent`, but in bytes, counting 16 bytes per hash and 100 per copy",
+        about: "the bytes that anti-entropy sends, as a fraction of sending all values (16 bytes \
+                per hash, 100 per value)",
         gauge: Gauge::Share(|run| share(run, |node| node.figures.bytes())),
     },
     Quantity {

@@ -171,8 +171,8 @@ impl Invariant<Shielded> for OpensForAReason {
         if was_closed && is_open && failed < needed {
             let node = step.node;
             return Err(format!(
-                "{node} opened its circuit at a failure count of {failed}, but \
-                 the threshold is {needed}"
+                "{node} opened its circuit when the count of consecutive failures was {failed}, \
+                 but the threshold is {needed}"
             ));
         }
         Ok(())
@@ -385,7 +385,9 @@ mod tests {
         assert_eq!(at(0, &mut check, &node, &failed), Ok(()));
         assert_eq!(at(0, &mut other, &closed, &answered), Ok(()));
         let error = at(0, &mut other, &node, &failed).expect_err("one in between was answered");
-        assert_eq!(error, "n1 opened its circuit at a failure count of 1, but the threshold is 3");
+        let expected = "n1 opened its circuit when the count of consecutive failures was 1, but \
+                        the threshold is 3";
+        assert_eq!(error, expected);
     }
 
     #[test]

@@ -27,7 +27,8 @@ impl Invariant<Keeper> for ReplicasDiffer {
             if different.count() != ring.copies() {
                 let (servers, copies) = (servers.join(", "), ring.copies());
                 return Err(format!(
-                    "key_{key} is on {servers}, but should be on {copies} distinct servers"
+                    "the replicas of key_{key} are on [{servers}], but should be on {copies} \
+                     distinct servers"
                 ));
             }
         }

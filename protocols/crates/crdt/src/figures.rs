@@ -39,7 +39,7 @@ impl Figures {
 pub(super) const QUANTITIES: &[Quantity<ReplicatedData>] = &[
     Quantity {
         name: "redundant",
-        about: "the fraction of the counts, elements and writes sent that the receiver already had",
+        about: "the fraction of the replicated data that its receiver already had",
         gauge: Gauge::Share(redundant),
     },
     Quantity {

@@ -175,8 +175,8 @@ const PROPERTIES: &[Property<ReplicatedData>] = &[
     ),
     Property::of_the_history(
         "within_what_was_asked",
-        "a counter's value is always within the bounds set by the \
-         increments and decrements requested so far",
+        "a counter never exceeds the sum of the increments requested so far, or falls below that \
+         of the decrements",
         within_what_was_asked,
     ),
     Property::goal::<SameState>(),

@@ -115,7 +115,7 @@ impl Accountable for Replica {
                 *reply == Reply::Done && done.is_some_and(|done| *done >= id.number)
             }
         };
-        if is_right { Ok(()) } else { Err(format!("the replica holds {:?}", self.state)) }
+        if is_right { Ok(()) } else { Err(format!("the replica's state is `{:?}`", self.state)) }
     }
 }
 

@@ -76,8 +76,8 @@ pub(super) const QUANTITIES: &[Quantity<ReplicatedRing>] = &[
     },
     Quantity {
         name: "lost_updates",
-        about: "the fraction of acknowledged writes that would be lost if \
-             each were a read followed by an increment",
+        about: "the fraction of acknowledged writes that would be lost if clients used them to \
+                increment a counter",
         gauge: Gauge::Share(|run| {
             let copies = run.processes().flat_map(Dynamo::copies);
             let values =

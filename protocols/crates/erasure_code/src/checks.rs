@@ -4,8 +4,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Node, Record, Version};
 
-/// `restorable`: the disks hold enough shards to reconstruct the newest version that a client has
-/// seen, or a later one.
+/// `restorable`: the disks hold enough shards to reconstruct the newest version that any client has seen, or a later
+/// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Restorable {
     objects: BTreeMap<Key, Known>,

@@ -39,7 +39,7 @@ const POINTS: &[Point] = &[
     point("restored", "a value was reconstructed from parity because data shards were missing"),
     point("healed", "a disk recovered a shard that it had lost or missed"),
     point("finished", "a read or a healing node completed an interrupted write"),
-    point("passed_over", "a reader skipped a version that was on too few disks"),
+    point("passed_over", "a read skipped a version because too few disks had it"),
     point("late_shard", "a disk received a shard of a version that had already been replaced"),
 ];
 

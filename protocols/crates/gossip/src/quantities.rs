@@ -14,7 +14,7 @@ pub(super) const QUANTITIES: &[Quantity<GossipMap>] = &[
     },
     Quantity {
         name: "rounds_to_all",
-        about: "like `time_to_all`, but in whole rounds of length `round`",
+        about: "the number of gossip rounds from a write until the last node has it",
         gauge: Gauge::Lengths(rounds_to_all),
     },
     Quantity {

@@ -242,8 +242,8 @@ impl Invariant<Kademlia> for StoredAtClosest {
             if asked.map_or(!others.is_empty(), |asked| *asked != others) {
                 let (me, asked) = (step.node, asked.cloned().unwrap_or_default());
                 return Err(format!(
-                    "{me} stored document {document:?} on the nodes {asked:?}, but \
-                     the closest nodes were {others:?}"
+                    "{me} stored document {document:?} on the set of nodes {asked:?}, but the \
+                     closest nodes were {others:?}"
                 ));
             }
         }

@@ -175,8 +175,8 @@ impl Judge<Operation, Reply> for Counted {
                     if times > most {
                         let (id, asked) = (operation.id, operation.asked);
                         return Judgement::Violated(format!(
-                            "{id} {asked:?}: the lock's hold count was {times}, but should \
-                             have been at most {most}"
+                            "after request {id} (`{asked:?}`), the lock's hold count was \
+                             {times}, but should have been at most {most}"
                         ));
                     }
                     *count = Count { token, times, unknown: 0 };

@@ -93,7 +93,11 @@ impl Invariant<LockService> for ByTheRules {
                 reply
                     .map_or_else(|| "to wait".to_owned(), |reply| format!("to receive `{reply:?}`"))
             };
-            Err(format!("{id} {change:?} was expected {}, not {}", shown(due), shown(told)))
+            Err(format!(
+                "request {id} (`{change:?}`) was expected {}, not {}",
+                shown(due),
+                shown(told)
+            ))
         })
     }
 }
@@ -154,7 +158,7 @@ impl Judge<Operation, Reply> for WaitsItsTime {
             if least.is_none_or(|least| waited < least) {
                 let (id, asked) = (operation.id, operation.asked);
                 return Judgement::Violated(format!(
-                    "{id} {asked:?}: timed out after only {waited}"
+                    "request {id} (`{asked:?}`) timed out after only {waited}"
                 ));
             }
         }

@@ -42,7 +42,10 @@ const POINTS: &[Point] = &[
     point("leader_elected", "a candidate received promises from a majority"),
     point("leader_deposed", "a leader learned of a higher ballot"),
     point("lonely_leader_resigned", "a leader stepped down because no majority replied"),
-    point("ballot_repeated", "a candidate that no node had rejected retried with the same ballot"),
+    point(
+        "ballot_repeated",
+        "a candidate retried with the same ballot, because no node had rejected it",
+    ),
     point("taken_up", "a new leader re-proposed a previously accepted entry"),
     point("gap_filled", "a new leader filled an empty slot with a no-op"),
     point(

@@ -84,8 +84,7 @@ pub enum Flaw {
     #[flaw(
         trigger = "told_another",
         scenario = "paxos/two_proposers",
-        about = "a student exercise's version of Paxos: replies are counted without checking \
-         their senders"
+        about = "replies are counted without checking their senders, as in one student exercise"
     )]
     ExerciseAsWritten,
     /// Paxos as the lecture has it.
@@ -93,8 +92,8 @@ pub enum Flaw {
     #[flaw(
         trigger = "told_another",
         scenario = "paxos/two_proposers",
-        about = "a lecture's version of Paxos: a value accepted in ballot 0 is treated as not \
-         accepted"
+        about = "a value accepted in ballot 0 is treated as not accepted, as in one lecture's \
+         version of Paxos"
     )]
     LectureAsWritten,
     /// A proposer waits for all acceptors, so no value is chosen while any acceptor is down or

@@ -243,7 +243,7 @@ impl<M: Machine> Invariant<Pbft<M>> for RequestsAreTimed {
     }
 }
 
-/// `votes_in_its_view`: a replica votes only in the view that it has entered.
+/// `votes_in_its_view`: a replica votes only in its current view.
 ///
 /// Its view change has reported all that it prepared before (§4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]

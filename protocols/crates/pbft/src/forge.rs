@@ -14,7 +14,7 @@ use super::wire::Message;
 pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
     Forgery {
         name: "null_request",
-        about: "proposes and votes for the null request at every sequence number",
+        about: "proposes and votes for a no-op request at every sequence number",
         forge: null_request,
     },
     Forgery {
@@ -34,18 +34,19 @@ pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
     },
     Forgery {
         name: "relabels",
-        about: "passes off the signed votes of others as votes for the next sequence number",
+        about: "resends other replicas' signed votes as if they were for the next sequence number",
         forge: relabels,
     },
     Forgery {
         name: "half_proven",
-        about: "with authenticators, makes its votes and checkpoints valid for only every second \
-         node",
+        about: "authenticates its votes and checkpoints with MACs that only half of the nodes \
+                can verify",
         forge: half_proven,
     },
     Forgery {
         name: "swaps_the_batch",
-        about: "attaches the null request to votes that are for another batch",
+        about: "sends valid votes for one batch, but attaches a no-op request instead of that \
+                batch",
         forge: swaps_the_batch,
     },
 ];

@@ -52,7 +52,8 @@ impl Invariant<Percolator> for OneFate {
             if other != fate {
                 let node = step.node;
                 return Err(format!(
-                    "transaction {start:?} was {other:?} on {first}, but {fate:?} on {node}"
+                    "the outcome of transaction {start:?} was `{other:?}` on {first}, but \
+                     `{fate:?}` on {node}"
                 ));
             }
         }

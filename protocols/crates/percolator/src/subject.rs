@@ -59,7 +59,7 @@ const POINTS: &[Point] = &[
     point("in_doubt", "a node asked another node for the outcome of a transaction"),
     point("undone_unseen", "a node was queried about a transaction of which it had no record"),
     point("locks_kept", "a node restarted after a crash with a lock on its disk"),
-    point("oracle_back", "the oracle restarted after a crash"),
+    point("oracle_back", "the timestamp oracle restarted after a crash"),
 ];
 
 const PROPERTIES: &[Property<SnapshotStore>] = &[

@@ -265,7 +265,7 @@ mod tests {
         nodes[0].hears(2, write());
         goal.observe(&step(0, &nodes[0], &written));
         assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "n0 has {x: 1/n2}; n1 has {}");
+        assert_eq!(goal.waiting_for(), "n0 stores {x: 1/n2}; n1 stores {}");
         nodes[1].hears(2, write());
         goal.observe(&step(1, &nodes[1], &written));
         assert!(goal.met_since().is_some());

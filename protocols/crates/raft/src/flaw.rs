@@ -11,7 +11,7 @@ pub enum Flaw {
     #[breaks(one_vote_per_term)]
     #[flaw(trigger = "vote_remembered", scenario = "raft/lost_vote")]
     VoteNotDurable,
-    /// A leader replies as soon as it has an entry itself, before a majority has it.
+    /// A leader replies as soon as it has stored an entry, before a majority has it.
     #[breaks(acknowledged_is_committed)]
     #[flaw(trigger = "entry_committed", scenario = "raft/leader_crashes")]
     AcknowledgedBeforeCommitted,
@@ -48,7 +48,7 @@ pub enum Flaw {
     #[breaks(one_leader_per_term, leader_completeness)]
     #[flaw(trigger = "copied_vote", scenario = "raft/copied_votes")]
     DuplicateVotesCounted,
-    /// A leader serves reads without confirming that it is still the leader (dissertation §6.4).
+    /// A leader serves reads without confirming that it is still the leader (Raft dissertation §6.4).
     #[breaks(linearizable)]
     #[flaw(
         trigger = "read_confirmed",
@@ -65,7 +65,7 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     LeaseFromAnswer,
-    /// A lease has no margin for clock drift (dissertation §6.4.1).
+    /// A lease has no margin for clock drift (Raft dissertation §6.4.1).
     #[breaks(lease_is_exclusive)]
     #[flaw(
         trigger = "lease_margin_kept",
@@ -73,8 +73,8 @@ pub enum Flaw {
         swarm = "raft/swarm_everything"
     )]
     LeaseWithoutMargin,
-    /// A leader changes the membership before committing an entry in its own term (a bug in the
-    /// dissertation, corrected in 2015).
+    /// A leader changes the membership before committing an entry in its own term (a bug in the Raft dissertation,
+    /// corrected in 2015).
     #[breaks(leader_completeness)]
     #[flaw(
         trigger = "change_held_back",
@@ -151,8 +151,8 @@ pub enum Flaw {
     #[flaw(
         trigger = "entry_committed",
         scenario = "raft/leader_crashes",
-        about = "a student exercise's version of Raft: votes are not durable, stale votes count, \
-         and replies are sent too early"
+        about = "votes are not durable, stale votes count, and replies are sent too early, as in \
+         one student exercise"
     )]
     ExerciseAsWritten,
     /// The Raft of the lecture.
@@ -161,7 +161,8 @@ pub enum Flaw {
         trigger = "half_voted",
         scenario = "raft/even_cluster",
         swarm = "raft/swarm_everything",
-        about = "a lecture's version of Raft: half of an even number of nodes counts as a majority"
+        about = "half of an even number of nodes counts as a majority, as in one lecture's \
+         version of Raft"
     )]
     LectureAsWritten,
     /// The Raft of the lab.
@@ -169,7 +170,8 @@ pub enum Flaw {
     #[flaw(
         trigger = "leader_elected",
         scenario = "raft/every_election",
-        about = "a lab's version of Raft: votes are random, and leaders send no messages"
+        about = "votes are random and leaders send no messages, as in one lab assignment's \
+         version of Raft"
     )]
     LabAsWritten,
     /// A leader that receives no replies does not step down, and its heartbeats prevent an

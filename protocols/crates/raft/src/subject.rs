@@ -70,11 +70,11 @@ const POINTS: &[Point] = &[
     point("copied_vote", "a candidate received a duplicate vote"),
     point("leader_deposed", "a leader learned of a higher term"),
     point("log_truncated", "a follower removed entries that were not in its leader's log"),
-    point("late_append", "an append arrived after later entries had been committed"),
+    point("late_append", "an AppendEntries message arrived after later entries had been committed"),
     point(
         "foreign_tail",
-        "a follower's log contained entries from an earlier leader beyond the last entry \
-         of an append",
+        "a follower's log had leftover entries from an earlier leader after those that it had \
+         just received",
     ),
     point(
         "fast_backup",
@@ -103,7 +103,7 @@ const POINTS: &[Point] = &[
     point("transfer_aborted", "a leadership transfer did not succeed within an election timeout"),
     point("members_changed", "a membership change completed"),
     point("learner_caught_up", "a learner caught up with the log"),
-    point("catch_up_abandoned", "a learner did not catch up in ten rounds"),
+    point("catch_up_abandoned", "a learner did not catch up within ten rounds of replication"),
     point(
         "change_held_back",
         "a leader delayed a membership change until it had committed an entry in its own term",
@@ -138,7 +138,10 @@ const POINTS: &[Point] = &[
     point("corrupt_disk", "a node found an unreadable record on its disk"),
     point("requests_batched", "a pipelined message carried several entries"),
     point("window_filled", "the pipeline was full, so entries had to wait for an acknowledgement"),
-    point("stream_broken", "a follower lacked the entry preceding those in a pipelined message"),
+    point(
+        "stream_broken",
+        "a follower received pipelined entries but was missing the entry before them",
+    ),
     point(
         "session_answered",
         "a retry was answered from the client session instead of being applied again",

@@ -17,7 +17,8 @@ impl Invariant<Server> for OneHome {
             let home = *self.0.entry((*shard, epoch)).or_insert(node);
             if home != node {
                 return Err(format!(
-                    "{home} and {node} both held the lease for {shard:?} in {epoch:?}"
+                    "{home} and {node} both held the lease for {shard:?} in epoch {}",
+                    epoch.0
                 ));
             }
         }
@@ -45,8 +46,8 @@ impl Invariant<Server> for LeaseIsExclusive {
         match self.0.get(&shard).filter(|(latest, home)| *latest > epoch && *home != step.node) {
             Some((latest, home)) => Err(format!(
                 "node {} was still serving reads of {shard:?} under its lease from \
-                 {epoch:?} after node {home} had acquired the lease in {latest:?}",
-                step.node
+                 epoch {} after node {home} had acquired the lease in epoch {}",
+                step.node, epoch.0, latest.0
             )),
             None => Ok(()),
         }
@@ -245,7 +246,8 @@ impl Invariant<Server> for PromisesAreKept {
             let replica = &server.replicas[shard];
             if replica.promised < epoch || !is_home && replica.duty.is_some() {
                 return Err(format!(
-                    "{node} promised {epoch:?} of {shard:?}, but accepted an older epoch"
+                    "{node} promised epoch {} of {shard:?}, but accepted an older epoch",
+                    epoch.0
                 ));
             }
         }
@@ -255,8 +257,9 @@ impl Invariant<Server> for PromisesAreKept {
                 let replica = server.replicas.get(shard);
                 if replica.is_none_or(|it| it.promised < *epoch || it.version() < *version) {
                     return Err(format!(
-                        "node {node} lost state in a crash: it had promised {epoch:?} and \
-                         stored version {version:?} of {shard:?}"
+                        "node {node} lost state in a crash: it had promised epoch {} and \
+                         stored version {version:?} of {shard:?}",
+                        epoch.0
                     ));
                 }
             }
@@ -380,13 +383,13 @@ mod tests {
         let error = check.observe(&step(1, &unbound, &promises));
         assert_eq!(
             error,
-            Err("n1 promised Epoch(2) of shard 1, but accepted an older epoch".into())
+            Err("n1 promised epoch 2 of shard 1, but accepted an older epoch".into())
         );
         assert_eq!(check.observe(&step(1, &bound, &promises)), Ok(()));
         let restarts =
             |node: &Server| check.clone().observe(&Step { incarnation: 1, ..step(1, node, &[]) });
         assert_eq!(restarts(&bound), Ok(()));
-        let error = "node n1 lost state in a crash: it had promised Epoch(2) and stored version 1.0 \
+        let error = "node n1 lost state in a crash: it had promised epoch 2 and stored version 1.0 \
              of shard 1";
         assert_eq!(restarts(&unbound), Err(error.into()));
     }

@@ -80,8 +80,8 @@ impl Invariant<Discovery> for Remembers {
         }
         match registry(step).map(Registry::list).zip(self.told.as_ref()) {
             Some((list, told)) if list != told => Err(format!(
-                "{REGISTRY} listed {list:?}, although it had already returned the list \
-                     {told:?} to a client"
+                "the service list on {REGISTRY} was `{list:?}`, although a client had already \
+                 received `{told:?}`"
             )),
             _ => Ok(()),
         }

@@ -106,7 +106,7 @@ impl Accountable for ReplicatedLog {
         match (is_right, *reply) {
             (true, _) => Ok(()),
             (false, Reply::Offset(offset) | Reply::Record { offset, .. }) => {
-                Err(format!("its log contained {} at that offset", shown(offset)))
+                Err(format!("its log contained `{}` at that offset", shown(offset)))
             }
             (false, Reply::Nothing) => Err(format!("{high_watermark} records are committed")),
         }

@@ -151,19 +151,25 @@ fn parse_outcome(text: &str) -> Result<Outcome, String> {
 }
 
 const POINTS: &[Point] = &[
-    point("went_back", "a trip was rolled back because a service was sold out or did not reply"),
+    point(
+        "went_back",
+        "a trip booking was rolled back because a service was sold out or did not reply",
+    ),
     point("gave_up", "a service did not reply in time, although it may have performed its step"),
     point("undo_unanswered", "a service did not confirm in time that it had compensated its step"),
     point(
         "undone_unseen",
-        "a service was asked to compensate a trip whose request had not arrived",
+        "a service was asked to compensate a booking before it had received that booking",
     ),
-    point("came_too_late", "a request arrived at a service that had already compensated the trip"),
+    point(
+        "came_too_late",
+        "a booking request arrived at a service that had already compensated it",
+    ),
     point(
         "done_before",
         "a service received a repeated request for a step that it had already performed",
     ),
-    point("began_again", "the coordinator restarted, and resumed a trip"),
+    point("began_again", "the coordinator restarted and resumed an unfinished trip booking"),
     point("service_back", "a service restarted while it held reservations"),
 ];
 

@@ -172,8 +172,8 @@ impl<C: Configures> Invariant<SharedText<C>> for KeepsItsPlace {
     }
 }
 
-/// `words_stay_whole`: a letter stays directly after the one that it was typed after, unless other
-/// letters were typed there too.
+/// `words_stay_whole`: consecutively typed letters stay adjacent, unless other letters were inserted at the same
+/// position.
 ///
 /// So words do not interleave (*forward non-interleaving*; Weidner and Kleppmann 2023, Definition 2). Where erased
 /// letters are dropped this is no promise: concurrent words are ordered by the letters that they were typed after, and

@@ -330,7 +330,7 @@ impl Goal<Swim> for Completeness {
     }
 }
 
-/// `accuracy`: no member that is up is believed to be dead.
+/// `accuracy`: no running member is believed to be dead.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct Accuracy {
     beliefs: Beliefs,

@@ -60,7 +60,7 @@ impl Invariant<Node> for FilesExist {
     }
 }
 
-/// `names_are_new`: an engine never uses the same attempt or file number for two requests, even
+/// `names_are_new`: a query engine never uses the same attempt or file number for two requests, even
 /// after a restart.
 ///
 /// A delayed reply would count for the wrong attempt, and a file would be overwritten.

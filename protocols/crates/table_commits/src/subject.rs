@@ -45,7 +45,7 @@ impl Subject for TableCommits {
 
 const POINTS: &[Point] = &[
     point("conflict", "a commit was based on a snapshot that was no longer current"),
-    point("already_committed", "an engine learned that a request had already been committed"),
+    point("already_committed", "a query engine learned that a request had already been committed"),
     point("orphan_removed", "the store removed a file that no snapshot needed"),
     point("snapshot_expired", "a reader found that a file had been removed, and started again"),
 ];

@@ -56,7 +56,7 @@ impl<P: HasCopy> Goal<P> for SameCopies<P::Copy> {
     }
 
     fn waiting_for(&self) -> String {
-        let mut told = self.nodes.iter().map(|(node, copy)| format!("{node} has {copy:?}"));
+        let mut told = self.nodes.iter().map(|(node, copy)| format!("{node} stores {copy:?}"));
         told.join("; ")
     }
 }

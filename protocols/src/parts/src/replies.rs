@@ -48,7 +48,13 @@ impl<P: Accountable> Invariant<P> for ReplyFits<P::Request> {
             let asked = self.asked.get(&id.client).filter(|(number, _)| *number == id.number);
             let Some((_, request)) = asked else { continue };
             state.account(id, request, reply).map_err(|state| {
-                format!("{} replied {reply:?} to {id} {request:?}, but {state}", step.node)
+                let (node, reply) = (step.node, format!("{reply:?}"));
+                let reply = if reply.is_empty() {
+                    "with an empty result".to_owned()
+                } else {
+                    format!("`{reply}`")
+                };
+                format!("{node} replied {reply} to request {id} (`{request:?}`), but {state}")
             })?;
         }
         Ok(())
@@ -80,7 +86,7 @@ mod tests {
         for number in [2, 1] {
             Invariant::<Highest>::requested(&mut check, Time::ZERO, NodeId(0), request(number), &7);
         }
-        let wrong = "n0 replied 7 to c1#2 7, but it has seen 0";
+        let wrong = "n0 replied `7` to request c1#2 (`7`), but it has seen 0";
         assert_eq!(check.observe(&step(0, &node, &tells(2))), Err(wrong.into()));
         assert_eq!(check.observe(&step(0, &node, &tells(1))), Ok(()), "its client has gone on");
     }

@@ -32,8 +32,7 @@ impl Invariant<Replica> for CountsWhatItKnows {
     }
 }
 
-/// `additions_win`: a removal cancels only the additions that it has observed, and an element stays
-/// in the set until all are cancelled.
+/// `additions_win`: an element stays in the set until every addition of it has been observed by a removal (add wins).
 ///
 /// The converse holds too.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -42,8 +42,8 @@ impl Judge<Request, Told> for UpToDate {
             if both != told.copy {
                 let id = operation.id;
                 return Judgement::Violated(format!(
-                    "{id} read {key:?} = {:?}, although an earlier quorum operation \
-                     had already observed {known:?}",
+                    "{id} read `{:?}` from key {key:?}, although an earlier quorum operation had \
+                     already observed `{known:?}`",
                     told.copy
                 ));
             }

@@ -66,7 +66,7 @@ impl Invariant<Dynamo> for PlacesByWeight {
                 if has != weight.max(1) {
                     let weight = weight.max(1);
                     return Err(format!(
-                        "{node} has {has} virtual nodes on the ring, but should have {weight}"
+                        "node {node} has {has} virtual nodes on the ring, but should have {weight}"
                     ));
                 }
             }

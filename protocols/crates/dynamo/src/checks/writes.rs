@@ -6,8 +6,8 @@ use sim_protocol_parts::ring::place;
 
 use crate::{Dynamo, Level, Placement, Record, Reply, Siblings, Write};
 
-/// `acknowledged_is_held`: an acknowledged write stays on as many disks as its consistency level
-/// requires, until it has been handed over.
+/// `acknowledged_is_held`: an acknowledged write stays on as many disks as its consistency level requires, until its
+/// key moves to other nodes.
 ///
 /// When a write is acknowledged, as many replicas as its level says have it on disk; and a node drops a key only when
 /// its replicas have all that it knows.
@@ -141,7 +141,7 @@ impl Invariant<Dynamo> for NothingIsForgotten {
                     {
                         return Err(format!(
                             "{node} lost writes when it changed its copy of {key:?} from \
-                             {before:?} to {copy:?}"
+                             `{before:?}` to `{copy:?}`"
                         ));
                     }
                 }

@@ -140,8 +140,8 @@ impl LeaderCompleteness {
             return Ok(());
         }
         Err(format!(
-            "{node} leads term {term} with a log that ends with {last} and lacks entries that \
-             {first} committed in term {earlier}, up to entry {upto}"
+            "{node} is leader of term {term}, but its log (ending at term/index {last}) lacks \
+             entries that {first} committed in term {earlier}, up to index {upto}"
         ))
     }
 }
@@ -193,7 +193,7 @@ impl CommitMonotone {
         let before = self.seen.note(step.seat.index(), Marks { incarnation, term, commit });
         let (node, last) = (step.node, state.log().last().index);
         if commit > last {
-            Err(format!("{node} has committed entry {commit}, but its log ends with {last}"))
+            Err(format!("{node} has committed entry {commit}, but its log ends at index {last}"))
         } else if term < before.term {
             Err(format!("{node} went back from term {} to term {term}", before.term))
         } else if before.incarnation == incarnation && commit < before.commit {
@@ -359,7 +359,8 @@ mod tests {
             "the third entry was not committed"
         );
         let error = see(&mut check, 2, 0, &leader(3, &[1]), &[]).expect_err("too short");
-        let expected = "n2 leads term 3 with a log that ends with 1/1 and lacks entries that n0 committed in term 1, up to entry 2";
+        let expected = "n2 is leader of term 3, but its log (ending at term/index 1/1) lacks \
+                        entries that n0 committed in term 1, up to index 2";
         assert_eq!(error, expected);
         assert!(see(&mut check, 0, 1, &leader(4, &[1, 2, 2]), &[]).is_err(), "another second one");
     }
@@ -385,7 +386,7 @@ mod tests {
         let back = see(&mut check, 0, 2, &node(&[1]), &[]).expect_err("term");
         assert_eq!(back, "n0 went back from term 2 to term 1");
         let beyond = see(&mut check, 1, 0, &committed(2, node(&[1])), &[]).expect_err("beyond");
-        assert_eq!(beyond, "n1 has committed entry 2, but its log ends with 1");
+        assert_eq!(beyond, "n1 has committed entry 2, but its log ends at index 1");
     }
 
     #[test]

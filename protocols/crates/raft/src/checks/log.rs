@@ -94,7 +94,8 @@ impl LogMatching {
             Ok(())
         } else {
             Err(format!(
-                "{node}'s log ends with {last}, as another log does, but the two logs differ"
+                "{node}'s log and another log both end at term/index {last}, but their entries \
+                 differ"
             ))
         }
     }
@@ -140,7 +141,10 @@ mod tests {
         assert_eq!(see(&mut check, 1, 0, &node(&[1, 1, 2]), &[]), Ok(()), "not yet truncated");
         assert_eq!(see(&mut check, 1, 0, &node(&[1, 1, 3]), &[]), Ok(()));
         let error = see(&mut check, 2, 0, &node(&[1, 2, 3]), &[]).expect_err("different before");
-        assert_eq!(error, "n2's log ends with 3/3, as another log does, but the two logs differ");
+        assert_eq!(
+            error,
+            "n2's log and another log both end at term/index 3/3, but their entries differ"
+        );
         assert!(see(&mut check, 2, 0, &node(&[2, 2, 2]), &[]).is_err(), "another 2/3");
     }
 

@@ -53,7 +53,7 @@ impl<M: Machine> Invariant<Raft<M>> for SnapshotIsThePrefix<M> {
         match state.snapshot() {
             Some(snapshot) if snapshot.last().index != applied.upto => {
                 applied.reach(snapshot, &self.entries).map_err(|error| {
-                    format!("{}'s snapshot up to {} {error}", step.node, snapshot.last())
+                    format!("{}'s snapshot up to term/index {} {error}", step.node, snapshot.last())
                 })
             }
             _ => Ok(()),
@@ -155,11 +155,15 @@ mod tests {
     fn a_snapshot_has_the_state_after_the_committed_entries() {
         assert_eq!(judged(None), Ok(()));
         let error = judged(Some(Flaw::SnapshotOfUnapplied)).expect_err("more than is committed");
-        assert_eq!(error, "n0's snapshot up to 1/3 covers more than the 2 committed entries");
+        assert_eq!(
+            error,
+            "n0's snapshot up to term/index 1/3 covers more than the 2 committed entries"
+        );
         let error = judged(Some(Flaw::SnapshotWithoutSessions)).expect_err("strangers");
         assert_eq!(
             error,
-            "n0's snapshot up to 1/2 does not match the client sessions produced by its entries"
+            "n0's snapshot up to term/index 1/2 does not match the client sessions produced by \
+             its entries"
         );
     }
 
@@ -181,7 +185,7 @@ mod tests {
         let error = see(&mut check, 2, 0, &other, &[]).expect_err("an empty machine");
         assert_eq!(
             error,
-            "n0's snapshot up to 1/2 does not match the state produced by its entries"
+            "n0's snapshot up to term/index 1/2 does not match the state produced by its entries"
                 .replace("n0", "n2")
         );
     }

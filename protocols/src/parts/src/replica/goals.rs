@@ -49,7 +49,7 @@ impl<P: Replica> Goal<P> for StableLeader<P::Reign> {
             }
             (None, []) => {
                 let up = self.membership.of(&self.nodes).map(|(node, _)| node);
-                format!("there is no leader among {:?}", up.collect::<Vec<_>>())
+                format!("there is no leader among the running nodes {:?}", up.collect::<Vec<_>>())
             }
             (None, [node]) => format!("{node} is leader, but another node knows of a newer leader"),
             (None, _) => format!("{leaders:?} all believe that they are the leader"),
@@ -132,7 +132,7 @@ impl<P: Replica> Goal<P> for SameLog<P::Reign> {
 
     fn waiting_for(&self) -> String {
         let mut told = self.membership.of(&self.nodes).map(|(node, held)| {
-            format!("{node} has {} entries, of which {} are committed", held.last, held.committed)
+            format!("{node} has last log index {} and commit index {}", held.last, held.committed)
         });
         told.join("; ")
     }
