@@ -1,5 +1,5 @@
 about: >
-  Compares nineteen ways to keep data on several nodes under the same load, to help you choose a protocol. `none`
+  Compares twenty ways to keep data on several nodes under the same load, to help you choose a protocol. `none`
   shows the cost of each without faults. In `partition`, two nodes and four of the ten clients are cut off from the
   rest. In `crashes`, a node dies every two seconds, four in total, so a system that is available 60 % of the time
   survives two crashes.
@@ -36,6 +36,25 @@ matrix:
       network.latency: 30ms..100ms
       config: { heartbeat: 200ms, election_timeout: 1s..2s }
       clients.rate: 10/s
+    # Each continent has a group of three nodes for its own rows. The groups are alike, so only Europe's is loaded: its
+    # clients connect to no other continent, and use a row that is pinned to Europe.
+    a group on each of three continents:
+      protocol: regions
+      nodes:
+        - { name: A, region: europe }
+        - { name: B, region: america }
+        - { name: C, region: asia }
+        - { name: D, region: europe }
+        - { name: E, region: america }
+        - { name: F, region: asia }
+        - { name: G, region: europe }
+        - { name: H, region: america }
+        - { name: I, region: asia }
+      config: { pinned: 3 }
+      network.regions: { europe -> america: 30ms..100ms, america -> asia: 30ms..100ms, europe -> asia: 30ms..100ms }
+      network.links: { "c1,c2,c3,c4,c5,c6,c7,c8,c9,c10 -> B,C,E,F,H,I": { loss: 100% } }
+      clients.keys: 1
+      expect: { always: all }
     # One block per second, whereas Bitcoin finds one every ten minutes.
     nakamoto on three continents:
       protocol: nakamoto
