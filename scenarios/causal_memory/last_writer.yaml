@@ -9,8 +9,10 @@ disk: { fsync: 1ms }
 clients: { count: 6, rate: 60/s, keys: 10, until: 9s, mix: { put: 50%, get: 50% } }
 matrix:
   network.latency: [1ms, 5ms, 20ms]
-  clients.keys: [10, 100]
-measure: [hidden]
+  clients.keys:
+    10: { clients.keys: 10, expect.measured: { lost: 65%..88% } }
+    100: { clients.keys: 100, expect.measured: { lost: 45%..62% } }
+measure: [lost]
 run: { for: 12s, seeds: 0..100 }
 expect:
   always: all

@@ -15,3 +15,4 @@ expect:
   always: all
   eventually: { replicated: 4s }
   sometimes: [moved, handed_over]
+  measured: { moved: 18%..22%, affected: 54%..66% }

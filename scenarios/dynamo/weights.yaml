@@ -16,3 +16,5 @@ run: { for: 2s, seeds: 0..1_000 }
 expect:
   always: all
   eventually: { reply: 500ms, replicated: 2s }
+  # The second server has 2 of the 3.505 units of weight, which is 57 %.
+  measured: { fullest: 54%..60% }

@@ -9,7 +9,12 @@ network: { latency: 1ms }
 script:
   - { at: 0s, through: A, do: put x 1, expect: ok }
 matrix:
-  config.contacts: [1, 2, 3, 4]
+  # Each range covers all four stopping rules.
+  config.contacts:
+    1: { config.contacts: 1, expect.measured: { residue: 15%..99% } }
+    2: { config.contacts: 2, expect.measured: { residue: 4%..25% } }
+    3: { config.contacts: 3, expect.measured: { residue: 1%..8% } }
+    4: { config.contacts: 4, expect.measured: { residue: 0.3%..3% } }
   config.stop: [coin, counter, blind_coin, blind_counter]
 measure: [residue, traffic]
 run: { for: 60s, seeds: 0..200 }

@@ -14,7 +14,7 @@ script:
   - { at: 0min, by: c1, do: pay SHOP with coin 1 }
 matrix:
   thief:
-    10%: { expect.measured: { payment_reversed: 0%..2% } }
+    10%: { expect.measured: { payment_reversed: 0%..0.5% } }
     60%:
       expect.measured: { payment_reversed: 98%..100% }
       nodes:
@@ -22,6 +22,6 @@ matrix:
         - { name: MINERS, config: { hash_power: 40% } }
         - { name: SHOP, config: { hash_power: 0% } }
 measure: payment_reversed
-run: { for: 10_000h, until: [payment_reversed, gave_up], seeds: 0..200 }
+run: { for: 10_000h, until: [payment_reversed, gave_up], seeds: 0..1_000 }
 expect:
   always: [most_work, spent_once, ships_when_confirmed]

@@ -13,3 +13,4 @@ expect:
   always: all
   eventually: { reply: 3s, same_log: 7s }
   sometimes: [told_what_is_committed]
+  often: { new_view: 90% }

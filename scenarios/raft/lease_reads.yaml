@@ -37,3 +37,5 @@ expect:
   always: [all, not lease_is_exclusive]
   eventually: { reply: 2s, stable_leader: 2s, same_log: 3s }
   sometimes: [read_by_lease, read_confirmed, leader_deposed, candidate_disregarded]
+  # With `reads: log`, the mean is 36 ms.
+  measured: { latency: 16ms..25ms }

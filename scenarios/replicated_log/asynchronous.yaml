@@ -9,11 +9,20 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
 clients: { count: 10, rate: 100/s, timeout: 1s, until: 10s, mix: { produce: 100% } }
 matrix:
-  config.acks: [all, leader]
   leader:
-    crashes: { faults: [{ crash: leader, at: 5s, until: 7s }] }
-    is cut off for 1 s: { faults: [{ partition: leader | rest, at: 5s, until: 6s }] }
-    is cut off for 3 s: { faults: [{ partition: leader | rest, at: 5s, until: 8s }] }
+    crashes:
+      faults: [{ crash: leader, at: 5s, until: 7s }]
+      expect.measured: { lost: 0.01%..0.2% }
+    is cut off for 1 s:
+      faults: [{ partition: leader | rest, at: 5s, until: 6s }]
+      expect.measured: { lost: 9%..13% }
+    is cut off for 3 s:
+      faults: [{ partition: leader | rest, at: 5s, until: 8s }]
+      expect.measured: { lost: 28%..34% }
+  config.acks:
+    leader: { config.acks: leader }
+    # A later axis overrides an earlier one, so this replaces the ranges above.
+    all: { config.acks: all, expect.measured: { lost: 0% } }
 measure: [lost, latency, answered]
 run: { for: 12s, seeds: 0..1_000 }
 expect:

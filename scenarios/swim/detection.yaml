@@ -15,4 +15,5 @@ measure: [detection_time, spreading_time, load]
 run: { for: 30s, seeds: 0..1_000 }
 expect:
   always: all
+  sometimes: [declared_dead]
   measured: { detection_time: 1s..2s }
