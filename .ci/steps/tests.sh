@@ -33,10 +33,11 @@ step_pictures() {
     fi
 }
 
-# The commands in the manual, run by the release build because many of them are large sweeps.
+# The commands in the manual and the controls of its examples, run by the release build because many are large sweeps.
 step_manual() {
     needs_release_build
     SIM=$sim with_oldest_rust cargo test --workspace --test manual -- --ignored
+    SIM=$sim with_oldest_rust cargo test --workspace --test scenarios controls:: -- --ignored
 }
 
 # The scenario loader on damaged input. libFuzzer needs a build of its own, so it only runs at night.

@@ -1,4 +1,4 @@
-//! The page of exercises and questions: each of its commands works as it stands there, and its scenario expects an answer.
+//! Every command in the worked examples runs as it is written. `controls` checks that each one tests its answer.
 
 use std::fs;
 
@@ -8,15 +8,11 @@ use crate::fingerprints::{prepare, run, scenarios};
 use crate::root;
 
 /// The commands of the page, without `sim`.
-fn commands(page: &str) -> Vec<Vec<&str>> {
+pub(super) fn commands(page: &str) -> Vec<Vec<&str>> {
     let rows = page.lines().filter(|line| line.starts_with("| "));
     let commands = rows.filter_map(|row| row.rsplit("`sim ").next()?.strip_suffix("` |"));
     commands.map(|command| command.split(' ').collect()).collect()
 }
-
-/// The keys of a scenario that state a result.
-const RESULTS: [&str; 7] =
-    [", expect: ", "eventually:", "measured:", "sometimes:", "often:", "violated:", "\nexplore:"];
 
 /// Points and measured values are judged on more seeds than these, in the sweeps of the release build.
 #[test]
@@ -31,8 +27,6 @@ fn every_command_of_the_index_gives_its_answer() {
         let told = command.join(" ");
         let (verb, name) = (command[0], command[1]);
         let path = scenarios.get(name).unwrap_or_else(|| panic!("`{told}`: no such scenario"));
-        let text = fs::read_to_string(path).expect("a scenario");
-        assert!(RESULTS.iter().any(|key| text.contains(key)), "`{told}` expects no result");
         let overrides: Vec<&str> =
             command.windows(2).filter(|pair| pair[0] == "--set").map(|pair| pair[1]).collect();
         if verb == "explore" {

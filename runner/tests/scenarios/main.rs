@@ -4,6 +4,7 @@
 //! the review. One program for all, because each links the whole tool.
 
 mod as_scenario;
+mod controls;
 mod explored;
 mod failures;
 mod fingerprints;

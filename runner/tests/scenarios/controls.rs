@@ -1,0 +1,161 @@
+//! Every example in the manual fails when its mechanism is removed, so a pass confirms the answer in the manual.
+//!
+//! `controls.txt` has the changes that remove the mechanisms, and describes its own format.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use crate::fingerprints::{prepare, scenarios};
+use crate::{index, root};
+
+/// A change to a command that must make the command fail.
+#[derive(Default)]
+struct Control<'a> {
+    /// The command as the manual gives it, without `sim`.
+    command: &'a str,
+    removes: &'a str,
+    overrides: Vec<&'a str>,
+    /// Empty for an exhaustive search, which has no seeds.
+    seeds: &'a str,
+    /// The property, coverage point or quantity that the failure must name.
+    fails: &'a str,
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+fn controls(table: &str) -> Vec<Control<'_>> {
+    let mut controls = Vec::new();
+    for line in table.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        if let Some(command) = line.strip_prefix("sim ") {
+            controls.push(Control { command, ..Control::default() });
+            continue;
+        }
+        let control = controls.last_mut().expect("the table begins with a command");
+        let (key, value) = line.trim().split_once(' ').unwrap_or_default();
+        let value = value.trim();
+        match key {
+            "removes" => control.removes = value,
+            "set" => control.overrides.push(value),
+            "seeds" => control.seeds = value,
+            "fails" => control.fails = value,
+            "limit" => {}
+            _ => panic!("controls.txt: cannot read the line `{line}`"),
+        }
+    }
+    controls
+}
+
+/// The commands of the worked examples, and those that run the examples in the table of requirements.
+fn examples() -> BTreeSet<String> {
+    let worked = read("docs/worked-examples.md");
+    let choosing = read("docs/choosing-a-protocol.md");
+    let linked = choosing.lines().filter_map(|row| {
+        let (_, name) = row.strip_suffix(".yaml) |")?.rsplit_once("(../scenarios/")?;
+        Some(format!("run {name}"))
+    });
+    let linked: Vec<String> = linked.collect();
+    assert_eq!(linked.len(), 16, "each requirement has an example");
+    index::commands(&worked).iter().map(|words| words.join(" ")).chain(linked).collect()
+}
+
+/// Runs the command of a control with these overrides, and returns its exit code and output.
+fn run(sim: &Path, control: &Control<'_>, overrides: &[&str]) -> (Option<i32>, String) {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let mut command = Command::new(sim);
+    command.args(control.command.split(' ')).arg("--quiet");
+    command.arg("--out").arg(folder.path().join("out"));
+    if !control.seeds.is_empty() {
+        // Unlike `--seeds`, this makes a short sweep enforce coverage points and measured values.
+        command.args(["--fail-fast", "--set"]).arg(format!("run.seeds={}", control.seeds));
+    }
+    command.args(overrides.iter().flat_map(|&given| ["--set", given]));
+    command.current_dir(root()).env("NO_COLOR", "1").stdin(Stdio::null());
+    let ran = command.output().expect("the tool runs");
+    let output = [ran.stdout, ran.stderr].concat();
+    (ran.status.code(), String::from_utf8_lossy(&output).into_owned())
+}
+
+/// Whether the output names this expectation in or after its first verdict. The tables before that verdict also name
+/// the expectations that were met.
+fn blames(output: &str, name: &str) -> bool {
+    let verdicts = ["FAILED:", "UNMET:", "VIOLATED:"];
+    let first = verdicts.into_iter().filter_map(|verdict| output.find(verdict)).min();
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    first.is_some_and(|first| output[first..].split(is_separator).any(|word| word == name))
+}
+
+/// The command passes, and with the control's overrides it fails for the stated reason.
+fn check(sim: &Path, control: &Control<'_>) -> Result<(), String> {
+    let (code, output) = run(sim, control, &[]);
+    if code != Some(0) {
+        return Err(format!("does not pass as it is written:\n{output}"));
+    }
+    let (code, output) = run(sim, control, &control.overrides);
+    if code != Some(1) || !blames(&output, control.fails) {
+        let Control { fails, overrides, .. } = control;
+        return Err(format!("does not fail `{fails}` with {overrides:?}:\n{output}"));
+    }
+    Ok(())
+}
+
+#[test]
+fn every_example_has_a_control_and_every_control_an_example() {
+    let table = read("runner/tests/controls.txt");
+    let controlled: BTreeSet<String> =
+        controls(&table).iter().map(|control| control.command.to_owned()).collect();
+    let examples = examples();
+    let missing: Vec<&String> = examples.difference(&controlled).collect();
+    assert!(missing.is_empty(), "add controls for these commands to controls.txt: {missing:#?}");
+    let stale: Vec<&String> = controlled.difference(&examples).collect();
+    assert!(stale.is_empty(), "the manual no longer has these commands: {stale:#?}");
+}
+
+#[test]
+fn every_control_is_complete_and_leaves_the_expectations_alone() {
+    let table = read("runner/tests/controls.txt");
+    let scenarios = scenarios();
+    for Control { command, removes, overrides, seeds, fails } in controls(&table) {
+        let is_complete = !removes.is_empty() && !overrides.is_empty() && !fails.is_empty();
+        assert!(is_complete, "`{command}` needs `removes`, `set` and `fails`");
+        let is_a_sweep = command.starts_with("run ");
+        assert_eq!(!seeds.is_empty(), is_a_sweep, "`{command}`: `seeds` goes with `sim run`");
+        for given in &overrides {
+            assert!(!given.contains("expect"), "`{command}`: `{given}` changes an expectation");
+        }
+        let name = command.split(' ').nth(1).expect("a command names a scenario");
+        // This panics if the scenario no longer accepts the overrides.
+        drop(prepare(&scenarios[name], &overrides));
+    }
+}
+
+#[test]
+#[ignore = "has sweeps that need a release build: `.ci/run manual`"]
+fn every_example_passes_and_fails_under_its_controls() {
+    let sim =
+        std::env::var_os("SIM").map_or_else(|| env!("CARGO_BIN_EXE_sim").into(), PathBuf::from);
+    let table = read("runner/tests/controls.txt");
+    let mut problems = Vec::new();
+    for control in controls(&table) {
+        if let Err(problem) = check(&sim, &control) {
+            problems.push(format!("`sim {}` {problem}", control.command));
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn a_control_that_changes_nothing_or_fails_for_another_reason_is_rejected() {
+    let sim = Path::new(env!("CARGO_BIN_EXE_sim"));
+    let checked = |given: &str, fails: &str| {
+        let (command, overrides) = ("run mvcc/as_of", vec![given]);
+        check(sim, &Control { command, overrides, seeds: "0..3", fails, removes: "" })
+    };
+    assert_eq!(checked("config.retain=0", "script"), Ok(()));
+    assert!(checked("config.retain=20", "script").is_err(), "the scenario still passes");
+    assert!(checked("config.retain=0", "reply").is_err(), "another property is violated");
+    assert!(checked("config.unknown=0", "script").is_err(), "the scenario is invalid");
+}
