@@ -3,9 +3,12 @@
 //! All of them are small integers. Only the runner knows the names that a scenario gives them (`A`,
 //! `pool1`), and prints those.
 
+mod marks;
+
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
+pub use self::marks::MarkedText;
 use crate::values::hash::{write_node, write_nodes};
 
 /// The identity of a node, to which protocols address messages. Numbered from zero without gaps, in
@@ -39,13 +42,13 @@ impl Hash for NodeId {
 
 impl fmt::Debug for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "n{}", self.0)
+        marks::write(*self, f)
     }
 }
 
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "n{}", self.0)
+        marks::write(*self, f)
     }
 }
 

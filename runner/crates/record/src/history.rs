@@ -67,11 +67,11 @@ pub(crate) fn told(run: &dyn Simulator, names: &Names) -> Vec<Operation> {
         };
         told.push(Operation {
             id: operation.id,
-            asked: names.rename(&format!("{:?}", operation.asked)),
+            asked: names.format(format_args!("{:?}", operation.asked)),
             invoked: operation.invoked,
             ended: operation.ended,
             how,
-            told: result.map(|result| names.rename(&format!("{result:?}"))),
+            told: result.map(|result| names.format(format_args!("{result:?}"))),
             reading: run.reading(told.len()),
         });
     });

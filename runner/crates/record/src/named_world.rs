@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use sim_core::events::Process;
 use sim_core::id::{ClientId, NodeId, NodeSet};
 use sim_core::world::{Endpoint, World};
 use sim_core::{Seat, Time};
@@ -51,13 +52,18 @@ impl NamedWorld {
 
     /// A value as the protocol prints it, with the names of this world.
     pub(crate) fn print(&self, value: &dyn fmt::Debug) -> String {
-        let text = format!("{value:?}");
-        let whole = self.in_full.then(|| format!("{value:#?}"));
+        let text = self.names.format(format_args!("{value:?}"));
+        let whole = self.in_full.then(|| self.names.format(format_args!("{value:#?}")));
         // Most values print the same either way, but for line breaks and the commas before them.
         let says = |text: &str| -> String {
             text.chars().filter(|letter| !letter.is_whitespace() && *letter != ',').collect()
         };
-        self.names.rename(&whole.filter(|whole| says(whole) != says(&text)).unwrap_or(text))
+        whole.filter(|whole| says(whole) != says(&text)).unwrap_or(text)
+    }
+
+    /// The state of a process, as a tree of lines.
+    pub(crate) fn state(&self, process: &Process<'_>) -> String {
+        self.names.format(format_args!("{:#?}", process.state))
     }
 
     /// `A,B,c1`, in the order of the nodes: a swarm shuffles them.

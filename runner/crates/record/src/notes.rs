@@ -1,9 +1,11 @@
 //! Notes that a protocol's author writes with `tracing` inside a handler. They appear in the story at their place.
 
 use std::cell::RefCell;
-use std::fmt::{self, Write as _};
+use std::fmt;
 
 use sim_core::events::{Event as Happening, Input};
+use sim_core::id::MarkedText;
+use sim_text::names::Names;
 use tracing::field::{Field, Visit};
 use tracing::subscriber::DefaultGuard;
 use tracing::{Event, Level, Metadata, Subscriber};
@@ -16,7 +18,15 @@ thread_local! {
 /// A `tracing` event of a handler.
 pub(crate) struct Note {
     pub(crate) level: Level,
-    pub(crate) text: String,
+    /// The message, then the fields, as `tracing` prints them elsewhere.
+    parts: Vec<MarkedText>,
+}
+
+impl Note {
+    /// Its text, with these names for the nodes.
+    pub(crate) fn text(&self, names: &Names) -> String {
+        self.parts.iter().map(|part| names.resolve(part.clone())).collect()
+    }
 }
 
 /// Notes of this thread are collected as long as this lives.
@@ -64,28 +74,20 @@ impl<S: Subscriber> Layer<S> for NoteLayer {
     }
 
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
-        let mut words = NoteText::default();
-        event.record(&mut words);
-        let note = Note { level: *event.metadata().level(), text: words.0 };
+        let mut note = Note { level: *event.metadata().level(), parts: Vec::new() };
+        event.record(&mut note);
         NOTES.with_borrow_mut(|notes| notes.push(note));
     }
 }
 
-/// The message, then the fields, as `tracing` prints them elsewhere.
-#[derive(Default)]
-struct NoteText(String);
-
-impl Visit for NoteText {
+impl Visit for Note {
     fn record_debug(&mut self, field: &Field, value: &dyn fmt::Debug) {
-        // Writing to a string does not fail. The place of the note in the story already tells the node.
-        let _ = match field.name() {
-            "message" => {
-                let fields = std::mem::replace(&mut self.0, format!("{value:?}"));
-                self.0.write_str(&fields)
-            }
-            "node" => Ok(()),
-            name => write!(self.0, " {name}={value:?}"),
-        };
+        match field.name() {
+            "message" => self.parts.insert(0, MarkedText::new(format_args!("{value:?}"))),
+            // The place of the note in the trace already shows the node.
+            "node" => {}
+            name => self.parts.push(MarkedText::new(format_args!(" {name}={value:?}"))),
+        }
     }
 
     fn record_str(&mut self, field: &Field, value: &str) {

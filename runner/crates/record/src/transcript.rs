@@ -156,17 +156,17 @@ impl Transcript {
     }
 
     /// A step begins.
-    pub(super) fn state_before(&mut self, seat: Seat, process: &Process<'_>) {
+    pub(super) fn state_before(&mut self, seat: Seat, process: &Process<'_>, named: &NamedWorld) {
         if let Some(before) = self.states.get_mut(&seat) {
-            *before = format!("{:#?}", process.state).into();
+            *before = named.state(process).into();
         }
     }
 
     /// A step is complete.
-    pub(super) fn state_after(&mut self, seat: Seat, process: &Process<'_>) {
+    pub(super) fn state_after(&mut self, seat: Seat, process: &Process<'_>, named: &NamedWorld) {
         let Some(before) = self.states.get(&seat).cloned() else { return };
         let Some(block) = self.open() else { return };
-        let after = format!("{:#?}", process.state);
+        let after = named.state(process);
         // Thousands of steps without a change share one text.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
         block.state = Some(Change { before, after });

@@ -1,8 +1,9 @@
 //! The names of the nodes and clients of a run.
 
 use std::fmt;
+use std::ops::Range;
 
-use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::id::{ClientId, MarkedText, NodeId, Seat};
 use sim_core::protocol::Kind;
 use sim_core::trap;
 use sim_core::world::{Endpoint, World};
@@ -34,19 +35,21 @@ const STAND_INS: [(Seat, &str); 4] = [
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Names {
     nodes: Vec<String>,
+    /// The nodes whose identity also occurs as a word in the scenario's data.
+    in_data: Vec<NodeId>,
 }
 
 impl Names {
     /// Names for this many nodes: A, B, …, Z, then n26 and so on.
     #[must_use]
     pub fn letters(nodes: u32) -> Self {
-        Self { nodes: Vec::new() }.continued(nodes)
+        Self::new(Vec::new()).continued(nodes)
     }
 
     /// The names that a scenario gives.
     #[must_use]
     pub const fn new(nodes: Vec<String>) -> Self {
-        Self { nodes }
+        Self { nodes, in_data: Vec::new() }
     }
 
     /// At least this many names: a swarm may draw more nodes than the scenario names.
@@ -110,26 +113,49 @@ impl Names {
         u32::try_from(position).ok().map(NodeId)
     }
 
-    /// A text of the protocol with the scenario's names: protocols print a node by its identity, as `n0` for the node
-    /// that the scenario calls `A`.
+    /// Formats values of the protocol with the scenario's names for the nodes. Only a [`NodeId`] is replaced, and never
+    /// text that looks like one.
+    #[must_use]
+    pub fn format(&self, arguments: fmt::Arguments<'_>) -> String {
+        self.resolve(MarkedText::new(arguments))
+    }
+
+    /// The same for values that were formatted earlier.
+    #[must_use]
+    pub fn resolve(&self, text: MarkedText) -> String {
+        text.with_names(|node| self.node(node))
+    }
+
+    /// Notes that the words of this text are data, which [`rename`](Self::rename) must leave alone.
+    #[must_use]
+    pub fn with_data(mut self, text: &str) -> Self {
+        self.in_data.extend(identities(text).map(|(_, node)| node));
+        self.in_data.sort_unstable();
+        self.in_data.dedup();
+        self
+    }
+
+    /// A finished text of the protocol, such as the message of a violation, with the scenario's names: protocols print
+    /// a node by its identity, as `n0` for the node that the scenario calls `A`.
+    ///
+    /// Such a text has no types, so a word stays as it is if it may be data: between double quotes, or if the scenario's
+    /// requests contain it. Prefer [`format`](Self::format) where the values are at hand.
     ///
     /// A scenario may call its own nodes `n1`, `n2`, …, so a text is renamed once, as it comes from the protocol.
     #[must_use]
     pub fn rename(&self, text: &str) -> String {
-        let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
         let mut renamed = String::with_capacity(text.len());
-        let mut copied = 0;
-        for (at, _) in text.match_indices('n') {
-            let digits = text[at + 1..].bytes().take_while(u8::is_ascii_digit).count();
-            let end = at + 1 + digits;
-            if digits == 0 || text[..at].ends_with(is_word) || text[end..].starts_with(is_word) {
-                continue;
+        let (mut copied, mut scanned, mut is_quoted) = (0, 0, false);
+        for (at, node) in identities(text) {
+            for letter in text[scanned..at.start].chars() {
+                is_quoted = letter != '\n' && is_quoted != (letter == '"');
             }
-            let node = identity(&text[at..end]).and_then(|node| self.nodes.get(node.index()));
-            if let Some(name) = node {
-                renamed.push_str(&text[copied..at]);
+            scanned = at.start;
+            let is_data = is_quoted || self.in_data.contains(&node);
+            if let Some(name) = self.nodes.get(node.index()).filter(|_| !is_data) {
+                renamed.push_str(&text[copied..at.start]);
                 renamed.push_str(name);
-                copied = end;
+                copied = at.end;
             }
         }
         renamed.push_str(&text[copied..]);
@@ -142,10 +168,15 @@ impl Names {
     }
 }
 
-/// The node whose printed identity this is.
-fn identity(word: &str) -> Option<NodeId> {
-    let node = word.strip_prefix('n')?.parse().ok().map(NodeId)?;
-    (node.to_string() == word).then_some(node)
+/// The words of a text that look like the identity of a node, with their positions.
+fn identities(text: &str) -> impl Iterator<Item = (Range<usize>, NodeId)> {
+    let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
+    text.match_indices('n').filter_map(move |(at, _)| {
+        let end = at + 1 + text[at + 1..].bytes().take_while(u8::is_ascii_digit).count();
+        let number: u32 = text[at + 1..end].parse().ok()?;
+        let is_whole = !text[..at].ends_with(is_word) && !text[end..].starts_with(is_word);
+        (is_whole && text[at..end] == numbered(number)).then_some((at..end, NodeId(number)))
+    })
 }
 
 fn numbered(index: u32) -> String {
@@ -180,6 +211,14 @@ mod tests {
         assert_eq!(names.rename("n7, n01, in0, n0x and others"), "n7, n01, in0, n0x and others");
         let numbered = Names::new(vec!["n1".into(), "n0".into()]);
         assert_eq!(numbered.rename("n0 leads, not n1"), "n1 leads, not n0");
+    }
+
+    #[test]
+    fn data_that_looks_like_a_node_is_left_alone() {
+        let names = Names::letters(3);
+        assert_eq!(names.format(format_args!("{} types n1", NodeId(1))), "B types n1");
+        assert_eq!(names.rename("n0 read \"n1\" from n2"), "A read \"n1\" from C");
+        assert_eq!(names.with_data("type n1 at 0").rename("n0 shows n1"), "A shows n1");
     }
 
     #[test]

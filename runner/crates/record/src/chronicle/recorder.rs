@@ -304,7 +304,7 @@ impl Recorder {
                 Level::WARN => ("warning", Tone::Doubt),
                 _ => ("note", Tone::Milestone),
             };
-            let text = self.named.names.rename(&note.text);
+            let text = note.text(&self.named.names);
             let is_detail = note.level > Level::INFO;
             self.transcript.add(Line { is_detail, ..Line::new(op, &text, Sort::Note, tone) });
             self.add(Effect::Note(text));

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use crate::state;
-use sim_text::names::Names;
 
 /// A part of a state that is new, changed or gone.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -24,7 +23,7 @@ pub(super) struct State {
 
 impl State {
     /// Takes the printed state, and returns the parts that differ from the last one, in the order of the print.
-    pub(super) fn becomes(&mut self, printed: String, names: &Names) -> Vec<Part> {
+    pub(super) fn becomes(&mut self, printed: String) -> Vec<Part> {
         if printed == self.printed {
             return Vec::new();
         }
@@ -33,7 +32,6 @@ impl State {
         let mut changed = Vec::new();
         let mut parts = BTreeMap::new();
         for (path, is) in now {
-            let is = names.rename(&is);
             let (path, is) = match self.parts.remove_entry(path.as_str()) {
                 Some((path, was)) if *was == is => (path, was),
                 known => {

@@ -164,7 +164,7 @@ impl Printer {
         for (op, lines) in [("state", before), ("changed", changes)] {
             for (place, text) in lines.iter().enumerate() {
                 let op = if place == 0 { op } else { "" };
-                let line = Line::new(op, named.names.rename(text), Sort::State, Tone::Plain);
+                let line = Line::new(op, text, Sort::State, Tone::Plain);
                 self.line(out, named, columns, Vec::new(), &line)?;
             }
         }

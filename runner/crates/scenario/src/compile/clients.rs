@@ -16,7 +16,9 @@ use crate::de::{At, Entries};
 use crate::remedy::{Remedy, limit, meant, remove, set, write};
 use crate::schema::{ClientsSpec, Document, Maybe, ScriptLine, Share};
 use crate::vocabulary::Vocabulary;
+use sim_text::names::Names;
 use sim_text::suggest;
+use sim_yaml::Node;
 
 pub(super) fn clients(
     check: &mut Checker<'_>,
@@ -410,3 +412,14 @@ fn expected(
 const DEFAULT_KEYS: u32 = 5;
 /// 100% in parts per million.
 const WHOLE: u64 = 1_000_000;
+
+/// The names of the nodes, told which words of the script are data although they look like the identity of a node.
+pub(super) fn names_beside_data(tree: &Node, names: Names, terms: &dyn Terms) -> Names {
+    let tasks =
+        super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());
+    let tasks = tasks.filter(|task| task.contains('n'));
+    let printed = tasks
+        .filter_map(|task| terms.reprint(task, &|name| names.find(name).map(|_| NodeId(u32::MAX))));
+    let printed: Vec<String> = printed.collect();
+    printed.iter().fold(names, |names, text| names.with_data(text))
+}

@@ -111,7 +111,7 @@ impl Recorder {
         self.add(Effect::Completed(id));
         if let Some(operation) = self.operations.get(open.number) {
             operation.completed = Some(now);
-            operation.told = Some(self.named.names.rename(&outcome.to_string()));
+            operation.told = Some(self.named.names.format(format_args!("{outcome}")));
             operation.is_ok = matches!(outcome, Outcome::Ok(_));
         }
         let me = Some(Endpoint::Client(id.client));

@@ -61,7 +61,7 @@ impl Recorder {
             _ => unreachable!("a handler has no other input"),
         };
         self.write_cause(time, Some(me), line);
-        self.transcript.state_before(seat, process);
+        self.transcript.state_before(seat, process, &self.named);
         if let Some(sent) = sender {
             self.received(time, me, &[sent.from], &sent);
         }
@@ -118,7 +118,7 @@ impl Recorder {
 
     pub(super) fn durable(&mut self, time: Time, seat: Seat) {
         let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
-        let text = format!("durable; resumes the step from {}", state.since);
+        let text = format!("synced; continues the step of {}", state.since);
         let step = state.waiting.take();
         self.happens(time, me, What::Durable, step);
         self.write_cause(time, me, Line::new("disk", text, Sort::Disk, Tone::Plain));
@@ -127,9 +127,9 @@ impl Recorder {
     pub(super) fn stepped(&mut self, seat: Seat, process: &Process<'_>) {
         self.transcript.did_not_wait(seat, "writes are durable immediately");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
-        let printed = self.excerpt.has_states.then(|| format!("{:#?}", process.state));
+        let printed = self.excerpt.has_states.then(|| self.named.state(process));
         self.printed += printed.as_ref().map_or(0, String::len);
-        let changed = printed.map(|printed| state.state.becomes(printed, &self.named.names));
+        let changed = printed.map(|printed| state.state.becomes(printed));
         let was = std::mem::replace(&mut state.role, role);
         if was != role {
             let text = match own_name(was) {
@@ -139,7 +139,7 @@ impl Recorder {
             self.transcript.add(Line::new("becomes", text, Sort::Role, Tone::Milestone));
             self.add(Effect::Becomes(role));
         }
-        self.transcript.state_after(seat, process);
+        self.transcript.state_after(seat, process, &self.named);
         if let Some(event) = self.now.and_then(|now| self.events.get(now.0)) {
             event.role = role;
             event.changed = changed.unwrap_or_default();

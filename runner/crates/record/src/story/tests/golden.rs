@@ -27,7 +27,7 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
   5.000ms  A primary  <= c1#1   Put(41)
                       disk      Value(41)
                       disk      waits for its writes to be durable
-  6.000ms  A primary  disk      durable; resumes the step from 5.000ms
+  6.000ms  A primary  disk      synced; continues the step of 5.000ms
                       -> *      Copy { value: 41 }
                       timer     Again in 30ms
                       becomes   busy, was primary
@@ -37,9 +37,9 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
   8.000ms  C backup   <- A      Copy { value: 41 }
                       disk      Value(41)
                       disk      waits for its writes to be durable
-  9.000ms  B backup   disk      durable; resumes the step from 8.000ms
+  9.000ms  B backup   disk      synced; continues the step of 8.000ms
                       -> A      Copied { value: 41 }
-  9.000ms  C backup   disk      durable; resumes the step from 8.000ms
+  9.000ms  C backup   disk      synced; continues the step of 8.000ms
                       -> A      Copied { value: 41 }
  11.000ms  A busy     <- B      Copied { value: 41 }
                       note      a majority has it value=41
@@ -83,7 +83,7 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
  68.000ms  A primary  <= c1#1   Put(42)
                       disk      Value(42)
                       disk      waits for its writes to be durable
- 69.000ms  A primary  disk      durable; resumes the step from 68.000ms
+ 69.000ms  A primary  disk      synced; continues the step of 68.000ms
                       -> *      Copy { value: 42 }
                       timer     Again in 30ms
                       becomes   busy, was primary
@@ -93,7 +93,7 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
  71.000ms  C backup   <- A      Copy { value: 42 }
                       disk      Value(42)
                       disk      waits for its writes to be durable
- 72.000ms  C backup   disk      durable; resumes the step from 71.000ms
+ 72.000ms  C backup   disk      synced; continues the step of 71.000ms
                       -> A      Copied { value: 42 }
  74.000ms  A busy     <- C      Copied { value: 42 }
                       note      a majority has it value=42
@@ -131,7 +131,7 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
   5.000ms  A primary  <= c1#1   Put(13)
                       disk      Value(13)
                       disk      waits for its writes to be durable
-  6.000ms  A primary  disk      durable; resumes the step from 5.000ms
+  6.000ms  A primary  disk      synced; continues the step of 5.000ms
                       -> *      Copy { value: 13 }
                       timer     Again in 30ms
                       becomes   busy, was primary

@@ -1,0 +1,138 @@
+//! The protocol's own [review](sim_core::subject::Subject::review) of its config, as warnings and errors at the lines
+//! that it concerns.
+
+use std::collections::BTreeSet;
+
+use sim_core::engine::{ConfigId, Terms};
+use sim_core::id::NodeId;
+use sim_core::protocol::Cluster;
+use sim_core::subject::{Finding, Remark};
+use sim_yaml::Node;
+
+use super::checker::Checker;
+use super::config::list;
+use super::faults::Upgrade;
+use super::topology::Topology;
+use crate::Configs;
+use crate::remedy::{remove, set, set_at, write};
+
+/// The clusters that the runs of a scenario can have.
+pub(super) struct Clusters<'a> {
+    pub(super) topology: &'a Topology,
+    pub(super) regions: &'a [Option<u16>],
+    pub(super) configs: &'a Configs<ConfigId>,
+    /// The configs with each combination of the values that a swarm draws.
+    pub(super) drawn: &'a [Configs<ConfigId>],
+    pub(super) upgrades: &'a [Upgrade],
+}
+
+pub(super) fn review(check: &mut Checker<'_>, tree: &Node, terms: &dyn Terms, all: &Clusters<'_>) {
+    let mut reporter = Reporter { check, tree, topology: all.topology, seen: BTreeSet::new() };
+    let of_swarm = tree.get("swarm").and_then(|swarm| swarm.get("config"));
+    let variants = if all.drawn.is_empty() { std::slice::from_ref(all.configs) } else { all.drawn };
+    for &size in all.topology.sizes.iter().filter(|&&size| size > 0) {
+        for configs in variants {
+            let remarks = terms.review(&configs.cluster(size).with_regions(all.regions));
+            for remark in &remarks {
+                reporter.report(remark, &remarks, size, [of_swarm, tree.get("config")]);
+            }
+        }
+        // Nodes differ during any rolling upgrade, so only the values that an upgrade itself sets are of interest.
+        for (upgrade, &config) in all.upgrades.iter().zip(all.configs.upgrades()) {
+            let of = |node| if node == upgrade.node { config } else { *all.configs.of(node) };
+            let cluster = Cluster::new((0..size).map(NodeId).map(of).collect());
+            let written = list(tree, "faults")[upgrade.entry].get("config");
+            for remark in terms.review(&cluster.with_regions(all.regions)) {
+                if let Finding::Replaced { key, used } = &remark.finding
+                    && remark.node == upgrade.node
+                    && let Some(value) = written.and_then(|config| config.get(key))
+                {
+                    reporter.replaced(value, (key, used), &remark.reason, size);
+                }
+            }
+        }
+    }
+}
+
+/// Reports at most one remark for each value of the scenario, although many nodes may share that value.
+struct Reporter<'a, 'text> {
+    check: &'a mut Checker<'text>,
+    tree: &'a Node,
+    topology: &'a Topology,
+    /// The positions that have a remark.
+    seen: BTreeSet<usize>,
+}
+
+impl<'a> Reporter<'a, '_> {
+    /// `inherited` are the configs that apply to a node which does not set a key itself, the strongest first.
+    fn report(
+        &mut self,
+        remark: &Remark,
+        all: &[Remark],
+        size: u32,
+        inherited: [Option<&'a Node>; 2],
+    ) {
+        let Remark { node, finding, reason, .. } = remark;
+        let entry = list(self.tree, "nodes").get(node.index());
+        let own = |key| entry?.get("config")?.get(key);
+        let inherited = |key| inherited.into_iter().find_map(|config| config?.get(key));
+        match finding {
+            Finding::Replaced { key, used } => {
+                if let Some(value) = own(key).or_else(|| inherited(key)) {
+                    self.replaced(value, (key, used), reason, size);
+                }
+            }
+            Finding::Ignored { key } => {
+                // A value for all nodes is not in vain if any of them uses it.
+                let by_all =
+                    || all.iter().filter(|it| it.finding == *finding).count() == size as usize;
+                let inherited =
+                    || inherited(key).filter(|it| !self.seen.contains(&it.span.start) && by_all());
+                if let Some(value) = own(key).or_else(inherited).filter(|it| self.is_new(it)) {
+                    let what = format!("`{key}` has no effect");
+                    self.check.warn(&value.span, what, remove(key).because(reason));
+                }
+            }
+            Finding::Differs { key } => {
+                if let Some(value) = own(key).filter(|it| self.is_new(it)) {
+                    let what = format!("`{key}` is not the same on all nodes");
+                    let help = set_at(["config", key], value.text().unwrap_or("…"));
+                    self.check.warn(&value.span, what, help.because(reason));
+                }
+            }
+            Finding::NoRegion => {
+                if let (Some(entry), Some((_, region, _))) =
+                    (entry.filter(|it| self.is_new(it)), self.topology.regions.first())
+                {
+                    let what = "this node has no `region`, although other nodes have one";
+                    self.check.warn(&entry.span, what, set("region", region).because(reason));
+                }
+            }
+            Finding::TooFewNodes { least } => {
+                let nodes = self.tree.get("nodes").unwrap_or(self.tree);
+                if self.is_new(nodes) {
+                    let what = format!("this protocol needs at least {least} nodes");
+                    let help = set_at(["nodes"], least.to_string()).because(reason);
+                    self.check.error(&nodes.span, what, help);
+                }
+            }
+            // A kind of finding that a later sim-core adds.
+            _ => self.check.warn(&self.tree.span, reason, "check the values under `config`"),
+        }
+    }
+
+    fn replaced(&mut self, value: &Node, (key, used): (&str, &str), reason: &str, size: u32) {
+        if self.is_new(value) {
+            let when = match self.topology.sizes.len() {
+                1 => String::new(),
+                _ => format!(" in runs with {}", sim_text::words::many(size.into(), "node")),
+            };
+            let what = format!("`{key}: {used}` is used instead of the value given{when}");
+            self.check.warn(&value.span, what, write(used).because(reason));
+        }
+    }
+
+    fn is_new(&mut self, value: &Node) -> bool {
+        self.seen.insert(value.span.start)
+    }
+}

@@ -1,0 +1,155 @@
+//! The verdict of `sim explore`: what its searches establish about each expectation of the scenario.
+
+use std::collections::BTreeSet;
+
+use sim_core::check::builtin;
+use sim_core::explore::{Ending, Explored, Found};
+
+use crate::commands::INCONCLUSIVE;
+use sim_record::checklist::{Checklist, Conclusion, Exemption, Item, Status};
+use sim_record::property_results::Tense;
+use sim_record::run::prepared::Prepared;
+use sim_record::run::signals;
+use sim_record::summary::Summary;
+use sim_text::words::{WIDTH, listed, many, wrapped};
+use sim_view::terminal::{BAD, DOUBTFUL, GOOD};
+
+/// The results of the searches so far.
+pub(super) struct Findings {
+    /// A summary without runs, for the scenario's expectations and warnings.
+    scenario: Summary,
+    checklist: Checklist,
+    /// The properties that the next search checks.
+    open: Vec<&'static str>,
+    /// The expected violations that were found.
+    expected: Vec<&'static str>,
+    /// The coverage points that any search reached.
+    reached: BTreeSet<&'static str>,
+}
+
+impl Findings {
+    pub(super) fn new(scenario: &dyn Prepared) -> Self {
+        let (open, scenario) = (scenario.explorable(), scenario.summary(0..0, 0));
+        let mut checklist = scenario.requested();
+        for item @ (tense, name) in checklist.open() {
+            let is_timed = [builtin::ANSWERED_WITHIN, builtin::NO_RUNAWAY].contains(&name)
+                || scenario.expectations.eventually.iter().any(|(goal, _)| *goal == name);
+            let is_outside = match tense {
+                Tense::Always | Tense::Violated => is_timed,
+                Tense::Eventually | Tense::Often | Tense::Measured => true,
+                Tense::Sometimes => false,
+            };
+            if is_outside {
+                checklist.record(item, Status::Exempt(Exemption::OutsideSearch));
+            }
+        }
+        Self { scenario, checklist, open, expected: Vec::new(), reached: BTreeSet::new() }
+    }
+
+    /// The properties that the next search checks.
+    pub(super) fn open(&self) -> &[&'static str] {
+        &self.open
+    }
+
+    /// Records the result of a search. Returns whether another one is needed.
+    pub(super) fn add(&mut self, explored: &Explored) -> bool {
+        let Found { ending, points, .. } = &explored.found;
+        self.reached.extend(points);
+        let is_over = matches!(ending, Ending::Complete | Ending::TooDeep);
+        if let Ending::Violated(it) = ending {
+            if !self.scenario.is_lesson(it.property) {
+                self.checklist.record((Tense::Always, it.property), Status::Violated);
+                return false;
+            }
+            self.checklist.record((Tense::Violated, it.property), Status::Held);
+            self.expected.push(it.property);
+            self.open.retain(|property| *property != it.property);
+            if !self.open.is_empty() {
+                return true;
+            }
+        }
+        for item @ (tense, name) in self.checklist.open() {
+            if tense == Tense::Sometimes && self.reached.contains(name) {
+                self.checklist.record(item, Status::Held);
+            } else if let Some(status) = self.status(item, explored).filter(|_| is_over) {
+                self.checklist.record(item, status);
+            }
+        }
+        false
+    }
+
+    /// The result of an item after a search that found no violation within its bounds.
+    fn status(&self, (tense, name): Item, explored: &Explored) -> Option<Status> {
+        let Found { ending, depth, stand_for, .. } = &explored.found;
+        let missing = |what: String| match ending {
+            Ending::Complete => Status::Unmet(what),
+            _ => Status::NotChecked(format!("{what} within {depth} steps; raise explore.depth")),
+        };
+        let was_searched = self.open.contains(&name) || name == builtin::NO_PANIC;
+        let unchecked = explored.unchecked.iter().find(|(property, _)| *property == name);
+        Some(match (tense, unchecked) {
+            (Tense::Sometimes, _) => missing(format!("no run reaches {name}")),
+            _ if !was_searched => return None,
+            (_, Some((_, why))) => Status::NotChecked(format!("{name} was not checked: {why}")),
+            (Tense::Violated, None) => missing(format!(
+                "expected a violation of {name}, but found none in {}",
+                many(*stand_for, "state")
+            )),
+            (_, None) => Status::Held,
+        })
+    }
+
+    /// The last lines of the report, and the exit code. `last` is the result of the last search.
+    pub(super) fn verdict(&self, last: &Found) -> (Vec<String>, u8) {
+        let (states, depth) = (many(last.stand_for, "state"), last.depth);
+        let (style, word, mut why, code) = match (self.checklist.conclusion(), &last.ending) {
+            (Conclusion::Violated, Ending::Violated(it)) => {
+                let why =
+                    format!("{} after {depth} steps; no shorter run violates it", it.property);
+                (BAD, "VIOLATED", vec![why], 1)
+            }
+            (Conclusion::Violated, _) => unreachable!("a violation ends the last search"),
+            (_, Ending::OutOfMemory) => {
+                let why = format!("out of memory after {states}; raise the limit with --memory MB");
+                (DOUBTFUL, "INCONCLUSIVE", vec![why], INCONCLUSIVE)
+            }
+            (_, Ending::Stopped) => {
+                let why = format!("no violation in {states}");
+                (DOUBTFUL, "INTERRUPTED", vec![why], signals::exit_code())
+            }
+            (Conclusion::Unmet(why), _) => {
+                let lacks_violation = self.open.iter().any(|it| self.scenario.is_lesson(it));
+                (BAD, if lacks_violation { "NOT BROKEN" } else { "NEVER" }, why, 1)
+            }
+            (Conclusion::Inconclusive(why), _) => (DOUBTFUL, "INCONCLUSIVE", why, INCONCLUSIVE),
+            (Conclusion::Passed(pass), ending) => {
+                let (word, why) = self.passed(ending, &states, depth);
+                (GOOD, word, [vec![why], pass.exceptions()].concat(), 0)
+            }
+        };
+        why.extend(self.scenario.warnings().iter().map(|warning| format!("warning: {warning}")));
+        let mut lines = wrapped(&format!("{word}: {}", why.join("; ")), WIDTH);
+        lines[0] = lines[0].replacen(word, &format!("{style}{word}{style:#}"), 1);
+        (lines, code)
+    }
+
+    /// The word for a pass, and the runs that it covers.
+    fn passed(&self, ending: &Ending, states: &str, depth: u32) -> (&'static str, String) {
+        let extent = match ending {
+            Ending::TooDeep => {
+                format!("in all runs of up to {depth} steps; longer runs were not explored")
+            }
+            _ => format!("in all {states}"),
+        };
+        if self.expected.is_empty() {
+            return ("HELD", extent);
+        }
+        let are = if self.expected.len() == 1 { "is" } else { "are" };
+        let mut why =
+            format!("{} {are} violated, as this scenario expects", listed(&self.expected));
+        if !self.open.is_empty() {
+            why += &format!("; the other properties held {extent}");
+        }
+        ("BROKEN AS EXPECTED", why)
+    }
+}

@@ -1,0 +1,217 @@
+//! Checks what the clients observe on each path: properties of the history, and the expected results of the script.
+//!
+//! The history so far is part of the state, like the memory of an invariant. It is checked whenever an operation
+//! completes, because a run can end at any moment.
+
+use std::fmt::Debug;
+
+use crate::check::{Judge, Judgement, builtin};
+use crate::contract::client::Expected;
+use crate::observe::history::{History, Outcome};
+use crate::values::id::{ClientId, RequestId};
+use crate::values::time::Time;
+
+/// Checkers of histories, by the name of their property.
+pub(super) type Judges<O, R> = Vec<(&'static str, Box<dyn Judge<O, R>>)>;
+
+/// A violated property, and the explanation.
+pub(super) type Violation = (&'static str, String);
+
+/// Something that a client does in a step.
+#[derive(Clone, Hash)]
+pub(super) enum ClientEvent<O, R> {
+    /// It begins the line of the script with this index.
+    Begin(usize),
+    Invoke(RequestId, O),
+    Complete(ClientId, Outcome<R>),
+}
+
+/// A line of the script.
+pub(super) struct Line<R> {
+    pub(super) client: ClientId,
+    pub(super) at: Time,
+    pub(super) task: String,
+    pub(super) expect: Option<Expected<R>>,
+}
+
+/// What the clients have observed on a path.
+#[derive(Clone, Hash)]
+pub(super) struct Observed<O, R> {
+    /// The invocations and completions, if a checker needs them.
+    history: Vec<ClientEvent<O, R>>,
+    /// The progress of each line of the script, if its expectations are checked.
+    lines: Vec<Progress>,
+    /// Whether a line began ahead of one that the script starts earlier.
+    is_reordered: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Progress {
+    Waiting,
+    Running,
+    Done,
+}
+
+/// The checks, and what they have covered so far.
+pub(super) struct ClientChecks<O, R> {
+    script: Vec<Line<R>>,
+    judges: Judges<O, R>,
+    checks_script: bool,
+    /// For each checker, the reason why it could not decide a history.
+    undecided: Vec<Option<String>>,
+    /// Whether some path has a reply.
+    has_reply: bool,
+    /// For each line of the script, whether its expectation was compared with a result on some path.
+    compared: Vec<bool>,
+}
+
+impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
+    /// No checks yet, for this script.
+    pub(super) fn new(script: Vec<Line<R>>) -> Self {
+        let compared = vec![false; script.len()];
+        let (judges, undecided) = (Vec::new(), Vec::new());
+        Self { script, judges, checks_script: false, undecided, has_reply: false, compared }
+    }
+
+    pub(super) fn enable(&mut self, judges: Judges<O, R>, checks_script: bool) {
+        self.undecided = vec![None; judges.len()];
+        self.judges = judges;
+        self.checks_script = checks_script;
+    }
+
+    /// Whether there is anything to check.
+    pub(super) const fn is_enabled(&self) -> bool {
+        self.checks_script || !self.judges.is_empty()
+    }
+
+    /// The state before the first step.
+    pub(super) fn initial(&self) -> Observed<O, R> {
+        let lines = if self.checks_script { self.script.len() } else { 0 };
+        Observed { history: Vec::new(), lines: vec![Progress::Waiting; lines], is_reordered: false }
+    }
+
+    /// Adds the events of a step, and compares their results with the script.
+    pub(super) fn observe(
+        &mut self,
+        observed: &mut Observed<O, R>,
+        events: &[ClientEvent<O, R>],
+    ) -> Result<(), Violation> {
+        for event in events {
+            if self.checks_script {
+                self.follow_script(observed, event)?;
+            }
+            if !self.judges.is_empty() {
+                observed.record(event);
+            }
+        }
+        Ok(())
+    }
+
+    /// The search starts requests in any order, but an expectation may rely on the order that the script gives them.
+    /// So it only applies on paths that a simulation could take too: there, a line only begins ahead of an earlier one
+    /// while the client of that one is still busy.
+    fn follow_script(
+        &mut self,
+        observed: &mut Observed<O, R>,
+        event: &ClientEvent<O, R>,
+    ) -> Result<(), Violation> {
+        let running = |client: ClientId| {
+            let mut lines = self.script.iter().zip(&observed.lines);
+            lines.position(|(line, is)| line.client == client && *is == Progress::Running)
+        };
+        match event {
+            ClientEvent::Begin(begun) => {
+                let at = self.script[*begun].at;
+                let overtakes = self.script.iter().zip(&observed.lines).any(|(line, is)| {
+                    line.at < at && *is == Progress::Waiting && running(line.client).is_none()
+                });
+                observed.is_reordered |= overtakes;
+                observed.lines[*begun] = Progress::Running;
+            }
+            ClientEvent::Invoke(..) => {}
+            ClientEvent::Complete(client, outcome) => {
+                let Some(index) = running(*client) else { return Ok(()) };
+                observed.lines[index] = Progress::Done;
+                let Line { task, expect, .. } = &self.script[index];
+                if let Some(expected) = expect.as_ref().filter(|_| !observed.is_reordered) {
+                    self.compared[index] = true;
+                    if !expected.is_met_by(outcome) {
+                        let message = format!("{task}: expected {expected}, got {outcome}");
+                        return Err((builtin::SCRIPT, message));
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks a history that no path had before.
+    pub(super) fn judge(&mut self, observed: &Observed<O, R>) -> Result<(), Violation> {
+        let mut history = History::default();
+        let mut has_result = false;
+        for event in &observed.history {
+            match event {
+                ClientEvent::Begin(_) => {}
+                ClientEvent::Invoke(id, asked) => history.invoke(*id, asked.clone(), Time::ZERO),
+                ClientEvent::Complete(client, outcome) => {
+                    has_result = true;
+                    self.has_reply |= matches!(outcome, Outcome::Ok(_));
+                    history.complete(*client, outcome.clone(), Time::ZERO);
+                }
+            }
+        }
+        if !has_result {
+            return Ok(());
+        }
+        for ((property, judge), undecided) in self.judges.iter_mut().zip(&mut self.undecided) {
+            match judge.judge(&history) {
+                Judgement::Holds => {}
+                Judgement::Violated(message) => return Err((property, message)),
+                Judgement::Unknown(reason) => drop(undecided.get_or_insert(reason)),
+            }
+        }
+        Ok(())
+    }
+
+    /// The properties that the paths so far do not establish, each with the reason.
+    pub(super) fn unchecked(&self) -> Vec<(&'static str, String)> {
+        let mut unchecked = Vec::new();
+        for ((property, _), undecided) in self.judges.iter().zip(&self.undecided) {
+            let no_reply = (!self.has_reply).then(|| "no request is answered in any run".into());
+            unchecked.extend(no_reply.or_else(|| undecided.clone()).map(|why| (*property, why)));
+        }
+        let needs_result = |line: &Line<R>| {
+            line.expect.as_ref().is_some_and(|expected| !expected.is_met_by(&Outcome::Unknown))
+        };
+        let mut lines = self.script.iter().zip(&self.compared).filter(|_| self.checks_script);
+        if let Some((line, _)) = lines.find(|(line, compared)| needs_result(line) && !**compared) {
+            let reason = format!("`{}` does not complete in any run", line.task);
+            unchecked.push((builtin::SCRIPT, reason));
+        }
+        unchecked
+    }
+}
+
+impl<O: Clone, R: Clone> Observed<O, R> {
+    /// Adds an event to the history. Neighbouring invocations are sorted by client, and so are neighbouring completions:
+    /// their order does not change which operations overlap, and it would multiply the number of states.
+    fn record(&mut self, event: &ClientEvent<O, R>) {
+        let Some((is_invocation, client)) = event.sort_key() else { return };
+        let comes_later = |other: &&ClientEvent<O, R>| {
+            other.sort_key().is_some_and(|other| other.0 == is_invocation && other.1 > client)
+        };
+        let later = self.history.iter().rev().take_while(comes_later).count();
+        self.history.insert(self.history.len() - later, event.clone());
+    }
+}
+
+impl<O, R> ClientEvent<O, R> {
+    /// For an event of the history: whether it is an invocation, and its client.
+    const fn sort_key(&self) -> Option<(bool, ClientId)> {
+        match self {
+            Self::Begin(_) => None,
+            Self::Invoke(id, _) => Some((true, id.client)),
+            Self::Complete(client, _) => Some((false, *client)),
+        }
+    }
+}

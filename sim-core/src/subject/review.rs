@@ -1,0 +1,191 @@
+//! What a protocol has to say about its config: see [`Subject::review`](super::Subject::review).
+
+use std::fmt::Display;
+
+use crate::contract::protocol::Cluster;
+use crate::values::id::NodeId;
+
+/// The findings of a protocol about the config of a cluster. The runner points to the line of the scenario that each
+/// one concerns, and repeats it in the verdict.
+///
+/// A remark about a key is only shown if the scenario sets that key, so a protocol need not tell its defaults from the
+/// user's values.
+///
+/// ```
+/// use sim_core::Cluster;
+/// use sim_core::subject::Review;
+///
+/// struct Config {
+///     replicas: usize,
+/// }
+///
+/// let cluster = Cluster::new(vec![Config { replicas: 5 }, Config { replicas: 5 }]);
+/// let mut review = Review::new(&cluster);
+/// let reason = "each replica needs a node of its own";
+/// review.at_most("replicas", |config| config.replicas, cluster.len(), reason);
+/// assert_eq!(review.remarks().len(), 2, "one for each node");
+/// ```
+#[derive(Debug)]
+pub struct Review<'a, C> {
+    cluster: &'a Cluster<C>,
+    remarks: Vec<Remark>,
+}
+
+/// One finding of a [`Review`].
+///
+/// ```
+/// use sim_core::Cluster;
+/// use sim_core::subject::{Finding, Review};
+///
+/// let cluster = Cluster::new(vec![()]);
+/// let mut review = Review::new(&cluster);
+/// review.needs_nodes(2, "one of them is the coordinator");
+/// assert_eq!(review.remarks()[0].finding, Finding::TooFewNodes { least: 2 });
+/// ```
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Remark {
+    /// The node whose config it concerns.
+    pub node: NodeId,
+    /// What was found.
+    pub finding: Finding,
+    /// The reason, as a sentence without a capital letter or a full stop.
+    pub reason: String,
+}
+
+/// The kinds of [`Remark`].
+///
+/// ```
+/// use sim_core::subject::Finding;
+///
+/// let is_fatal = |finding: &Finding| matches!(finding, Finding::TooFewNodes { .. });
+/// assert!(!is_fatal(&Finding::Ignored { key: "read" }));
+/// ```
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Finding {
+    /// The node uses another value than the one that is written.
+    Replaced {
+        /// The key under `config`.
+        key: &'static str,
+        /// The value that is used, as a scenario would write it.
+        used: String,
+    },
+    /// The setting has no effect on the node.
+    Ignored {
+        /// The key under `config`.
+        key: &'static str,
+    },
+    /// The node's value differs from that of another node, but the protocol assumes that all nodes agree.
+    Differs {
+        /// The key under `config`.
+        key: &'static str,
+    },
+    /// The node has no region although others have one.
+    NoRegion,
+    /// The cluster is too small for the protocol to run. The scenario is refused.
+    TooFewNodes {
+        /// The smallest number of nodes.
+        least: u32,
+    },
+}
+
+impl<'a, C> Review<'a, C> {
+    /// A review without remarks.
+    #[must_use]
+    pub const fn new(cluster: &'a Cluster<C>) -> Self {
+        Self { cluster, remarks: Vec::new() }
+    }
+
+    /// The cluster under review.
+    #[must_use]
+    pub const fn cluster(&self) -> &'a Cluster<C> {
+        self.cluster
+    }
+
+    /// Adds a remark about one node.
+    pub fn remark(&mut self, node: NodeId, finding: Finding, reason: &str) {
+        self.remarks.push(Remark { node, finding, reason: reason.into() });
+    }
+
+    /// Reports the nodes that use another value than the written one. `values` returns both, the written one first.
+    pub fn replaced<V: PartialEq + Display>(
+        &mut self,
+        key: &'static str,
+        values: impl Fn(&C) -> (V, V),
+        reason: &str,
+    ) {
+        self.each(reason, &|config| {
+            let (written, used) = values(config);
+            (written != used).then(|| Finding::Replaced { key, used: used.to_string() })
+        });
+    }
+
+    /// Reports the nodes whose value is reduced to a limit.
+    pub fn at_most<V: Copy + Ord + Display>(
+        &mut self,
+        key: &'static str,
+        value: impl Fn(&C) -> V,
+        most: V,
+        reason: &str,
+    ) {
+        self.replaced(key, |config| (value(config), value(config).min(most)), reason);
+    }
+
+    /// Reports the nodes whose value is raised to a minimum.
+    pub fn at_least<V: Copy + Ord + Display>(
+        &mut self,
+        key: &'static str,
+        value: impl Fn(&C) -> V,
+        least: V,
+        reason: &str,
+    ) {
+        self.replaced(key, |config| (value(config), value(config).max(least)), reason);
+    }
+
+    /// Reports the nodes whose value is replaced by that of the first node.
+    pub fn first_node_decides<V: PartialEq + Display>(
+        &mut self,
+        key: &'static str,
+        value: impl Fn(&C) -> V,
+    ) {
+        let first = self.cluster.config(NodeId(0));
+        let reason = "the first node's value applies to the whole cluster";
+        self.replaced(key, |config| (value(config), value(first)), reason);
+    }
+
+    /// Reports the nodes on which a setting has no effect.
+    pub fn ignored(&mut self, key: &'static str, is_ignored: impl Fn(&C) -> bool, reason: &str) {
+        self.each(reason, &|config| is_ignored(config).then_some(Finding::Ignored { key }));
+    }
+
+    /// Reports a setting that must be the same on all nodes, if it is not.
+    pub fn shared<V: PartialEq>(&mut self, key: &'static str, value: impl Fn(&C) -> V) {
+        let first = value(self.cluster.config(NodeId(0)));
+        if (1..self.cluster.size()).any(|node| value(self.cluster.config(NodeId(node))) != first) {
+            let reason = "the protocol's guarantees assume that all nodes use the same value";
+            self.each(reason, &|_| Some(Finding::Differs { key }));
+        }
+    }
+
+    /// Refuses a cluster with fewer nodes than this.
+    pub fn needs_nodes(&mut self, least: u32, reason: &str) {
+        if self.cluster.size() < least {
+            self.remark(NodeId(0), Finding::TooFewNodes { least }, reason);
+        }
+    }
+
+    /// The remarks, in the order in which they were made.
+    #[must_use]
+    pub fn remarks(self) -> Vec<Remark> {
+        self.remarks
+    }
+
+    fn each(&mut self, reason: &str, find: &dyn Fn(&C) -> Option<Finding>) {
+        for node in (0..self.cluster.size()).map(NodeId) {
+            if let Some(finding) = find(self.cluster.config(node)) {
+                self.remark(node, finding, reason);
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! Marks that distinguish a printed [`NodeId`] from text that merely looks like one.
+//!
+//! The runner shows a protocol's values with the scenario's names for the nodes, and it only sees those values through
+//! `Debug`. Searching that text for `n1` would also rewrite a user's data, so an identity marks itself on request.
+
+use std::cell::Cell;
+use std::fmt;
+
+use super::NodeId;
+
+/// The characters around a marked identity. Unicode reserves these noncharacters for a program's internal use.
+const OPEN: char = '\u{fdd0}';
+const CLOSE: char = '\u{fdd1}';
+
+thread_local! {
+    static IS_MARKING: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Formatted text in which the identities of nodes are known by their type.
+///
+/// ```
+/// use sim_core::id::{MarkedText, NodeId};
+///
+/// let text = MarkedText::new(format_args!("{} typed n1", NodeId(1)));
+/// assert_eq!(text.with_names(|_| "Bob".into()), "Bob typed n1");
+/// ```
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MarkedText(String);
+
+impl MarkedText {
+    /// Formats the arguments.
+    #[must_use]
+    pub fn new(arguments: fmt::Arguments<'_>) -> Self {
+        /// Also restores the flag if a `Debug` implementation panics.
+        struct Restore(bool);
+
+        impl Drop for Restore {
+            fn drop(&mut self) {
+                IS_MARKING.set(self.0);
+            }
+        }
+
+        let _restore = Restore(IS_MARKING.replace(true));
+        Self(fmt::format(arguments))
+    }
+
+    /// The text, with each identity replaced by its name.
+    #[must_use]
+    pub fn with_names(self, name: impl Fn(NodeId) -> String) -> String {
+        if !self.0.contains(OPEN) {
+            return self.0;
+        }
+        let mut parts = self.0.split(OPEN);
+        let mut text = String::from(parts.next().unwrap_or_default());
+        for part in parts {
+            let marked = part.strip_prefix('n').and_then(|part| part.split_once(CLOSE));
+            match marked.and_then(|(number, rest)| Some((number.parse().ok()?, rest))) {
+                Some((number, rest)) => text.extend([&*name(NodeId(number)), rest]),
+                // A `Debug` implementation that abbreviates its text may cut an identity short.
+                None => text.push_str(part),
+            }
+        }
+        text
+    }
+}
+
+/// Prints an identity, with marks if a [`MarkedText`] is being formatted.
+pub(super) fn write(node: NodeId, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    if IS_MARKING.get() { write!(f, "{OPEN}n{}{CLOSE}", node.0) } else { write!(f, "n{}", node.0) }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::panic::catch_unwind;
+
+    use super::*;
+
+    #[test]
+    fn only_identities_are_replaced() {
+        let value = (NodeId(0), "n0", [NodeId(12)]);
+        let text = MarkedText::new(format_args!("{value:?}{}7", NodeId(1)));
+        assert_eq!(text.with_names(|node| format!("<{}>", node.0)), r#"(<0>, "n0", [<12>])<1>7"#);
+    }
+
+    #[test]
+    fn marking_ends_even_after_a_panic() {
+        struct Panics;
+        impl fmt::Debug for Panics {
+            fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
+                panic!("while formatting")
+            }
+        }
+        assert!(catch_unwind(|| MarkedText::new(format_args!("{Panics:?}"))).is_err());
+        assert_eq!(NodeId(3).to_string(), "n3");
+    }
+}
