@@ -14,7 +14,7 @@ pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
         // A word is close to a name if it is the beginning or the end of the name, or begins with it.
         let part = word.len() >= 3 && (candidate.starts_with(&word) || candidate.ends_with(&word))
             || candidate.len() >= 2 && word.starts_with(&candidate);
-        if part { 1 } else { distance(&word, &candidate) }
+        if part && word != candidate { 1 } else { distance(&word, &candidate) }
     };
     candidates
         .into_iter()
@@ -102,6 +102,7 @@ mod tests {
         assert_eq!(meant("loss_rate"), Some("loss"));
         assert_eq!(meant("linearisable"), Some("linearizable"));
         assert_eq!(meant("partition"), None);
+        assert_eq!(closest("KRaft", ["raft", "kraft"]), Some("kraft"), "only the case differs");
         assert_eq!(closest("D", ["A", "B"]), None, "one letter for another is another name");
     }
 
