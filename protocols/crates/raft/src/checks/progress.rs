@@ -21,6 +21,8 @@ pub struct CountsItsOwnTerm {
 
 impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
+        // A step is only seen once its writes are durable (rule 13), so an acknowledgement that was sent before the
+        // write does not count until then.
         for message in step.messages() {
             if let Message::Appended { term, matched } = *message {
                 let highest = self.acknowledged.entry((term, step.node)).or_default();
@@ -36,8 +38,9 @@ impl<M: Machine> Invariant<Raft<M>> for CountsItsOwnTerm {
                 self.acknowledged.get(&(*term, follower)).copied().unwrap_or_default();
             if follower != leader && progress.matched > acknowledged {
                 return Err(format!(
-                    "{leader} counts {follower} as having entry {}, but in term {term} \
-                     {follower} has acknowledged entries only up to {acknowledged}",
+                    "{leader} counts {follower} as having entry {}, but the last entry that \
+                     {follower} has both written to disk and acknowledged in term {term} is \
+                     {acknowledged}",
                     progress.matched
                 ));
             }
