@@ -6,6 +6,7 @@
 
 mod operations;
 mod quantity;
+mod review;
 
 use std::hash::Hash;
 
@@ -62,6 +63,7 @@ pub use sim_derive::Named;
 
 pub use self::operations::{NodeByName, Operations, Scope};
 pub use self::quantity::{Gauge, Law, Quantity, RunOf};
+pub use self::review::{Finding, Remark, Review};
 use crate::check::{Goal, Invariant, Judge, Remembers};
 use crate::contract::client::Client;
 use crate::contract::protocol::{Cluster, Protocol};
@@ -181,6 +183,12 @@ pub trait Subject: 'static {
     fn alike(cluster: &Cluster<ConfigOf<Self>>, one: NodeId, other: NodeId) -> bool {
         let _ = (cluster, one, other);
         false
+    }
+
+    /// Reports the settings that the protocol does not use as they are written, and refuses a
+    /// cluster in which it cannot run. By default every config is accepted without a remark.
+    fn review(review: &mut Review<'_, ConfigOf<Self>>) {
+        let _ = review;
     }
 
     /// The number of nodes that must be up and connected so that clients are answered. The runner

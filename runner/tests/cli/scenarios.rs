@@ -88,7 +88,7 @@ fn warned(scenario: &str, warnings: &[&str]) {
     for warning in warnings {
         assert!(words.contains(warning), "{warning}: {}", said.err);
     }
-    assert!(!said.out.contains("warning"), "{}", said.out);
+    assert_eq!(said.words().matches("warning: ").count(), warnings.len(), "{}", said.out);
 }
 
 #[test]
@@ -175,10 +175,10 @@ fn a_setting_that_a_protocol_replaces_is_warned_of() {
     };
     let store = |config| scenario("quorum_store", "5", config);
     warned(&store("{ read: 1, write: 5 }"), &[]);
-    warned(&store("{ read: 1, write: 3 }"), &["`write` is raised from 3 to 5"]);
-    warned(&store("{ read: 7 }"), &["`read` is reduced from 7 to 5"]);
+    warned(&store("{ read: 7 }"), &["`read: 5` is used instead of the value given"]);
+    warned(&store("{ level: weak, write: 2 }"), &["`write` has no effect"]);
     let ring =
         |config| scenario("hash_ring", "[K, A, { name: B, config: { places: 64 } }]", config);
     warned(&ring("{ places: 64 }"), &[]);
-    warned(&ring("{ places: 8 }"), &["this value is ignored: every node uses `places: 8`"]);
+    warned(&ring("{ places: 8 }"), &["`places: 8` is used instead of the value given"]);
 }

@@ -41,6 +41,12 @@ impl Subject for ByzantineGenerals {
             Messages::Signed => most,
         }
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.shared("messages", |config| config.messages);
+        review.shared("traitors", |config| config.traitors);
+        review.shared("round", |config| config.round);
+    }
 }
 
 const OPERATIONS: OperationsOf<ByzantineGenerals> = Operations {

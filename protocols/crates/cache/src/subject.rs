@@ -8,7 +8,7 @@ use super::released::MUTANTS;
 use super::statistics::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    Cache, CopiesAgree, InvalidationIsFinal, LeasesAreNew, OnItsReplicas, ServedInTime,
+    Cache, Config, CopiesAgree, InvalidationIsFinal, LeasesAreNew, OnItsReplicas, ServedInTime,
     ServedIsCommitted,
 };
 
@@ -34,6 +34,16 @@ impl Subject for DistributedCache {
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
+
+    fn review(review: &mut Review<'_, Config>) {
+        let caches = review.cluster().size() - 1;
+        if caches > 0 {
+            let reason = "each replica needs a node of its own, and the first node is the database";
+            review.at_most("replicas", |config| config.replicas, caches, reason);
+        }
+        review.shared("replicas", |config| config.replicas);
+        review.shared("places", |config| config.places);
+    }
 }
 
 const POINTS: &[Point] = &[

@@ -7,8 +7,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Pay, Timer};
 use super::{
-    BacksOff, ClosesWhenAnswered, LeftAlone, OpensForAReason, OutcomeIsTrue, PaidOnce, Recovers,
-    Shielded,
+    BacksOff, ClosesWhenAnswered, Config, LeftAlone, OpensForAReason, OutcomeIsTrue, PaidOnce,
+    Recovers, Shielded,
 };
 
 /// Payments at a service that can be overloaded.
@@ -35,6 +35,21 @@ impl Subject for Payments {
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.at_least(
+            "attempts",
+            |config| config.attempts,
+            1,
+            "the first attempt is always made",
+        );
+        review.at_least(
+            "failures",
+            |config| config.failures,
+            1,
+            "only a failure opens the circuit",
+        );
+    }
 }
 
 const QUANTITIES: &[Quantity<Payments>] = &[Quantity {

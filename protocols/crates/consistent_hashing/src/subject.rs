@@ -6,7 +6,8 @@ use sim_protocol_parts::replies::ReplyFits;
 
 use super::wire::{Request, Weight};
 use super::{
-    ChangesAreKept, ChangesOnce, CountsTheAffected, Flaw, Keeper, MovesLittle, ReplicasDiffer,
+    ChangesAreKept, ChangesOnce, Config, CountsTheAffected, Flaw, Keeper, MovesLittle,
+    ReplicasDiffer,
 };
 
 /// A ring with virtual nodes, weights and MD5.
@@ -35,6 +36,12 @@ impl Subject for ConsistentHashing {
     ];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.first_node_decides("keys", |config| config.keys);
+        review.first_node_decides("virtual_nodes", |config| config.virtual_nodes);
+        review.first_node_decides("replicas", |config| config.replicas);
+    }
 }
 
 /// A request about one of eight servers, with a weight from 0.5 to 2.

@@ -63,6 +63,19 @@ impl Subject for ReplicatedRing {
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        let nodes = review.cluster().size();
+        review.at_most(
+            "replicas",
+            |config| config.replicas.get(),
+            nodes,
+            "each replica needs a node of its own",
+        );
+        review.shared("replicas", |config| config.replicas);
+        review.shared("random_places", |config| config.random_places);
+        review.shared("failover", |config| config.failover);
+    }
 }
 
 /// A random operation. A random order never removes the first node.

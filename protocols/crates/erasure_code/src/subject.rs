@@ -33,6 +33,13 @@ impl Subject for ErasureCode {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         cluster.config(NodeId(0)).quorums(cluster.len()).read
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        let half = review.cluster().size() / 2;
+        let parity = |config: &Config| config.parity.unwrap_or(half);
+        review.at_most("parity", parity, half, "at most half of the disks hold parity");
+        review.shared("parity", |config| parity(config).min(half));
+    }
 }
 
 const POINTS: &[Point] = &[

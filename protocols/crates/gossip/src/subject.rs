@@ -50,6 +50,11 @@ impl Subject for GossipMap {
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        let peers = (review.cluster().size() - 1).max(1);
+        review.at_most("fanout", |config| config.fanout.get(), peers, "there are no more peers");
+    }
 }
 
 /// A random request. A random order never removes the first node, so that one member is left.

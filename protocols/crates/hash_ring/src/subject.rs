@@ -9,7 +9,7 @@ use sim_protocol_parts::request::{self, Store};
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{HashRing, MovesLittle, OneAtATime, Order, Request, Settled};
+use super::{Config, HashRing, KEEPER, MovesLittle, OneAtATime, Order, Request, Settled};
 
 /// A sharded key-value store: each key is on one node.
 #[derive(Clone, Copy, Debug)]
@@ -37,6 +37,12 @@ impl Subject for ShardedKv {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.first_node_decides("places", |config| config.places);
+        let reason = "that node manages the ring and stores no data";
+        review.remark(KEEPER, subject::Finding::Ignored { key: "member" }, reason);
+    }
 }
 
 /// A random request. A random order never removes the first server, so that the ring is not empty.

@@ -40,6 +40,21 @@ impl Subject for ControlledPartition {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn review(review: &mut Review<'_, Config>) {
+        let cluster = review.cluster();
+        let controllers = cluster.config(NodeId(0)).controllers.get();
+        let reason = "there are no more nodes";
+        review.at_most("controllers", |config| config.controllers.get(), cluster.size(), reason);
+        let brokers = cluster.len().saturating_sub(controllers as usize);
+        if brokers > 0 {
+            let reason = "each replica needs a broker of its own";
+            review.at_most("replicas", |config| config.replicas.get(), brokers, reason);
+        }
+        review.first_node_decides("controllers", |config| config.controllers);
+        review.first_node_decides("replicas", |config| config.replicas);
+        review.first_node_decides("min_insync_replicas", |config| config.min_insync_replicas);
+    }
 }
 
 /// A random reassignment names up to three of the nodes behind the usual number of controllers.

@@ -37,6 +37,10 @@ impl Subject for LockedStore {
     fn quorum(_: &Cluster<Config>) -> usize {
         3
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.shared("lease", |config| config.lease);
+    }
 }
 
 const POINTS: &[Point] = &[

@@ -11,8 +11,8 @@ use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
-    Coin, FairShare, FirstSeenKept, MostWork, Nakamoto, OneChain, Payment, ShippedGoodsStayPaid,
-    ShipsWhenConfirmed, SpentOnce,
+    Coin, Config, FairShare, FirstSeenKept, MostWork, Nakamoto, OneChain, Payment,
+    ShippedGoodsStayPaid, ShipsWhenConfirmed, SpentOnce,
 };
 
 /// A ledger by proof of work.
@@ -37,6 +37,10 @@ impl Subject for ProofOfWork {
     const LAWS: &'static [Law<Self>] = LAWS;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.shared("retarget", |config| config.retarget);
+    }
 }
 
 const OPERATIONS: OperationsOf<ProofOfWork> = Operations {

@@ -44,6 +44,11 @@ impl Subject for PbftKv {
     fn liars(cluster: &Cluster<Config>) -> usize {
         tolerated(cluster.len())
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.shared("checkpoint_after", |config| config.checkpoint_after);
+        review.shared("auth", |config| config.auth);
+    }
 }
 
 /// Replies that no property judges, each with the reason.

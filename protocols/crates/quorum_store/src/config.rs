@@ -12,10 +12,11 @@ use super::Flaw;
 pub struct Config {
     /// The consistency level.
     pub level: Level,
-    /// The size of a read quorum; a majority, unless it is set.
+    /// The size of a read quorum. By default a majority, or more if that is needed to overlap with
+    /// each write quorum.
     pub read: Option<NonZeroUsize>,
-    /// The size of a write quorum; a majority, unless it is set. It is raised if it would not
-    /// overlap with each read quorum.
+    /// The size of a write quorum. By default a majority, or more if that is needed to overlap with
+    /// each read quorum.
     pub write: Option<NonZeroUsize>,
     /// The interval at which a node sends all its copies to another one.
     pub anti_entropy: Duration,
@@ -52,17 +53,21 @@ pub struct Quorums {
 }
 
 impl Config {
-    /// The quorums in a cluster of so many nodes. At the strong level each read quorum overlaps
-    /// with each write quorum, whatever is set (Gifford 1979, §2).
+    /// The quorums in a cluster of this many nodes. Reads are only linearizable if each read quorum
+    /// overlaps with each write quorum (Gifford 1979, §2), which is so unless both sizes are set.
     #[must_use]
     pub fn quorums(&self, nodes: usize) -> Quorums {
         if self.level == Level::Weak {
             return Quorums { read: 1, write: 1 };
         }
         let majority = nodes / 2 + 1;
-        let read = self.read.map_or(majority, NonZeroUsize::get).min(nodes);
-        let write = self.write.map_or(majority, NonZeroUsize::get);
-        Quorums { read, write: write.clamp(nodes + 1 - read, nodes) }
+        let [read, write] = [self.read, self.write].map(|size| Some(size?.get().min(nodes)));
+        let overlapping =
+            |other: Option<usize>| majority.max(nodes + 1 - other.unwrap_or(majority));
+        Quorums {
+            read: read.unwrap_or_else(|| overlapping(write)),
+            write: write.unwrap_or_else(|| overlapping(read)),
+        }
     }
 }
 
@@ -71,12 +76,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn read_and_write_quorums_overlap_whatever_is_set() {
+    fn sizes_are_used_as_written_and_a_default_overlaps() {
         for nodes in 1..=7 {
             for (read, write) in (0..=8).flat_map(|read| (0..=8).map(move |write| (read, write))) {
                 let [read, write] = [read, write].map(NonZeroUsize::new);
                 let quorums = Config { read, write, ..Config::default() }.quorums(nodes);
-                assert!(quorums.read + quorums.write > nodes, "{quorums:?} of {nodes}");
+                for (written, used) in [(read, quorums.read), (write, quorums.write)] {
+                    assert!(written.is_none_or(|size| used == size.get().min(nodes)));
+                }
+                let overlap = quorums.read + quorums.write > nodes;
+                assert!(overlap || read.and(write).is_some(), "{quorums:?} of {nodes}");
                 assert!(quorums.read.max(quorums.write) <= nodes, "{quorums:?} of {nodes}");
             }
         }

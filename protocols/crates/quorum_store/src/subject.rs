@@ -1,5 +1,7 @@
 //! The quorum store as a subject of scenarios.
 
+use std::num::NonZeroUsize;
+
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::SameCopies;
 use sim_protocol_parts::kv::{self, Command, Kv};
@@ -9,7 +11,7 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    AnsweredIsHeld, AnswersNeverRegress, Config, OneValuePerVersion, QuorumStore,
+    AnsweredIsHeld, AnswersNeverRegress, Config, Level, OneValuePerVersion, QuorumStore,
     VersionsNeverRegress,
 };
 
@@ -37,6 +39,22 @@ impl Subject for QuorumKv {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         let quorums = cluster.config(NodeId(0)).quorums(cluster.len());
         quorums.read.max(quorums.write)
+    }
+
+    fn review(review: &mut Review<'_, Config>) {
+        let nodes = review.cluster().len();
+        for (key, size) in [("read", (|it| it.read) as fn(&Config) -> _), ("write", |it| it.write)]
+        {
+            let reason = "with `level: weak`, each node answers without consulting the others";
+            review.ignored(key, |config| config.level == Level::Weak, reason);
+            let size = |config: &Config| {
+                size(config).filter(|_| config.level == Level::Strong).map_or(0, NonZeroUsize::get)
+            };
+            review.at_most(key, size, nodes, "a quorum cannot exceed the number of nodes");
+        }
+        review.shared("level", |config| config.level);
+        review.shared("read", |config| config.read);
+        review.shared("write", |config| config.write);
     }
 }
 

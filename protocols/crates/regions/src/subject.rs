@@ -52,6 +52,30 @@ impl Subject for Regions {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         Places::new(NodeId(0), cluster).quorum()
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        let cluster = review.cluster();
+        let nodes = || (0..cluster.size()).map(NodeId);
+        let regions = Places::new(NodeId(0), cluster).regions();
+        let are_named = nodes().any(|node| cluster.region(node).is_some());
+        let reason = match are_named {
+            true => "the regions are those that the nodes specify",
+            false => "there is at least one region, and each region needs a node",
+        };
+        let used = |config: &Config| {
+            if are_named { regions } else { config.regions.clamp(1, cluster.size()) }
+        };
+        review.replaced("regions", |config| (config.regions, used(config)), reason);
+        review.at_most("pinned", |config| config.pinned, regions, "there are no more regions");
+        review.shared("regions", used);
+        review.shared("pinned", |config| config.pinned);
+        review.shared("lease", |config| config.lease);
+        if let Some(node) = nodes().find(|node| are_named && cluster.region(*node).is_none()) {
+            let reason = "a node without a region cannot be the leaseholder of any row, and its replicas \
+                  do not count towards any region";
+            review.remark(node, subject::Finding::NoRegion, reason);
+        }
+    }
 }
 
 /// A random operation.

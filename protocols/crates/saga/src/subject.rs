@@ -10,8 +10,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Timer, Trip};
 use super::{
-    AllOrNothing, AllSettled, COORDINATOR, DoneOnce, Isolated, LastFirst, Name, Node, Reply,
-    Request, Saga, Sagas, Settled,
+    AllOrNothing, AllSettled, COORDINATOR, Config, DoneOnce, Isolated, LastFirst, Name, Node,
+    Reply, Request, Saga, Sagas, Settled,
 };
 
 /// Trips that are booked at one service after another, in the order of the nodes.
@@ -43,6 +43,16 @@ impl Subject for Trips {
     const FLAWS: &'static [subject::Flaw] =
         Flaw::TABLE.split_at(Flaw::TABLE.len() - MUTANTS.len()).0;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.needs_nodes(2, "the first node is the agency, and it needs a service to book");
+        review.at_least(
+            "attempts",
+            |config| config.attempts,
+            1,
+            "the first attempt is always made",
+        );
+    }
 }
 
 /// Trips of several kinds: each definition names the services that a trip visits, and their order.
@@ -76,6 +86,10 @@ impl Subject for KindsOfTrips {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
+
+    fn review(review: &mut Review<'_, Config>) {
+        Trips::review(review);
+    }
 }
 
 /// Replies that no property judges, each with the reason.

@@ -9,7 +9,8 @@ use super::laws::LAWS;
 use super::quantities::QUANTITIES;
 use super::wire::{Timer, What};
 use super::{
-    Accuracy, Completeness, HelpersAreAlive, OwnIncarnation, Swim, TimeToRefute, ViewsNeverRegress,
+    Accuracy, Completeness, Config, HelpersAreAlive, OwnIncarnation, Swim, TimeToRefute,
+    ViewsNeverRegress,
 };
 
 /// Which members of a group are up.
@@ -30,6 +31,12 @@ impl Subject for Membership {
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const LAWS: &'static [Law<Self>] = LAWS;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn review(review: &mut Review<'_, Config>) {
+        let others = review.cluster().size().saturating_sub(2);
+        let reason = "neither the probing node nor its target can be a helper";
+        review.at_most("helpers", |config| config.helpers, others, reason);
+    }
 }
 
 const POINTS: &[Point] = &[

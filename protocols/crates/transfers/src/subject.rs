@@ -36,6 +36,10 @@ impl Subject for Transfers {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         cluster.len() / 2 + 1
     }
+
+    fn review(review: &mut Review<'_, Config>) {
+        review.first_node_decides("shards", |config| config.shards);
+    }
 }
 
 /// A transaction over different accounts. Amounts reach the opening balance, so that some are not covered.

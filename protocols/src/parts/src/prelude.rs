@@ -23,7 +23,7 @@ pub use sim_core::protocol::{Cluster, Kind, Never, Protocol, Recovered};
 pub use sim_core::rng::Draw;
 pub use sim_core::subject::{
     self, Check, Described, ExploreOf, Flaws, Forgery, Gauge, Law, Named, Operations, OperationsOf,
-    Point, Property, Quantity, RunOf, Scope, Subject,
+    Point, Property, Quantity, Review, RunOf, Scope, Subject,
 };
 pub use sim_core::time::{Duration, Time};
 
