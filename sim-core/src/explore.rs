@@ -8,9 +8,9 @@
 //! number of states would be infinite. Clients execute a script in its order, and never time out.
 //!
 //! The [invariants](crate::check::Invariant) judge every step on every path, and their
-//! [memory](crate::check::Remembers) is part of the state. The search is breadth first, so it finds
-//! a shortest path to a violation. It reports the path as a [`Counterexample`], which a simulation
-//! can replay.
+//! [memory](crate::check::Remembers) is part of the state. So is the history of the clients, if a
+//! scenario lists a property of it. The search is breadth first, so it finds a shortest path to a
+//! violation. It reports the path as a [`Counterexample`], which a simulation can replay.
 //!
 //! ```
 //! use std::ops::ControlFlow;
@@ -39,6 +39,7 @@
 //! leaves every possible remainder.
 
 mod budget;
+mod clients;
 mod counterexample;
 mod memo;
 mod node_state;
@@ -155,6 +156,17 @@ impl Exploration {
         Self { search: Search::new(Box::new(Stepper::new(model, names)), ways), budget }
     }
 
+    /// Also checks properties of the history and, on request, the expectations of the script.
+    #[cfg(feature = "serde")]
+    pub(crate) fn checking_clients<O: 'static, R: 'static>(
+        mut self,
+        judges: clients::Judges<O, R>,
+        checks_script: bool,
+    ) -> Self {
+        self.search.steps.check_clients(Box::new(judges), checks_script);
+        self
+    }
+
     /// Searches until it finds a violation or has visited all states. Reports its progress to
     /// `watch`, which may end it.
     ///
@@ -166,8 +178,41 @@ impl Exploration {
         workers: &impl Workers,
         watch: impl FnMut(&Progress) -> ControlFlow<()>,
     ) -> Result<Found, Unexplorable> {
+        Ok(self.explore(limits, workers, watch)?.found)
+    }
+
+    /// The same as [`run`](Self::run), but also reports the properties that the search could not
+    /// check.
+    ///
+    /// # Errors
+    /// If the protocol does something that cannot be enumerated.
+    pub fn explore(
+        self,
+        limits: &Limits,
+        workers: &impl Workers,
+        watch: impl FnMut(&Progress) -> ControlFlow<()>,
+    ) -> Result<Explored, Unexplorable> {
         self.search.run(&self.budget, limits, workers, watch)
     }
+}
+
+/// The result of a search, with the properties that it says nothing about.
+///
+/// ```
+/// use sim_core::explore::{Ending, Explored};
+///
+/// fn is_proof(explored: &Explored) -> bool {
+///     explored.found.ending == Ending::Complete && explored.unchecked.is_empty()
+/// }
+/// ```
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Explored {
+    /// The states, and the reason why the search ended.
+    pub found: Found,
+    /// The properties that were not established even if none was violated, each with the reason.
+    /// For example, a property of the history says nothing if no request is ever answered.
+    pub unchecked: Vec<(&'static str, String)>,
 }
 
 impl fmt::Debug for Exploration {

@@ -10,7 +10,11 @@ use std::path::Path;
 
 use sim_core::explore::{Alone, Ending, Found, Limits};
 use sim_runner::Catalogue;
+use sim_runner::catalogue::Prepared;
+use sim_runner::outcome::Verdict;
 use sim_runner::scenario::Source;
+
+use crate::fingerprints::{prepare, scenarios};
 
 /// Scenarios, each with its overrides.
 const SEARCHED: &[(&str, &[&str])] = &[
@@ -55,7 +59,14 @@ fn search(name: &str, overrides: &[&str]) -> Found {
     let source = source.and_then(|source| source.with_overrides(&overrides));
     let scenario = source.and_then(|source| Catalogue::standard().prepare(&source));
     let scenario = scenario.unwrap_or_else(|errors| panic!("{errors}"));
-    let (exploration, depth) = scenario.exploration().expect("it can be searched");
+    search_in(&*scenario)
+}
+
+/// Searches for the violations that a scenario does not expect.
+fn search_in(scenario: &dyn Prepared) -> Found {
+    let mut properties = scenario.explorable();
+    properties.retain(|property| !scenario.expectations().violated.contains(property));
+    let (exploration, depth) = scenario.exploration_of(&properties).expect("it can be searched");
     let limits = Limits { depth, ..Limits::default() };
     let go_on = |_: &_| ControlFlow::Continue(());
     exploration.run(&limits, &Alone, go_on).expect("it can be searched")
@@ -87,4 +98,34 @@ fn the_number_of_states_stays_the_same() {
         now, golden,
         "BLESS=1 cargo test --workspace --test scenarios explored writes them anew"
     );
+}
+
+/// Each scenario that can be explored, with all its protocol's properties and each flaw. A run in which no timer fires is
+/// within the bounds of the search, unless it is deeper.
+#[test]
+fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
+    let (catalogue, mut compared) = (Catalogue::standard(), 0);
+    for (name, path) in scenarios() {
+        if !fs::read_to_string(&path).unwrap().contains("\nexplore:") {
+            continue;
+        }
+        let protocol = prepare(&path, &[]).protocol();
+        for flaw in catalogue.entries().find(|it| it.name() == protocol).unwrap().flaws() {
+            let flaw = format!("config.flaw={}", flaw.name);
+            let short =
+                ["run.for=20ms", "network={ latency: 10us..1ms }", "expect={ always: all }"];
+            let scenario = prepare(&path, &[&short[..], &[&flaw]].concat());
+            let (depth, mut worker) = (scenario.exploration().unwrap().1, scenario.worker());
+            let fails = (0..20).map(|seed| worker.run(seed)).any(|run| {
+                let is_within = run.counters.timers == 0 && run.counters.events <= depth.into();
+                is_within && matches!(run.verdict, Verdict::Violated(_))
+            });
+            if fails {
+                let ending = search_in(&*scenario).ending;
+                assert!(matches!(ending, Ending::Violated(_)), "{name} with {flaw}: {ending:?}");
+                compared += 1;
+            }
+        }
+    }
+    assert!(compared >= 20, "only {compared} failing runs were compared");
 }

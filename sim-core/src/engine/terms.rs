@@ -5,11 +5,12 @@ use serde::de::DeserializeOwned;
 
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, SimulatorOf};
+use crate::check::builtin;
 use crate::contract::client::{Expected, Scripted};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::World;
 use crate::explore::{Budget, Exploration, Model};
-use crate::subject::{Check, ConfigOf, NodeByName, Subject, TaskOf, ToldOf};
+use crate::subject::{Check, ConfigOf, NodeByName, Remark, Review, Subject, TaskOf, ToldOf};
 use crate::values::id::NodeId;
 
 /// The values of a scenario that have the protocol's types: read once, kept here, and referred to
@@ -54,6 +55,11 @@ pub trait Terms {
     fn result(&mut self, text: &str) -> Result<ResultId, String>;
     /// The task of a text in normal form, if the text is a task.
     fn reprint(&self, text: &str, node: NodeByName<'_>) -> Option<String>;
+    /// The protocol's remarks about the config of a cluster: see [`Subject::review`].
+    fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<Remark> {
+        let _ = cluster;
+        Vec::new()
+    }
     /// The number of nodes that must be up and connected so that clients are answered: see
     /// [`Subject::quorum`].
     fn quorum(&self, cluster: &Cluster<ConfigId>) -> usize;
@@ -66,12 +72,13 @@ pub trait Terms {
         world: &World,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)>;
-    /// An exhaustive search judged by these invariants. `None` if the protocol does not support it.
+    /// An exhaustive search that checks these properties: invariants, properties of the history,
+    /// and [`script`](crate::check::builtin::SCRIPT). `None` if the protocol does not support it.
     fn exploration(
         &self,
         cluster: &Cluster<ConfigId>,
         script: &[Scripted<TaskId, ResultId>],
-        invariants: &[&'static str],
+        properties: &[&'static str],
         budget: &Budget,
     ) -> Option<Exploration>;
     /// A simulator for plans that refer to these values.
@@ -204,6 +211,13 @@ where
         Some(format!("{task:?}"))
     }
 
+    fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<Remark> {
+        let cluster = self.cluster(cluster);
+        let mut review = Review::new(&cluster);
+        S::review(&mut review);
+        review.remarks()
+    }
+
     fn quorum(&self, cluster: &Cluster<ConfigId>) -> usize {
         S::quorum(&self.cluster(cluster))
     }
@@ -227,7 +241,7 @@ where
         &self,
         cluster: &Cluster<ConfigId>,
         script: &[Scripted<TaskId, ResultId>],
-        invariants: &[&'static str],
+        properties: &[&'static str],
         budget: &Budget,
     ) -> Option<Exploration> {
         let begin = S::EXPLORE?;
@@ -235,14 +249,17 @@ where
         model.script = script.iter().map(|line| self.scripted(line)).collect();
         model.budget = budget.clone();
         model.alike = S::alike;
-        for property in S::PROPERTIES {
-            if let Check::Invariant(make) = &property.check
-                && invariants.contains(&property.name)
-            {
-                model.invariants.push((property.name, make(&model.cluster)));
+        let mut judges = Vec::new();
+        for property in S::PROPERTIES.iter().filter(|it| properties.contains(&it.name)) {
+            match property.check {
+                Check::Invariant(make) => {
+                    model.invariants.push((property.name, make(&model.cluster)));
+                }
+                Check::History(make) => judges.push((property.name, make())),
+                Check::Goal(_) => {}
             }
         }
-        Some(begin(model))
+        Some(begin(model).checking_clients(judges, properties.contains(&builtin::SCRIPT)))
     }
 
     fn simulator(&self) -> Box<dyn Simulator + '_> {

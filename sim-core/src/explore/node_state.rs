@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use std::hash::Hash;
 
 use super::Explorable;
+use super::clients::ClientEvent;
 use crate::contract::choice::Choice;
 use crate::contract::client::{Answer, Client, ClientAct, ClientContext, ClientSetup};
 use crate::contract::context::{Context, Destination, Effect};
@@ -93,11 +94,13 @@ pub(super) struct Environment {
 }
 
 /// The result of a step.
-pub(super) struct StepResult<P: Protocol, C> {
+pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     pub(super) local: NodeState<P, C>,
     pub(super) sent: Vec<Envelope<P>>,
     /// The handler calls, in order.
     pub(super) calls: Vec<HandlerCall<P>>,
+    /// What the client beside the node did, in order.
+    pub(super) events: Vec<ClientEvent<C::Asked, C::Told>>,
     pub(super) choices: Vec<Choice>,
     /// For each place of the files that a crash may have damaged, the remainder.
     pub(super) left: Vec<Remains>,
@@ -170,7 +173,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
         environment: &Environment,
     ) -> StepResult<P, C> {
         let (local, sent, calls) = (self.clone(), Vec::new(), Vec::new());
-        let result = StepResult { local, sent, calls, choices: Vec::new(), left: Vec::new() };
+        let (events, choices, left) = (Vec::new(), Vec::new(), Vec::new());
+        let result = StepResult { local, sent, calls, events, choices, left };
         let mut cx = Context::new(self.me, cluster.size());
         cx.choices_mut().script(environment.picks.clone());
         let (due, cut, clock) = (VecDeque::new(), environment.cut, environment.clock);
@@ -242,7 +246,10 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
                 local.disk.settle(upto);
                 Call::Disk(DiskDone::Synced(tag))
             }
-            Input::Ask(_, task) => Call::Task(task.clone()),
+            Input::Ask(line, task) => {
+                self.result.events.push(ClientEvent::Begin(*line));
+                Call::Task(task.clone())
+            }
             Input::Receive(envelope) => {
                 let from = match envelope.from {
                     Endpoint::Seat(seat) => NodeId(seat.0),
@@ -394,8 +401,14 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
         act(client, &mut cx);
         for act in cx.acts {
             match act {
-                ClientAct::Invoke { .. } | ClientAct::SetTimer { .. } | ClientAct::CancelTimer => {}
-                ClientAct::Complete { .. } => client.is_busy = false,
+                ClientAct::SetTimer { .. } | ClientAct::CancelTimer => {}
+                ClientAct::Invoke { id, asked } => {
+                    self.result.events.push(ClientEvent::Invoke(id, asked));
+                }
+                ClientAct::Complete { outcome } => {
+                    client.is_busy = false;
+                    self.result.events.push(ClientEvent::Complete(client.me, outcome));
+                }
                 ClientAct::Send { to, id, request } if to == me => {
                     self.due.push_back(Call::Request(id, request));
                 }

@@ -17,7 +17,7 @@ use super::memo::{ITSELF, Judged, Outcome, Question, StepMemo, number};
 use super::stepper::Steps;
 use super::symmetry::Hashes;
 use super::table::{SHARDS, Shard, mix};
-use super::{Ending, Found, Limits, Progress, Unexplorable, Workers};
+use super::{Ending, Explored, Found, Limits, Progress, Unexplorable, Workers};
 
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
@@ -388,7 +388,7 @@ impl Expander<'_> {
 
 /// A search in progress.
 pub(super) struct Search {
-    steps: Box<dyn Steps>,
+    pub(super) steps: Box<dyn Steps>,
     memo: StepMemo,
     visited: Vec<Shard>,
     /// The predecessor of each state, and the step from there.
@@ -418,7 +418,7 @@ impl Search {
         limits: &Limits,
         workers: &impl Workers,
         mut watch: impl FnMut(&Progress) -> ControlFlow<()>,
-    ) -> Result<Found, Unexplorable> {
+    ) -> Result<Explored, Unexplorable> {
         let mut frontier = vec![self.begin(budget)];
         while !frontier.is_empty() {
             if self.found.depth == limits.depth {
@@ -591,10 +591,10 @@ impl Search {
         }
     }
 
-    fn end(mut self, ending: Ending) -> Found {
+    fn end(mut self, ending: Ending) -> Explored {
         self.found.states = self.log.len() as u64;
         self.found.ending = ending;
-        self.found
+        Explored { found: self.found, unchecked: self.steps.unchecked() }
     }
 }
 

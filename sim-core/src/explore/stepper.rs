@@ -6,6 +6,7 @@ use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use super::budget::Budget;
+use super::clients::{ClientChecks, ClientEvent, Line, Observed, Violation};
 use super::counterexample::CounterexampleBuilder;
 use super::memo::{ITSELF, Judged, Outcome, Question, StepMemo, number};
 use super::node_state::{Envelope, Environment, HandlerCall, Input, NodeState, StepResult};
@@ -24,6 +25,13 @@ use crate::values::time::{Duration, Time};
 
 /// The steps of a protocol, without its types.
 pub(super) trait Steps {
+    /// Also checks what the clients observe. `judges` are [`Judges`](super::clients::Judges) of
+    /// the client's types.
+    fn check_clients(&mut self, judges: Box<dyn Any>, checks_script: bool);
+
+    /// The properties that the steps so far do not establish, each with the reason.
+    fn unchecked(&self) -> Vec<(&'static str, String)>;
+
     /// The initial memory of every invariant, and the initial local state of every node.
     fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>);
 
@@ -73,6 +81,18 @@ struct Source<P: Protocol, C: Client<P>> {
     environment: Environment,
 }
 
+/// What a checker remembers of a path.
+enum Memory<P: Protocol, C: Client<P>> {
+    Invariant(&'static str, Box<dyn Remembers<P>>),
+    Clients(Observed<C::Asked, C::Told>),
+}
+
+/// A part of a step that is shown to the checkers.
+enum Shown<P: Protocol, C: Client<P>> {
+    Handler(HandlerCall<P>),
+    Clients(Vec<ClientEvent<C::Asked, C::Told>>),
+}
+
 /// Executes the steps of single nodes.
 pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     cluster: Cluster<P::Config>,
@@ -85,9 +105,10 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
     budget: Budget,
     locals: Numbered<NodeState<P, C>>,
     envelopes: Numbered<Envelope<P>>,
-    /// The invariants, each with every memory that it may have.
-    memories: Numbered<(&'static str, Box<dyn Remembers<P>>)>,
-    calls: Vec<HandlerCall<P>>,
+    /// Every memory that a checker may have.
+    memories: Numbered<Memory<P, C>>,
+    calls: Vec<Shown<P, C>>,
+    client_checks: ClientChecks<C::Asked, C::Told>,
     sources: Vec<Source<P, C>>,
     violations: Vec<(&'static str, String)>,
     /// The invariants before the first step.
@@ -101,8 +122,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
     pub(super) fn new(model: Model<P, C>, names: Vec<Names>) -> Self {
         let nodes = model.cluster.len();
         let mut scripts: Vec<Vec<(usize, C::Task)>> = vec![Vec::new(); nodes];
-        for (place, Scripted { through, task, .. }) in model.script.into_iter().enumerate() {
-            scripts[through.index()].push((place, task));
+        for (place, Scripted { through, task, .. }) in model.script.iter().enumerate() {
+            scripts[through.index()].push((place, task.clone()));
         }
         // Numbered as in a simulation.
         let mut ids = (0..).map(ClientId);
@@ -110,8 +131,14 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             true => None,
             false => ids.next(),
         });
+        let clients: Vec<Option<ClientId>> = clients.collect();
+        let lines = model.script.into_iter().map(|Scripted { at, through, task, expect }| {
+            let client = clients[through.index()].expect("each line of the script has a client");
+            Line { client, at, task: format!("{task:?}"), expect }
+        });
         Self {
-            clients: clients.collect(),
+            client_checks: ClientChecks::new(lines.collect()),
+            clients,
             scripts,
             names,
             cluster: model.cluster,
@@ -277,11 +304,13 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         };
         let sent: Vec<u32> = result.sent.into_iter().map(|it| self.envelope(it, memo)).collect();
         let first = number(self.calls.len());
-        self.calls.extend(result.calls);
-        let calls: Vec<u32> = (first..number(self.calls.len())).collect();
         let reached = |effect: &Effect<P>| matches!(effect, Effect::Reached { .. });
-        let has_news =
-            self.calls[first as usize..].iter().any(|call| call.effects.iter().any(reached));
+        let has_news = result.calls.iter().any(|call| call.effects.iter().any(reached));
+        self.calls.extend(result.calls.into_iter().map(Shown::Handler));
+        if self.client_checks.is_enabled() && !result.events.is_empty() {
+            self.calls.push(Shown::Clients(result.events));
+        }
+        let calls: Vec<u32> = (first..number(self.calls.len())).collect();
         let outcome = Outcome::new(self.local(result.local, memo), spends);
         memo.add(&sent, &calls, Outcome { has_news, ..outcome });
     }
@@ -292,25 +321,35 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
     }
 
     fn judge(&mut self, memory: u32, call: u32, memo: &mut StepMemo) -> Judged {
-        let (name, invariant) = self.memories.get(memory);
-        let name = *name;
-        let mut invariant = invariant.copy();
-        let call = &self.calls[call as usize];
-        let step = Step {
-            time: Time::ZERO,
-            seat: Seat(call.node.0),
-            node: call.node,
-            incarnation: call.incarnation,
-            state: call.state.as_ref(),
-            effects: &call.effects,
-        };
-        match catch_unwind(AssertUnwindSafe(|| invariant.observe(&step))) {
-            Ok(Ok(())) => Judged::Holds(self.memory(name, invariant, memo)),
-            Ok(Err(message)) => Judged::Broken(self.violate(name, message)),
-            Err(panic) => {
-                let message = format!("{name} panicked: {}", panic_message(&*panic));
-                Judged::Broken(self.violate(builtin::NO_PANIC, message))
+        let judged = match (self.memories.get(memory), &self.calls[call as usize]) {
+            (Memory::Invariant(name, invariant), Shown::Handler(call)) => {
+                let (name, mut invariant) = (*name, invariant.copy());
+                let step = Step {
+                    time: Time::ZERO,
+                    seat: Seat(call.node.0),
+                    node: call.node,
+                    incarnation: call.incarnation,
+                    state: call.state.as_ref(),
+                    effects: &call.effects,
+                };
+                let check = &mut || invariant.observe(&step).map_err(|message| (name, message));
+                without_panic(name, check).map(|()| self.memory(name, invariant, memo))
             }
+            (Memory::Clients(observed), Shown::Clients(events)) => {
+                let mut observed = observed.clone();
+                let check = &mut || {
+                    self.client_checks.observe(&mut observed, events)?;
+                    let is_known = self.memories.numbers.get(content(&observed)).is_some();
+                    if is_known { Ok(()) } else { self.client_checks.judge(&observed) }
+                };
+                without_panic("a checker of the history", check)
+                    .map(|()| self.observed(observed, memo))
+            }
+            _ => Ok(memory),
+        };
+        match judged {
+            Ok(memory) => Judged::Holds(memory),
+            Err((property, message)) => Judged::Broken(self.violate(property, message)),
         }
     }
 
@@ -326,15 +365,36 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
         let part = terms(&self.names, &|names| content(&(name, invariant.memory_under(names))));
         memo.parts.memories.push(part);
-        self.memories.number(hash, || (name, invariant))
+        self.memories.number(hash, || Memory::Invariant(name, invariant))
+    }
+
+    fn observed(&mut self, observed: Observed<C::Asked, C::Told>, memo: &mut StepMemo) -> u32 {
+        let hash = content(&observed);
+        if let Some(known) = self.memories.numbers.get(hash) {
+            return known;
+        }
+        memo.parts.memories.push(terms(&self.names, &|names| names.hash(&observed)));
+        self.memories.number(hash, || Memory::Clients(observed))
     }
 }
 
 impl<P: Explorable, C: Client<P> + Clone + Hash> Steps for Stepper<P, C> {
+    fn check_clients(&mut self, judges: Box<dyn Any>, checks_script: bool) {
+        let judges = judges.downcast().expect("the search is that of the checkers' subject");
+        self.client_checks.enable(*judges, checks_script);
+    }
+
+    fn unchecked(&self) -> Vec<(&'static str, String)> {
+        self.client_checks.unchecked()
+    }
+
     fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>) {
         let invariants = std::mem::take(&mut self.fresh);
-        let memories =
+        let mut memories: Vec<u32> =
             invariants.into_iter().map(|(name, it)| self.memory(name, it, memo)).collect();
+        if self.client_checks.is_enabled() {
+            memories.push(self.observed(self.client_checks.initial(), memo));
+        }
         let nodes = self.cluster.size();
         let local = |node| NodeState::new(NodeId(node), nodes, self.clients[node as usize]);
         let locals: Vec<NodeState<P, C>> = (0..nodes).map(local).collect();
@@ -363,8 +423,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Steps for Stepper<P, C> {
     }
 
     fn points(&self, call: u32) -> Vec<&'static str> {
-        let effects = self.calls[call as usize].effects.iter();
-        let points = effects.filter_map(|effect| match effect {
+        let Shown::Handler(call) = &self.calls[call as usize] else { return Vec::new() };
+        let points = call.effects.iter().filter_map(|effect| match effect {
             Effect::Reached { point } => Some(*point),
             _ => None,
         });
@@ -382,6 +442,16 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Steps for Stepper<P, C> {
     fn violation(&self, violation: u32) -> (&'static str, String) {
         self.violations[violation as usize].clone()
     }
+}
+
+/// Runs a checker, and turns its panic into a violation.
+fn without_panic(
+    checker: &str,
+    check: &mut dyn FnMut() -> Result<(), Violation>,
+) -> Result<(), Violation> {
+    catch_unwind(AssertUnwindSafe(check)).unwrap_or_else(|panic| {
+        Err((builtin::NO_PANIC, format!("{checker} panicked: {}", panic_message(&*panic))))
+    })
 }
 
 /// The terms of a value in the hashes of a state, given its own hash under each renaming. Empty if

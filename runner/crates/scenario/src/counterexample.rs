@@ -1,6 +1,7 @@
 //! Turns a counterexample of an exhaustive search into a scenario that repeats it on every seed.
 
 use sim_core::Duration;
+use sim_core::check::builtin;
 use sim_core::explore::Counterexample;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::{NodeId, Seat};
@@ -62,7 +63,9 @@ fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
     let begun = found.asked.iter().map(|&(line, at)| {
         let mut line = lines[line].clone();
         line.set("at", Some(since_start(at)));
-        line.set("expect", None);
+        if found.property != builtin::SCRIPT {
+            line.set("expect", None);
+        }
         line
     });
     begun.collect()
