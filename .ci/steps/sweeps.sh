@@ -25,14 +25,28 @@ sweep() {
 # The main job, as the README describes it.
 step_partition() { sweep --seeds 10000 <<<scenarios/partition.yaml; }
 
+# Sweeps a sample of the seeds. A measured value may be out of range by chance then, which `sim` reports as inconclusive.
+# The sample accepts that reason alone, and the nightly run decides.
+sweep_sample() {
+    local code=0
+    sweep "$@" || code=$?
+    [ $code = 3 ] || return $code
+    local summaries others
+    summaries=$(grep -rl --include=summary.json '^  "verdict": "inconclusive"' "$out")
+    # shellcheck disable=SC2086 # one word for each file
+    others=$(sed -sn '/^  "why": \[/,/^  \]/{/^    /p}' $summaries | grep -v 'is due to chance\|"warning: ' || true)
+    [ -z "$others" ] || { printf 'inconclusive for other reasons:\n%s\n' "$others" >&2; return 3; }
+    echo "The measurements of $(wc -l <<<"$summaries") sweeps need more seeds than the sample has."
+}
+
 step_sweeps() {
     local seeds=${SEEDS:-100}
     if is_nightly; then
         sweep <<<"$(scenario_files -L)"
     else
-        sweep --seeds "$first..$((first + seeds))" <<<"$(scenario_files -L)"
+        sweep_sample --seeds "$first..$((first + seeds))" <<<"$(scenario_files -L)"
         # Each cell of a grid is a sweep of its own.
-        sweep --seeds "$first..$((first + 2))" <<<"$(scenario_files -l)"
+        sweep_sample --seeds "$first..$((first + 2))" <<<"$(scenario_files -l)"
     fi
 }
 

@@ -30,4 +30,5 @@ mod streams;
 mod suites;
 mod sweeps;
 mod usage;
+mod verdicts;
 mod zoo;

@@ -45,6 +45,8 @@ pub struct Checklist {
     items: Vec<(Item, Option<Status>)>,
     /// Reasons why the evidence as a whole is too weak.
     doubts: Vec<String>,
+    /// Gaps in the evidence that do not prevent a pass, but that it must mention.
+    gaps: Vec<String>,
 }
 
 /// What a checklist comes to.
@@ -77,7 +79,11 @@ impl Pass {
 impl Checklist {
     /// A checklist in which nothing is checked yet.
     pub fn new(requested: impl IntoIterator<Item = Item>) -> Self {
-        Self { items: requested.into_iter().map(|item| (item, None)).collect(), doubts: Vec::new() }
+        Self {
+            items: requested.into_iter().map(|item| (item, None)).collect(),
+            doubts: Vec::new(),
+            gaps: Vec::new(),
+        }
     }
 
     /// The items that have no result yet.
@@ -97,6 +103,11 @@ impl Checklist {
     /// Records reasons why the evidence as a whole is too weak for a pass.
     pub fn doubt(&mut self, reasons: impl IntoIterator<Item = String>) {
         self.doubts.extend(reasons);
+    }
+
+    /// Records gaps in the evidence that a pass must mention.
+    pub fn qualify(&mut self, gaps: impl IntoIterator<Item = String>) {
+        self.gaps.extend(gaps);
     }
 
     /// The first safety or liveness property that was not checked, with the reason.
@@ -159,7 +170,8 @@ impl Checklist {
                 None => groups.push((*exemption, vec![name])),
             }
         }
-        groups.iter().map(|(exemption, names)| exemption.sentence(names)).collect()
+        let exempt = groups.iter().map(|(exemption, names)| exemption.sentence(names));
+        exempt.chain(self.gaps.iter().cloned()).collect()
     }
 }
 

@@ -9,6 +9,7 @@
 
 pub mod anomaly;
 pub mod blamed;
+pub mod checklist;
 pub mod chronicle;
 pub mod coverage;
 pub mod estimate;

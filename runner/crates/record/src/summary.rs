@@ -55,6 +55,19 @@ pub struct Expectations {
     pub traps: Vec<(usize, String)>,
 }
 
+/// The facts about a scenario that its verdict depends on. [`Expectations`] is released, and so cannot hold them.
+#[derive(Clone, Default, Debug)]
+pub(crate) struct Conditions {
+    /// The properties that only `always: all` asks for, and that do not apply.
+    pub(crate) inapplicable: Vec<&'static str>,
+    /// The settings that are not applied as written.
+    pub(crate) warnings: Vec<String>,
+    /// The family of each fault that has a fixed time.
+    pub(crate) scheduled: Vec<Family>,
+    /// Whether a coverage point can end a run.
+    pub(crate) may_end_early: bool,
+}
+
 /// The result of a sweep: its runs, added up.
 #[derive(Clone, Debug)]
 pub struct Summary {
@@ -96,6 +109,8 @@ pub struct Summary {
     remembered: usize,
     /// The expected values of measured quantities.
     expected: Vec<Expected>,
+    /// Further facts about the scenario.
+    pub(crate) conditions: Conditions,
     /// By property, the seeds of each anomaly of a violated history.
     anomalies: BTreeMap<&'static str, BTreeMap<String, Way>>,
 }
@@ -231,6 +246,7 @@ impl Summary {
             undecided: BTreeMap::new(),
             remembered,
             expected: Vec::new(),
+            conditions: Conditions::default(),
             anomalies: BTreeMap::new(),
         }
     }
@@ -238,6 +254,17 @@ impl Summary {
     /// The same, with the expected values of measured quantities.
     pub(crate) fn expecting(self, expected: Vec<Expected>) -> Self {
         Self { expected, ..self }
+    }
+
+    /// The same, with further facts about the scenario.
+    pub(crate) fn under(self, conditions: Conditions) -> Self {
+        Self { conditions, ..self }
+    }
+
+    /// The settings of the scenario that are not applied as written, each as a sentence.
+    #[must_use]
+    pub fn warnings(&self) -> &[String] {
+        &self.conditions.warnings
     }
 
     /// The measured quantities of which the scenario expects values.

@@ -4,10 +4,11 @@ use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::fault::Family;
 
+use super::checklist::{Checklist, Conclusion, Exemption, Status};
 use super::estimate::Estimate;
 use super::property_results::{PropertyResult, Standing, Tense, property_results};
 use super::summary::Summary;
-use sim_text::words::{grouped, listed, many};
+use sim_text::words::{grouped, many};
 
 /// The verdict of a sweep.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -26,58 +27,87 @@ impl Summary {
     /// The verdict of the sweep.
     #[must_use]
     pub fn verdict(&self) -> SweepVerdict {
-        if self.has_failed() {
-            return SweepVerdict::Failed;
+        match self.conclusion() {
+            Conclusion::Passed(_) => SweepVerdict::Held,
+            Conclusion::Violated => SweepVerdict::Failed,
+            Conclusion::Unmet(why) => SweepVerdict::Unmet(why),
+            Conclusion::Inconclusive(why) => SweepVerdict::Inconclusive(why),
         }
-        if self.ran == 0 {
-            return SweepVerdict::Inconclusive(vec![String::from("no seed ran")]);
-        }
-        let rows = property_results(self);
-        let unmet = self.unmet(&rows);
-        if !unmet.is_empty() {
-            return SweepVerdict::Unmet(unmet.into_iter().map(|(_, why)| why).collect());
-        }
-        let mut doubts = self.nothing_exercised();
-        doubts.extend(self.idle());
-        doubts.extend(self.estimates.iter().filter_map(far_from_its_law));
-        doubts.extend(rows.iter().filter_map(|row| self.doubt(row)));
-        if doubts.is_empty() && rows.iter().all(|row| row.how == Standing::NotJudged) {
-            let enough = grouped(self.expectations.enough_seeds);
-            let names: Vec<&str> = rows.iter().map(|row| row.property).collect();
-            doubts.push(match &names[..] {
-                [] => String::from("nothing was checked"),
-                names => format!(
-                    "nothing was checked: {} not reached, but that only counts as a failure \
-                     with {enough} or more seeds",
-                    listed(names)
-                ),
-            });
-        }
-        if doubts.is_empty() { SweepVerdict::Held } else { SweepVerdict::Inconclusive(doubts) }
     }
 
-    /// The points and violations that were expected and never came about, each with a sentence about it.
+    /// The same, with the exceptions of a pass.
+    #[doc(hidden)]
+    pub fn conclusion(&self) -> Conclusion {
+        match self.ran {
+            0 => Conclusion::Inconclusive(vec![String::from("no seed ran")]),
+            _ => self.checklist().conclusion(),
+        }
+    }
+
+    /// Everything that the scenario asks for, without any result.
+    #[doc(hidden)]
+    pub fn requested(&self) -> Checklist {
+        let expect = &self.expectations;
+        let script = (expect.scripted > 0 && !expect.always.contains(&builtin::SCRIPT))
+            .then_some(builtin::SCRIPT);
+        let safety = expect.always.iter().copied().chain(script).map(|name| (Tense::Always, name));
+        let liveness = expect.eventually.iter().map(|(name, _)| (Tense::Eventually, *name));
+        let items = safety
+            .chain(liveness)
+            .filter(|(_, name)| !self.is_lesson(name))
+            .chain(expect.sometimes.iter().map(|name| (Tense::Sometimes, *name)))
+            .chain(expect.often.iter().map(|(name, _)| (Tense::Often, *name)))
+            .chain(expect.violated.iter().map(|name| (Tense::Violated, *name)))
+            .chain(self.expected().map(|(expected, _)| (Tense::Measured, expected.name)));
+        let mut checklist = Checklist::new(items);
+        for property in &self.conditions.inapplicable {
+            checklist.record((Tense::Always, property), Status::Exempt(Exemption::NoRequests));
+        }
+        checklist
+    }
+
+    /// The same, with the results of the runs.
+    pub(crate) fn checklist(&self) -> Checklist {
+        let mut checklist = self.requested();
+        checklist.doubt(self.nothing_exercised());
+        checklist.doubt(self.idle());
+        checklist.doubt(self.estimates.iter().filter_map(far_from_its_law));
+        if !self.judges_sometimes() && self.broken_runs() == 0 {
+            let enough = grouped(self.expectations.enough_seeds);
+            checklist.qualify(
+                self.unsprung()
+                    .map(|it| format!("{it}, which only matters with {enough} or more seeds")),
+            );
+        }
+        for row in property_results(self) {
+            checklist.record((row.tense, row.property), self.status(&row));
+        }
+        checklist
+    }
+
+    /// The expectations that were not met, each with a sentence about it.
     #[doc(hidden)]
     pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
-        let why = |row: &PropertyResult| match row.tense {
-            Tense::Violated => {
-                format!("expected a violation of {}, but found none", row.property)
-            }
+        let unmet = rows.iter().filter(|row| row.how == Standing::Unmet);
+        unmet.map(|row| (row.property, self.why_unmet(row))).collect()
+    }
+
+    fn why_unmet(&self, row: &PropertyResult) -> String {
+        let name = row.property;
+        match row.tense {
+            Tense::Violated => format!("expected a violation of {name}, but found none"),
             Tense::Often => format!(
-                "`often` point {} needs {}, but was reached in {} of {}",
-                row.property,
-                self.least(row.property),
+                "`often` point {name} needs {}, but was reached in {} of {}",
+                self.least(name),
                 grouped(row.runs),
                 grouped(self.ran)
             ),
             Tense::Measured => {
-                let (values, is) = self.compared(row.property);
-                format!("{} is {is}, but the scenario expects {values}", row.property)
+                let (values, is) = self.compared(name);
+                format!("{name} is {is}, but the scenario expects {values}")
             }
-            _ => format!("`sometimes` point {} was never reached", row.property),
-        };
-        let unmet = rows.iter().filter(|row| row.how == Standing::Unmet);
-        unmet.map(|row| (row.property, why(row))).collect()
+            _ => format!("`sometimes` point {name} was never reached"),
+        }
     }
 
     /// The decisions of the schedule that no run took, each with its line in the scenario.
@@ -100,26 +130,46 @@ impl Summary {
         })
     }
 
-    /// Why the result of a property proves too little.
-    fn doubt(&self, row: &PropertyResult) -> Option<String> {
-        let property = row.property;
-        match (row.how, row.tense) {
-            (Standing::Undecided, _) => {
+    fn status(&self, row: &PropertyResult) -> Status {
+        match row.how {
+            Standing::Held => Status::Held,
+            Standing::Broken => Status::Violated,
+            Standing::Unmet => Status::Unmet(self.why_unmet(row)),
+            Standing::Undecided => {
+                let property = row.property;
                 let first = self.undecided.get(property).and_then(|found| found.lowest.first());
                 let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
-                let runs = many(row.undecided, "run");
-                let first = first.unwrap_or_default();
-                Some(format!("{property} could not be decided in {runs}{first}"))
+                let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
+                Status::NotChecked(format!("{property} could not be decided in {runs}{first}"))
             }
-            // The sweep is too small to judge this point, which casts no doubt on its runs.
-            (Standing::NotJudged, Tense::Sometimes | Tense::Often) => None,
-            (Standing::NotJudged, Tense::Measured) => {
-                let has_value = self
-                    .expected()
-                    .any(|(expected, found)| expected.name == property && found.value().is_some());
-                (!has_value).then(|| format!("{property} was never measured"))
+            Standing::NotJudged => self.without_result(row),
+        }
+    }
+
+    /// Why no run gave a result for an expectation.
+    fn without_result(&self, row: &PropertyResult) -> Status {
+        let (property, enough) = (row.property, self.expectations.enough_seeds);
+        Status::NotChecked(match row.tense {
+            Tense::Sometimes | Tense::Often => {
+                return Status::Exempt(Exemption::FewerSeedsThan(enough));
             }
-            (Standing::NotJudged, Tense::Eventually) => {
+            Tense::Measured if self.compared(property).1.is_empty() => {
+                format!("{property} was never measured")
+            }
+            Tense::Measured => format!(
+                "{}; run {} seeds to find out whether that is due to chance",
+                self.why_unmet(row),
+                grouped(enough)
+            ),
+            _ if self.conditions.may_end_early
+                && (row.tense == Tense::Eventually || property == builtin::SCRIPT)
+                && self.broken_runs() < self.ran =>
+            {
+                format!(
+                    "{property} was never fully checked, because `run.until` ended the runs first"
+                )
+            }
+            Tense::Eventually if self.broken_runs() < self.ran => {
                 let within = row.within.unwrap_or(Duration::ZERO);
                 let why = format!("no run continues for more than {within} after its last fault");
                 let remedy = if property == builtin::REPLY {
@@ -127,17 +177,24 @@ impl Summary {
                 } else {
                     "; extend the run"
                 };
-                Some(format!("{property} was never checked: {why}{remedy}"))
+                format!("{property} was never checked: {why}{remedy}")
             }
-            (Standing::NotJudged, _) if self.broken_runs() == self.ran => {
-                // The script is always judged. A run that shows the expected violation may end before the script does.
-                let asked = self.expectations.always.contains(&property);
-                let why = "every run ended with another violation; check it in a scenario that does not have that violation";
-                asked.then(|| format!("{property} was never fully checked: {why}"))
+            _ if self.conditions.inapplicable.contains(&property) => {
+                return Status::Exempt(Exemption::NoRequests);
             }
-            (Standing::NotJudged, _) => Some(format!("{property} was never checked")),
-            (Standing::Held | Standing::Broken | Standing::Unmet, _) => None,
-        }
+            _ if self.broken_runs() < self.ran => match self.latencies.count() {
+                0 => format!("{property} was never checked, because no request was answered"),
+                _ => format!("{property} was never checked"),
+            },
+            // The script is checked without being listed, and an expected violation may end a run before it does.
+            Tense::Always if !self.expectations.always.contains(&property) => {
+                return Status::Exempt(Exemption::CutShort);
+            }
+            _ => format!(
+                "{property} was never fully checked: every run ended with another violation; check it in \
+                 a scenario that does not have that violation"
+            ),
+        })
     }
 
     /// Reasons why a sweep without violations would prove nothing.
@@ -157,6 +214,14 @@ impl Summary {
         let planned = &self.expectations.planned;
         if !planned.is_empty() && !planned.iter().any(|family| took_place(&family)) {
             reasons.push(String::from("no fault was injected"));
+        } else {
+            let is_missing = |family: &Family| {
+                self.conditions.scheduled.contains(family) && !took_place(&family)
+            };
+            let missing = Family::ALL.into_iter().filter(is_missing);
+            reasons.extend(
+                missing.map(|it| format!("the scenario's {} fault was never injected", it.name())),
+            );
         }
         if self.judges_sometimes() {
             reasons.extend(self.unsprung());
@@ -267,8 +332,8 @@ mod tests {
         assert_eq!(says("45%..55%", 10), SweepVerdict::Held);
         let SweepVerdict::Unmet(why) = says("60%..70%", 10) else { panic!("it is 50 %") };
         assert_eq!(why, ["share is 50%, but the scenario expects 60%..70%"]);
-        let few = says("60%..70%", 4);
-        assert!(matches!(few, SweepVerdict::Inconclusive(_)), "{few:?}");
+        let why = "share is 50%, but the scenario expects 60%..70%; run 10 seeds to find out whether that is due to chance";
+        assert_eq!(reason(says("60%..70%", 4)), why);
     }
 
     #[test]
@@ -279,7 +344,10 @@ mod tests {
         };
         let passed = || outcome(&["a"], Verdict::Passed);
         assert_eq!(says(always(&["a"]), &[passed()]), SweepVerdict::Held);
-        assert_eq!(reason(says(always(&["a", "b"]), &[passed()])), "b was never checked");
+        assert_eq!(
+            reason(says(always(&["a", "b"]), &[passed()])),
+            "b was never checked, because no request was answered"
+        );
         assert_eq!(reason(says(always(&["a"]), &[])), "no seed ran");
         assert_eq!(reason(says(Expectations::default(), &[passed()])), "nothing was checked");
         let goal =
@@ -294,7 +362,7 @@ mod tests {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
         let passed = || outcome(&[], Verdict::Passed);
-        let why = "nothing was checked: x not reached, but that only counts as a failure with 2 or more seeds";
+        let why = "nothing was checked; coverage of x fell short, which is only a failure with 2 or more seeds";
         assert_eq!(reason(says(expectations(), &[passed()])), why);
         let unmet = says(expectations(), &[passed(), passed()]);
         assert!(matches!(unmet, SweepVerdict::Unmet(_)), "{unmet:?}");

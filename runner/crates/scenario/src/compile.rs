@@ -1,7 +1,6 @@
 //! Compiles a document: names become numbers, and everything is checked. All errors are recorded before the scenario is
 //! rejected.
 
-mod adjusted;
 mod byzantine;
 mod checker;
 mod clients;
@@ -15,6 +14,7 @@ mod kinds;
 mod measure;
 mod network;
 mod quorum;
+mod review;
 mod roles;
 mod schedule;
 mod sites;
@@ -79,7 +79,12 @@ pub(super) fn scenario(
         None => Vec::new(),
     };
     let configs = configs.as_ref();
-    adjusted::adjusted(&mut check, tree, words.protocol, &topology);
+    if let Some(configs) = configs {
+        let (regions, upgrades) = (&network.regions.of, &plan.upgrades);
+        let clusters =
+            review::Clusters { topology: &topology, regions, configs, drawn: &turned, upgrades };
+        review::review(&mut check, tree, terms, &clusters);
+    }
     let sizes = topology.sizes.iter().copied().filter(|&nodes| nodes > 0);
     let tolerated = sizes.filter_map(|nodes| Some((nodes, terms.liars(&configs?.cluster(nodes)))));
     let tolerated: Vec<(u32, usize)> = tolerated.collect();
@@ -151,9 +156,12 @@ pub(super) fn scenario(
     };
     let about = section(&document.about).map_or_else(String::new, |about| about.trim().to_owned());
     let spared = topology.spared.clone();
+    let names = clients::names_beside_data(tree, topology.names, terms);
+    let implied = expect::implied(&document, &expect);
+    let warnings = check.warnings.iter().map(|warning| warning.in_a_line(text)).collect();
     let outline = Outline {
         about,
-        names: topology.names,
+        names,
         world,
         swarm,
         knobs,
@@ -177,6 +185,8 @@ pub(super) fn scenario(
         queue,
         measured,
         spared,
+        implied,
+        warnings,
     };
     Ok((compiled, check.warnings))
 }

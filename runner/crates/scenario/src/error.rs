@@ -37,6 +37,16 @@ impl Problem {
         Self { span: Some(span), what: what.into(), remedy: None }
     }
 
+    /// A warning as one sentence, with its line in this text.
+    pub(super) fn in_a_line(&self, text: &str) -> String {
+        let what = self.what.strip_prefix("warning: ").unwrap_or(&self.what);
+        let before = self.span.as_ref().and_then(|span| text.get(..span.start));
+        match before.map(|before| before.matches('\n').count() + 1) {
+            Some(line) => format!("{what} (line {line} of the scenario)"),
+            None => what.into(),
+        }
+    }
+
     /// The same error at another place.
     pub(super) fn placed(self, span: Range<usize>) -> Self {
         Self { span: Some(span), ..self }

@@ -115,6 +115,10 @@ pub struct Compiled {
     pub measured: Vec<Expected>,
     /// The nodes that no drawn fault strikes.
     pub spared: Vec<Seat>,
+    /// The properties that only `always: all` asks for.
+    pub implied: Vec<&'static str>,
+    /// The settings that are not applied as written, each as a sentence.
+    pub warnings: Vec<String>,
 }
 
 /// The parts of a scenario that do not depend on the protocol's types.
@@ -432,8 +436,9 @@ pub fn compile(
     terms: &mut dyn Terms,
 ) -> Result<Compiled, ScenarioErrors> {
     let Parsed { source, tree } = parsed;
-    let (compiled, found) = compile::scenario(&source.text, tree, facts, terms)
+    let (mut compiled, found) = compile::scenario(&source.text, tree, facts, terms)
         .map_err(|problems| source.errors(habits::recognized(&source.text, tree, problems)))?;
+    compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree));
     warnings::print(source, found);
     Ok(compiled)
 }

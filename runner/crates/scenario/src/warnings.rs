@@ -9,6 +9,8 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
+use sim_yaml::Node;
+
 use super::Source;
 use super::error::Problem;
 
@@ -27,4 +29,30 @@ pub(super) fn print(source: &Source, warnings: Vec<Problem>) {
         // If standard error cannot be written to, the warning is lost.
         let _ = writeln!(io::stderr(), "{}\n", source.errors(warnings));
     }
+}
+
+/// The overrides that have no effect, because a later one or a value that the swarm draws replaces them. The values of a
+/// `matrix` are overrides too, and come after those of the command line.
+pub(super) fn of_overrides(overrides: &[String], tree: &Node) -> Vec<String> {
+    let key =
+        |given: &'_ str| given.split_once('=').map_or(given, |(key, _)| key).trim().to_owned();
+    let covers = |outer: &str, inner: &str| {
+        inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    };
+    let drawn = tree.get("swarm").and_then(|swarm| swarm.get("config"));
+    let mut warnings = Vec::new();
+    for (place, given) in overrides.iter().enumerate() {
+        let own = key(given);
+        let mut later = overrides[place + 1..].iter();
+        if let Some(later) = later.find(|later| *later != given && covers(&key(later), &own)) {
+            warnings.push(format!("`{given}` has no effect, because `{later}` replaces it"));
+        } else if own
+            .strip_prefix("config.")
+            .is_some_and(|key| drawn.is_some_and(|drawn| drawn.get(key).is_some()))
+        {
+            warnings
+                .push(format!("`{given}` has no effect, because `swarm.config` draws that value"));
+        }
+    }
+    warnings
 }

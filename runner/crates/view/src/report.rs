@@ -18,12 +18,12 @@ use std::path::{Path, PathBuf};
 use sim_core::Duration;
 
 use crate::invocation::Invocation;
+use sim_record::checklist::Conclusion;
 use sim_record::file_parts::ScenarioOf;
-use sim_record::property_results::{PropertyResult, Standing, Tense, groups, property_results};
+use sim_record::property_results::groups;
 use sim_record::run::prepared::Prepared;
 use sim_record::run::signals;
 use sim_record::summary::Summary;
-use sim_record::sweep_verdict::SweepVerdict;
 use sim_scenario::Source;
 use sim_search::determinism::{Parting, parting};
 use sim_search::progress::so_far;
@@ -152,6 +152,9 @@ pub struct Ending {
     pub word: Word,
     /// The reasons, each a sentence without a full stop.
     pub why: Vec<String>,
+    /// Those of the reasons that qualify the verdict: what a pass does not cover, and settings that were not applied as
+    /// written.
+    pub caveats: Vec<String>,
 }
 
 /// The verdict of a sweep in a word.
@@ -195,41 +198,63 @@ impl Word {
 impl Ending {
     /// The verdict of a sweep.
     pub fn of(summary: &Summary, determinism: Option<&Determinism>, interrupted: bool) -> Self {
+        let mut ending = Self::of_the_runs(summary, determinism, interrupted);
+        ending.caveats.extend(summary.warnings().iter().map(|it| format!("warning: {it}")));
+        ending.why.extend_from_slice(&ending.caveats);
+        ending
+    }
+
+    const fn new(word: Word, why: Vec<String>) -> Self {
+        Self { word, why, caveats: Vec::new() }
+    }
+
+    fn of_the_runs(
+        summary: &Summary,
+        determinism: Option<&Determinism>,
+        interrupted: bool,
+    ) -> Self {
         if interrupted {
             let broken = match summary.has_failed() {
                 true => broken(summary, false),
                 false => String::from("no violation so far"),
             };
-            return Self {
-                word: Word::Interrupted,
-                why: vec![format!("after {}", so_far(summary)), broken],
-            };
+            return Self::new(
+                Word::Interrupted,
+                vec![format!("after {}", so_far(summary)), broken],
+            );
         }
         if let Some(difference) = determinism.and_then(|found| found.difference.as_ref()) {
             let mut why = vec![format!("two runs of seed {} differ", difference.seed)];
             why.extend(summary.has_failed().then(|| broken(summary, false)));
-            return Self { word: Word::Inconclusive, why };
+            return Self::new(Word::Inconclusive, why);
         }
-        match summary.verdict() {
-            SweepVerdict::Held => Self { word: Word::Passed, why: passed(summary) },
-            SweepVerdict::Failed => Self { word: Word::Failed, why: vec![broken(summary, false)] },
-            SweepVerdict::Unmet(why) => Self { word: Word::Unmet, why },
-            SweepVerdict::Inconclusive(why) => Self { word: Word::Inconclusive, why },
+        match summary.conclusion() {
+            Conclusion::Passed(pass) => {
+                let caveats = pass.exceptions();
+                Self { word: Word::Passed, why: vec![passed(summary, caveats.is_empty())], caveats }
+            }
+            Conclusion::Violated => Self::new(Word::Failed, vec![broken(summary, false)]),
+            Conclusion::Unmet(why) => Self::new(Word::Unmet, why),
+            Conclusion::Inconclusive(why) => Self::new(Word::Inconclusive, why),
         }
     }
 
     /// The verdict on several sweeps together: the worst, and the number of sweeps with each. `of` names one of `all`,
     /// of which only these may have run.
-    pub fn together(words: &[Word], all: usize, of: &str) -> Self {
+    pub fn together(endings: &[&Self], all: usize, of: &str) -> Self {
         const WORST_FIRST: [Word; 5] =
             [Word::Interrupted, Word::Failed, Word::Unmet, Word::Inconclusive, Word::Passed];
-        let came_to = |word: Word| words.iter().filter(|other| **other == word).count() as u64;
+        let came_to = |word: Word| endings.iter().filter(|it| it.word == word).count() as u64;
+        let mut caveats: Vec<String> = endings.iter().flat_map(|it| it.caveats.clone()).collect();
+        caveats.sort_unstable();
+        caveats.dedup();
         let of = many(all as u64, of);
         let word = WORST_FIRST.into_iter().find(|word| came_to(*word) > 0);
         let word = word.unwrap_or(Word::Inconclusive);
         let first = match word {
-            Word::Passed => format!("all expectations met in {of}"),
-            Word::Interrupted => format!("during the {} of {of}", ordinal(words.len())),
+            Word::Passed if caveats.is_empty() => format!("all expectations met in {of}"),
+            Word::Passed => format!("no failure in {of}"),
+            Word::Interrupted => format!("during the {} of {of}", ordinal(endings.len())),
             Word::Unmet => format!("{} of {of} had unmet expectations", grouped(came_to(word))),
             word => format!("{} of {of} {}", grouped(came_to(word)), word.name()),
         };
@@ -237,9 +262,22 @@ impl Ending {
             WORST_FIRST.into_iter().filter(|other| *other != word && *other != Word::Passed);
         let others = others.filter(|other| came_to(*other) > 0);
         let others = others.map(|other| format!("{} {}", grouped(came_to(other)), other.name()));
-        Self { word, why: std::iter::once(first).chain(others).collect() }
+        let mut why: Vec<String> = std::iter::once(first).chain(others).collect();
+        if caveats.len() <= MOST_CAVEATS {
+            why.extend_from_slice(&caveats);
+        } else {
+            let count = endings.iter().filter(|it| !it.caveats.is_empty()).count() as u64;
+            why.push(format!(
+                "{} had warnings or unchecked expectations: see summary.json of each",
+                grouped(count)
+            ));
+        }
+        Self { word, why, caveats }
     }
 }
+
+/// The largest number of caveats that a verdict on several sweeps repeats.
+const MOST_CAVEATS: usize = 2;
 
 /// `1st`, `12th`, `23rd`.
 fn ordinal(number: usize) -> String {
@@ -253,24 +291,13 @@ fn ordinal(number: usize) -> String {
     format!("{number}{ending}")
 }
 
-fn passed(summary: &Summary) -> Vec<String> {
-    let lessons = broken(summary, true);
-    let mut why = vec![match lessons.is_empty() {
-        true => format!("all expectations met in {}", many(summary.ran, "run")),
-        false => format!("as expected, {lessons}"),
-    }];
-    let expectations = &summary.expectations;
-    let missing =
-        |row: &PropertyResult| row.tense == Tense::Sometimes && row.how == Standing::NotJudged;
-    let missing = property_results(summary).into_iter().filter(missing);
-    let missing: Vec<&str> = missing.map(|row| row.property).collect();
-    if !missing.is_empty() {
-        let (missing, enough) = (listed(&missing), grouped(expectations.enough_seeds));
-        why.push(format!(
-            "{missing} not reached, but that only counts as a failure with {enough} or more seeds"
-        ));
+fn passed(summary: &Summary, is_complete: bool) -> String {
+    let (lessons, runs) = (broken(summary, true), many(summary.ran, "run"));
+    match (lessons.is_empty(), is_complete) {
+        (false, _) => format!("as expected, {lessons}"),
+        (true, true) => format!("all expectations met in {runs}"),
+        (true, false) => format!("no violation in {runs}"),
     }
-    why
 }
 
 /// The violated properties: those whose violation the scenario expects, or the others. Empty if there are none.

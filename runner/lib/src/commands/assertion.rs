@@ -4,17 +4,17 @@ use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use super::threads;
+use super::{cells, threads};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::Notes;
+use sim_record::run::prepared::{Notes, Prepared};
 use sim_record::story_options::StoryOptions;
 use sim_scenario::{ScenarioErrors, Source};
 use sim_search::sweep::{Plan, sweep};
 use sim_view::report::{Determinism, Difference, Ending, Word};
 
-/// Runs a scenario on all its seeds, for use as the body of a `#[test]`. `set` overrides values in the scenario, as
-/// `--set` does. The first seed runs twice, so a protocol that is not deterministic, for example because it iterates
-/// over a `HashMap`, does not pass either.
+/// Runs a scenario on all its seeds, and every cell if it has a `matrix`, for use as the body of a `#[test]`.
+/// `set` overrides values in the scenario, as `--set` does. The first seed runs twice, so a protocol that is not
+/// deterministic, for example because it iterates over a `HashMap`, does not pass either.
 ///
 /// # Panics
 /// If the scenario cannot be read or does not pass. After a violation, the message contains `PROPERTY was broken` and
@@ -28,14 +28,25 @@ pub fn assert_passes(catalogue: &Catalogue, scenario: impl AsRef<Path>, set: &[&
     }
 }
 
-/// Why a scenario does not pass, if it does not.
+/// Why a scenario does not pass, if it does not. A grid passes if all its cells do.
 fn failure(
     catalogue: &Catalogue,
     scenario: &Path,
     set: &[&str],
 ) -> Result<Option<String>, ScenarioErrors> {
     let set: Vec<String> = set.iter().map(ToString::to_string).collect();
-    let scenario = catalogue.prepare(&Source::read(scenario)?.with_overrides(&set)?)?;
+    for cell in cells(Source::read(scenario)?.with_overrides(&set)?)? {
+        if let Some(report) = failure_of(&*catalogue.prepare(&cell)?) {
+            return Ok(Some(match &cell.overrides[set.len()..] {
+                [] => report,
+                values => format!("with {}: {report}", values.join(", ")),
+            }));
+        }
+    }
+    Ok(None)
+}
+
+fn failure_of(scenario: &dyn Prepared) -> Option<String> {
     let plan = Plan {
         seeds: scenario.seeds(),
         jobs: threads(None),
@@ -45,16 +56,16 @@ fn failure(
         stop: &AtomicBool::new(false),
     };
     let mut first = None;
-    let summary = sweep(&*scenario, &plan, |_, outcome| {
+    let summary = sweep(scenario, &plan, |_, outcome| {
         first.get_or_insert((outcome.seed, outcome.fingerprint));
         ControlFlow::Continue(())
     });
     let difference = first
-        .and_then(|(seed, fingerprint)| Difference::on_repetition(&*scenario, seed, fingerprint));
+        .and_then(|(seed, fingerprint)| Difference::on_repetition(scenario, seed, fingerprint));
     let parting = difference.as_ref().and_then(|difference| difference.parting.clone());
     let ending = Ending::of(&summary, Some(&Determinism { seeds: 1, difference }), false);
     if ending.word == Word::Passed {
-        return Ok(None);
+        return None;
     }
     // Users' tests match this message with `#[should_panic = "PROPERTY was broken"]`, as `sim new` taught them to, so
     // it keeps the released wording.
@@ -71,5 +82,5 @@ fn failure(
         told.expect("a story can be written to memory");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
     }
-    Ok(Some(report))
+    Some(report)
 }

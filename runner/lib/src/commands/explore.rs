@@ -1,5 +1,7 @@
 //! `sim explore`: searches all runs of a small scenario.
 
+mod findings;
+
 use std::io::Write as _;
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -8,9 +10,10 @@ use std::sync::atomic::Ordering;
 
 use anyhow::{anyhow, bail};
 use sim_core::Duration;
-use sim_core::explore::{Counterexample, Ending, Exploration, Found, Limits, Progress};
+use sim_core::explore::{Counterexample, Ending, Exploration, Explored, Found, Limits, Progress};
 
-use super::{INCONCLUSIVE, labelled, prepare, threads};
+use self::findings::Findings;
+use super::{cells, labelled, read, threads};
 use crate::commands::args::Explore;
 use crate::commands::results;
 use sim_record::outcome::Verdict;
@@ -25,24 +28,55 @@ use sim_search::explore::Threads;
 use sim_search::progress::{Spinner, StatusLine};
 use sim_search::shrink::{self, Known, Opening, Origin, ShrinkOptions};
 use sim_text::durations::spent;
-use sim_text::words::{WIDTH, grouped, listed, many};
+use sim_text::words::{WIDTH, grouped, many};
 use sim_text::{files, paths};
 use sim_view::invocation::Invocation;
-use sim_view::terminal::{BAD, Color, DOUBTFUL, GOOD, Out, columns};
+use sim_view::terminal::{Color, Out, columns};
 
 pub(super) fn explore(catalogue: &Catalogue, args: &Explore, color: Color) -> anyhow::Result<u8> {
-    let (source, scenario) = prepare(catalogue, &args.scenario)?;
-    let (exploration, depth) = scenario.exploration().map_err(|why| anyhow!(why))?;
-    let jobs = threads(args.jobs);
-    let limits = Limits { depth, memory: args.memory << 20 };
-    let (found, elapsed) = search(exploration, &limits, jobs, args.quiet)?;
-    let mut out = Out::new(color);
-    if let Ending::Violated(counterexample) = &found.ending {
-        let example = Example { catalogue, args, source: &source, counterexample, jobs };
-        example.show(&*scenario, found.depth, &mut out)?;
+    let source = read(catalogue, &args.scenario)?;
+    let (given, mut out) = (source.overrides.len(), Out::new(color));
+    for (place, cell) in cells(source)?.iter().enumerate() {
+        if cell.overrides.len() > given {
+            out.print((place > 0).then(String::new))?;
+            out.print(labelled("cell", &cell.overrides[given..].join(", ")))?;
+        }
+        let code = explore_one(catalogue, args, cell, &mut out)?;
+        if code != 0 {
+            return Ok(code);
+        }
     }
-    let (lines, code) = summary(&*scenario, &found, elapsed, jobs);
-    out.print(lines.into_iter().chain(unseen(catalogue, &source, &*scenario, &found.ending)))?;
+    Ok(0)
+}
+
+/// Explores a scenario that has no `matrix`. Returns the exit code.
+fn explore_one(
+    catalogue: &Catalogue,
+    args: &Explore,
+    source: &Source,
+    out: &mut Out,
+) -> anyhow::Result<u8> {
+    let (scenario, jobs) = (catalogue.prepare(source)?, threads(args.jobs));
+    let mut findings = Findings::new(&*scenario);
+    let mut elapsed = Duration::ZERO;
+    // A search ends at its first violation. If the scenario expects that one, the other properties need another search.
+    let found = loop {
+        let (exploration, depth) =
+            scenario.exploration_of(findings.open()).map_err(|why| anyhow!(why))?;
+        let limits = Limits { depth, memory: args.memory << 20 };
+        let (explored, took) = search(exploration, &limits, jobs, args.quiet)?;
+        elapsed = elapsed + took;
+        if let Ending::Violated(counterexample) = &explored.found.ending {
+            let example = Example { catalogue, args, source, counterexample, jobs };
+            example.show(&*scenario, explored.found.depth, out)?;
+        }
+        if !findings.add(&explored) {
+            break explored.found;
+        }
+    };
+    let (verdict, code) = findings.verdict(&found);
+    let notes = unseen(catalogue, source, &*scenario, &found.ending);
+    out.print(figures(&found, elapsed, jobs).into_iter().chain(notes).chain(verdict))?;
     Ok(code)
 }
 
@@ -64,7 +98,7 @@ fn unseen(
         )
     });
     let flaw = catalogue.flaw_of(scenario, &source.text);
-    let flaw = flaw.map(|flaw| {
+    let flaw = flaw.filter(|_| scenario.expectations().violated.is_empty()).map(|flaw| {
         format!("note: the flaw {} is switched on, but caused no violation", flaw.name)
     });
     timer.into_iter().chain(flaw).collect()
@@ -76,13 +110,13 @@ fn search(
     limits: &Limits,
     jobs: usize,
     is_quiet: bool,
-) -> anyhow::Result<(Found, Duration)> {
+) -> anyhow::Result<(Explored, Duration)> {
     let stop = signals::heed();
     let mut line = StatusLine::new(is_quiet);
     // The search counts its states, and not the values of the protocol in them.
     let (before, mut is_full) = (used(), false);
     let run = || {
-        exploration.run(limits, &Threads(jobs), |at| {
+        exploration.explore(limits, &Threads(jobs), |at| {
             line.update(|elapsed| progress(at, elapsed));
             is_full = used().saturating_sub(before) as u64 > limits.memory;
             if is_full || stop.load(Ordering::Relaxed) {
@@ -93,14 +127,14 @@ fn search(
     };
     let (searched, place) = panics::quietly(|| catch_unwind(AssertUnwindSafe(run)));
     let elapsed = line.over();
-    let mut found = searched.map_err(|panic| {
+    let mut explored = searched.map_err(|panic| {
         let (place, message) = (place.unwrap_or_default(), panics::said_by(&*panic));
         anyhow!("the search panicked at {place}: {message}. This is a bug in sim")
     })??;
-    if is_full && found.ending == Ending::Stopped {
-        found.ending = Ending::OutOfMemory;
+    if is_full && explored.found.ending == Ending::Stopped {
+        explored.found.ending = Ending::OutOfMemory;
     }
-    Ok((found, elapsed))
+    Ok((explored, elapsed))
 }
 
 /// How far the search is, in a line.
@@ -187,15 +221,8 @@ impl Example<'_> {
     }
 }
 
-/// The report of the search, and the exit code.
-fn summary(
-    scenario: &dyn Prepared,
-    found: &Found,
-    elapsed: Duration,
-    jobs: usize,
-) -> (Vec<String>, u8) {
-    let expected = scenario.expectations();
-    let states = many(found.stand_for, "state");
+/// The size of the search, and what it cost.
+fn figures(found: &Found, elapsed: Duration, jobs: usize) -> Vec<String> {
     let stand_for = match found.namings {
         1 => String::new(),
         ways => format!(
@@ -213,46 +240,5 @@ fn summary(
     let (threads, memory) = (many(jobs as u64, "thread"), grouped((found.memory >> 20).max(1)));
     lines.push(format!("took        {}, {threads}, {rate} states/s, {memory} MB", spent(elapsed)));
     lines.push(String::new());
-    let mut never = expected.sometimes.clone();
-    never.retain(|point| !found.points.contains(point));
-    let (style, word, why, code) = match &found.ending {
-        Ending::Violated(it) if expected.violated.contains(&it.property) => {
-            let why = format!("{} is violated, as this scenario expects", it.property);
-            (GOOD, "BROKEN AS EXPECTED", why, 0)
-        }
-        Ending::Violated(it) => {
-            let why =
-                format!("{} after {} steps; no shorter run violates it", it.property, found.depth);
-            (BAD, "VIOLATED", why, 1)
-        }
-        Ending::Complete if !expected.violated.is_empty() => {
-            let why = format!(
-                "expected a violation of {}, but found none in {states}",
-                listed(&expected.violated)
-            );
-            (BAD, "NOT BROKEN", why, 1)
-        }
-        Ending::Complete if !never.is_empty() => {
-            let why = format!("no run reaches {}", listed(&never));
-            (BAD, "NEVER", why, 1)
-        }
-        Ending::Complete => (GOOD, "HELD", format!("in all {states}"), 0),
-        Ending::TooDeep => {
-            let why = format!(
-                "in all runs of up to {} steps; longer runs were not explored",
-                found.depth
-            );
-            (GOOD, "HELD", why, 0)
-        }
-        Ending::OutOfMemory => {
-            let why = format!("out of memory after {states}; raise the limit with --memory MB");
-            (DOUBTFUL, "INCONCLUSIVE", why, INCONCLUSIVE)
-        }
-        Ending::Stopped => {
-            let why = format!("no violation in {states}");
-            (DOUBTFUL, "INTERRUPTED", why, signals::exit_code())
-        }
-    };
-    lines.push(format!("{style}{word}{style:#}: {why}"));
-    (lines, code)
+    lines
 }

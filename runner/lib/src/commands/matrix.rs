@@ -74,7 +74,11 @@ pub(super) fn run(
             let reached = asked.map(|point| (*point, seeds(point))).collect();
             let (seeds, service) = (summary.ran, Service::of(summary));
             let figures = summary.estimates.iter().map(Figures::of).collect();
-            anyhow::Ok((Row { cell, word, seeds, service, figures, reached }, said, broken))
+            anyhow::Ok((
+                Row { cell, ending: report.ending, seeds, service, figures, reached },
+                said,
+                broken,
+            ))
         };
         let mut so_far = SoFar::default();
         let summary = within(budget, scenario, &plan, |summary, news| match news {
@@ -97,7 +101,7 @@ pub(super) fn run(
             grid.place()?;
         }
         progress.seen(&labels);
-        if grid.rows.last().is_some_and(|row| row.word == Word::Interrupted) {
+        if grid.rows.last().is_some_and(|row| row.ending.word == Word::Interrupted) {
             break;
         }
     }
@@ -153,8 +157,8 @@ impl<'a> Grid<'a> {
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json) = self.place()?;
         let Self { source, matrix, rows, said, broken, clock, .. } = self;
-        let words: Vec<Word> = rows.iter().map(|row| row.word).collect();
-        let ending = Ending::together(&words, matrix.cells.len(), "cell");
+        let endings: Vec<&Ending> = rows.iter().map(|row| &row.ending).collect();
+        let ending = Ending::together(&endings, matrix.cells.len(), "cell");
         let path = paths::shown(&source.path);
         let verdict = human::verdict(&ending).join("\n");
         let said: String = said.iter().map(|text| format!("{text}\n")).collect();

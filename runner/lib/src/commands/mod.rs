@@ -35,7 +35,7 @@ use crate::assets::Assets;
 use crate::commands::args::{Changes, Cli, Command, Export, Scenario};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::Prepared;
-use sim_scenario::{ScenarioErrors, Source};
+use sim_scenario::{Matrix, ScenarioErrors, Source};
 use sim_text::words::{WIDTH, wrapped};
 use sim_text::{files, paths};
 use sim_view::terminal::{BAD, Color, Out, complain};
@@ -85,6 +85,14 @@ fn prepare(
     let source = read(catalogue, scenario)?;
     let prepared = catalogue.prepare(&source)?;
     Ok((source, prepared))
+}
+
+/// The scenario of each cell of a grid, or the scenario itself if it has no `matrix`.
+fn cells(source: Source) -> Result<Vec<Source>, ScenarioErrors> {
+    match Matrix::of(&source)? {
+        Some(matrix) => matrix.scenarios(&source),
+        None => Ok(vec![source]),
+    }
 }
 
 /// The text of a scenario, with its overrides.

@@ -41,7 +41,9 @@ pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyh
     let (outcome, difference) = match &args.html {
         Some(file) => drawn(catalogue, &run, args, file, &mut out)?,
         None if is_told => tell(&run, options.clone(), &mut out)?,
-        None if run.kept.is_none() => (run.scenario.worker().run(run.seed), None),
+        None if run.kept.is_none() => {
+            (run.scenario.on_its_own(run.scenario.worker().run(run.seed)), None)
+        }
         None => tell(&run, options.clone(), &mut io::sink())?,
     };
     let idle = idle(&run, &outcome);

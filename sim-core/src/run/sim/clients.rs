@@ -422,8 +422,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// A line of the script that has not completed when the run ends violates its expectation,
-    /// unless it was expected to stay unacknowledged.
+    /// unless it was expected to stay unacknowledged. A run that ends early at a coverage point
+    /// gives the line no chance, and so proves nothing about it.
     pub(super) fn judge_open_script(&mut self) {
+        if self
+            .state
+            .counters
+            .reached
+            .iter()
+            .any(|(point, _)| self.state.world.until.contains(point))
+        {
+            return;
+        }
         let (mut unfinished, mut queued) = (Vec::new(), Vec::new());
         for seat in &self.clients {
             unfinished.extend(seat.busy.flatten());

@@ -130,9 +130,10 @@ impl Deadlines {
     pub(super) fn missed(&self, goal: usize, waiting_for: &str) -> (&'static str, String) {
         let GoalDeadline { name, deadline, window, .. } = self.goals[goal];
         if let Window::Last(length) = window {
+            let length = rounded(length);
             return (name, format!("not satisfied in the last {length} of the run: {waiting_for}"));
         }
-        let within = deadline.since(self.last_fault);
+        let within = rounded(deadline.since(self.last_fault));
         (name, format!("not satisfied within {within} of the last fault: {waiting_for}"))
     }
 

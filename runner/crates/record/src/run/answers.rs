@@ -9,11 +9,17 @@ use super::runs::Runs;
 use sim_text::durations::length;
 
 /// Judges the operations of a run that is over. One that began too late to be overdue may be open. A scripted one whose
-/// result the script expects is exempt.
-pub(super) fn judge(runs: &Runs, simulation: &dyn Simulator, within: Duration) -> Judgement {
+/// result the script expects is exempt. `None` if that leaves no operation to check.
+pub(super) fn judge(
+    runs: &Runs,
+    simulation: &dyn Simulator,
+    within: Duration,
+) -> Option<Judgement> {
     let end = simulation.now();
-    let mut overdue = None;
+    let (mut overdue, mut has_checked) = (None, false);
     simulation.operations(&mut |operation| {
+        has_checked =
+            has_checked || operation.ended.is_some() && !runs.expects_result_of(operation.id);
         if overdue.is_none() {
             overdue =
                 complaint(operation, within, end).filter(|_| !runs.expects_result_of(operation.id));
@@ -27,7 +33,7 @@ pub(super) fn judge(runs: &Runs, simulation: &dyn Simulator, within: Duration) -
             length(longest)
         ))
     });
-    overdue.map_or(Judgement::Holds, Judgement::Violated)
+    overdue.map(Judgement::Violated).or_else(|| has_checked.then_some(Judgement::Holds))
 }
 
 fn complaint(operation: &Operation<'_>, within: Duration, end: Time) -> Option<String> {

@@ -1,15 +1,16 @@
 //! Prepares the exhaustive search of a small scenario.
 
-use sim_core::engine::{Facts, Tense, Terms};
+use sim_core::engine::{Facts, Terms};
 use sim_core::explore::Exploration;
 
 use sim_scenario::Compiled;
 
-/// The search through all runs of a scenario, and the most steps of a run.
+/// The search for a violation of these properties in all runs of a scenario, and the most steps of a run.
 pub(crate) fn exploration(
     scenario: &Compiled,
     facts: &Facts,
     terms: &dyn Terms,
+    properties: &[&'static str],
 ) -> Result<(Exploration, u32), String> {
     if !facts.is_explorable {
         let name = facts.name;
@@ -22,16 +23,14 @@ pub(crate) fn exploration(
             "the scenario has no `explore` section; add one, for example:\n{example}"
         ));
     };
-    let each_step = facts.properties.iter().filter(|property| property.tense == Tense::EachStep);
-    let judged = |name: &&'static str| scenario.outline.expect.judges(name);
-    let invariants: Vec<&str> = each_step.map(|property| property.name).filter(judged).collect();
-    if invariants.is_empty() {
+    if properties.is_empty() {
         return Err(
-            "an exhaustive search needs an invariant: list one under `expect.always`".into()
+            "an exhaustive search needs a safety property: list one under `expect.always`".into()
         );
     }
-    let cluster = scenario.configs.cluster(scenario.outline.world.nodes);
-    let exploration = terms.exploration(&cluster, &scenario.script, &invariants, &bounds.budget);
+    let world = &scenario.outline.world;
+    let cluster = scenario.configs.cluster(world.nodes).with_regions(&world.network.regions.of);
+    let exploration = terms.exploration(&cluster, &scenario.script, properties, &bounds.budget);
     let exploration = exploration.expect("the protocol is explorable");
     Ok((exploration, bounds.depth.unwrap_or(u32::MAX)))
 }

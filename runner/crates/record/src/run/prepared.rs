@@ -8,7 +8,7 @@ use sim_core::schedule::Chosen;
 
 use crate::chronicle::{Chronicle, Excerpt, Lines};
 use crate::history::Operation;
-use crate::outcome::Outcome;
+use crate::outcome::{Outcome, Verdict};
 use crate::recording::{Recording, Retraced};
 use crate::spelt_out::SpeltOut;
 use crate::story_options::StoryOptions;
@@ -37,6 +37,19 @@ pub trait Prepared: Send + Sync {
     /// The sums of a sweep of these seeds before its first run: see [`Summary::new`].
     fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
         Summary::new(self.expectations(), seeds, remembered)
+    }
+    /// The outcome of a run that is reported by itself. Within a sweep, other runs may check a property that this one
+    /// could not. On its own, such a run is inconclusive.
+    #[doc(hidden)]
+    fn on_its_own(&self, mut outcome: Outcome) -> Outcome {
+        if matches!(outcome.verdict, Verdict::Passed) {
+            let mut summary = self.summary(0..1, 1);
+            summary.add(&outcome);
+            if let Some((property, why)) = summary.checklist().unchecked_property() {
+                outcome.verdict = Verdict::Inconclusive { property, why };
+            }
+        }
+        outcome
     }
     /// Whether a quorum is up and connected at some time after the last planned fault.
     fn quorum_remains(&self) -> bool;
@@ -122,6 +135,16 @@ pub trait Prepared: Send + Sync {
     /// # Errors
     /// Why the scenario cannot be searched.
     fn exploration(&self) -> Result<(Exploration, u32), String>;
+    /// The properties of the scenario that an exhaustive search can check.
+    #[doc(hidden)]
+    fn explorable(&self) -> Vec<&'static str> {
+        self.invariants()
+    }
+    /// The exhaustive search for some of these properties.
+    #[doc(hidden)]
+    fn exploration_of(&self, _: &[&'static str]) -> Result<(Exploration, u32), String> {
+        self.exploration()
+    }
     /// The scenario of a counterexample, given the text of this one.
     fn retell(&self, text: &str, found: &Counterexample) -> String;
     /// Runs a seed and returns the fingerprint after each event, with a line for the event and for each of its effects.

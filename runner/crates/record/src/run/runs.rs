@@ -24,6 +24,7 @@ use crate::measure::{Measure, Sort};
 use crate::named_world::NamedWorld;
 use crate::outcome::Outcome;
 use crate::recording::{Tape, TrailRecorder};
+use crate::summary::Conditions;
 use crate::variation::Variation;
 use sim_scenario::{Compiled, Outline};
 use sim_text::names::Names;
@@ -162,10 +163,31 @@ impl Runs {
         properties.map(|property| property.name).filter(|property| expect.judges(property))
     }
 
-    /// The properties that are judged by the history of a run.
+    /// What a verdict must know about the scenario, besides its [`Expectations`](crate::summary::Expectations).
+    pub(crate) fn conditions(&self) -> Conditions {
+        let world = &self.outline().world;
+        Conditions {
+            inapplicable: self.inapplicable(),
+            warnings: self.scenario.warnings.clone(),
+            scheduled: world.faults.iter().map(|fault| fault.kind.family()).collect(),
+            may_end_early: !world.until.is_empty(),
+        }
+    }
+
+    /// The properties that only `always: all` asks for, and that cannot apply because there are no requests.
+    pub(crate) fn inapplicable(&self) -> Vec<&'static str> {
+        let is_inapplicable =
+            |name: &&str| self.clients() == 0 && self.scenario.implied.contains(name);
+        self.judged(Tense::History).filter(is_inapplicable).collect()
+    }
+
+    /// The properties that are judged by the history of a run. Those that the scenario expects to be violated come last,
+    /// so that they hide no other violation.
     pub(crate) fn judged_at_the_end(&self) -> Vec<&'static str> {
         let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
-        self.judged(Tense::History).chain(answers).collect()
+        let mut properties: Vec<&str> = self.judged(Tense::History).chain(answers).collect();
+        properties.sort_by_key(|property| self.outline().expect.violated.contains(property));
+        properties
     }
 
     /// The properties that are checked at each step, and so hold in a run that reaches its end.
@@ -183,6 +205,19 @@ impl Runs {
     /// The number of script lines with an expected result.
     pub(crate) fn scripted(&self) -> u64 {
         self.scenario.script.iter().filter(|line| line.expect.is_some()).count() as u64
+    }
+
+    /// Whether `run.until` ended a run before every line of the script with an expectation had completed.
+    pub(crate) fn has_cut_the_script(&self, simulation: &dyn Simulator) -> bool {
+        if self.scripted() == 0 || simulation.world().end == self.outline().world.end {
+            return false;
+        }
+        let mut completed = 0;
+        simulation.operations(&mut |operation| {
+            completed +=
+                u64::from(operation.ended.is_some() && self.expects_result_of(operation.id));
+        });
+        completed < self.scripted()
     }
 
     /// Whether the script expects a result of this operation.
@@ -231,12 +266,9 @@ impl Runs {
         self.outline().measure.iter().map(measure).collect()
     }
 
-    /// A printed task in the form of a script, if it is read as the same task.
-    pub(crate) fn written(&self, printed: &str) -> Option<String> {
-        let names = self.names();
-        let text = names.rename(printed);
-        let read = self.terms.reprint(&text, &|name| names.find(name))?;
-        (read == printed).then_some(text)
+    /// Whether a line of a script is read as the task that prints like this, without the names of the nodes.
+    pub(crate) fn is_read_as(&self, line: &str, printed: &str) -> bool {
+        self.terms.reprint(line, &|name| self.names().find(name)).is_some_and(|it| it == printed)
     }
 
     /// Runs and judges a seed with a follower; returns the outcome and the follower.

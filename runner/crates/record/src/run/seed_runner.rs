@@ -162,6 +162,9 @@ impl<'a> SeedRunner<'a> {
             None => {
                 judged.extend_from_slice(&self.kept);
                 judged.extend(simulation.judged_goals());
+                if self.runs.has_cut_the_script(simulation) {
+                    judged.retain(|property| *property != builtin::SCRIPT);
+                }
             }
             Some(Violation { property, time, .. })
                 if *time == simulation.world().end
@@ -173,11 +176,24 @@ impl<'a> SeedRunner<'a> {
             Some(_) => {}
         }
         let operations = operations(simulation);
-        let was_asked = operations.count() > 0;
-        let (mut verdict, mut place) = match simulation.violation() {
-            Some(violation) => (Verdict::Violated(violation.clone()), place),
+        let has_reply = !operations.latencies.is_empty();
+        let is_expected =
+            |it: &Violation| self.runs.outline().expect.violated.contains(&it.property);
+        let (mut verdict, mut place) = match simulation.violation().cloned() {
+            // A violation that the scenario expects must not hide one in the history so far.
+            Some(violation) if is_expected(&violation) => {
+                let history =
+                    || judge(self.runs, simulation, &self.judged, &mut Vec::new(), has_reply);
+                match panics::quietly(history) {
+                    (Verdict::Violated(other), place) if !is_expected(&other) => {
+                        (Verdict::Violated(other), place)
+                    }
+                    _ => (Verdict::Violated(violation), place),
+                }
+            }
+            Some(violation) => (Verdict::Violated(violation), place),
             None => panics::quietly(|| {
-                judge(self.runs, simulation, &self.judged, &mut judged, was_asked)
+                judge(self.runs, simulation, &self.judged, &mut judged, has_reply)
             }),
         };
         let names = &self.runs.outline().names;
@@ -236,7 +252,7 @@ fn judge(
     simulation: &mut dyn Simulator,
     properties: &[&'static str],
     judged: &mut Vec<&'static str>,
-    was_asked: bool,
+    has_reply: bool,
 ) -> Verdict {
     let mut verdict = Verdict::Passed;
     for &property in properties {
@@ -244,10 +260,11 @@ fn judge(
             Some(within) if property == builtin::ANSWERED_WITHIN => {
                 answers::judge(runs, simulation, within)
             }
-            _ => simulation.judge(property),
+            _ => Some(simulation.judge(property)),
         }));
         let judgement = match said {
-            Ok(judgement) => judgement,
+            Ok(Some(judgement)) => judgement,
+            Ok(None) => continue,
             Err(panic) => {
                 let message =
                     format!("the checker for {property} panicked: {}", panics::said_by(&*panic));
@@ -256,8 +273,8 @@ fn judge(
             }
         };
         match judgement {
-            // A history without requests proves nothing.
-            Judgement::Holds if !was_asked => {}
+            // A history without replies proves nothing.
+            Judgement::Holds if !has_reply => {}
             Judgement::Holds => judged.push(property),
             Judgement::Violated(message) => {
                 let violation = simulation.violation_at_end(property, message);

@@ -256,6 +256,15 @@ fn invariants(
     all
 }
 
+/// The properties that the scenario does not name, because they come from `all`.
+pub(super) fn implied(document: &Document, expect: &Expect) -> Vec<&'static str> {
+    let listed = section(&document.expect).and_then(|spec| section(&spec.always));
+    let has_all =
+        listed.is_some_and(|list| list.0.iter().any(|it| it.value.as_deref() == Some(ALL)));
+    let is_implied = |name: &&str| has_all && *name != builtin::ANSWERED_WITHIN;
+    expect.always.iter().copied().filter(is_implied).collect()
+}
+
 const ALL: &str = "all";
 
 fn names(

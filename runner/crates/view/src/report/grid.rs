@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use sim_core::Duration;
 
-use crate::report::Word;
 use crate::report::figures::Figures;
 use crate::report::json::SCHEMA;
 use crate::report::service::{Service, ratio};
+use crate::report::{Ending, Word};
 use sim_record::file_parts::Build;
 use sim_scenario::{Matrix, MatrixCell, Source};
 use sim_text::durations::spent;
@@ -21,7 +21,7 @@ pub struct Row<'a> {
     /// The cell's values on each axis.
     pub cell: &'a MatrixCell,
     /// Its verdict.
-    pub word: Word,
+    pub ending: Ending,
     /// The number of seeds that ran.
     pub seeds: u64,
     /// Its message count, latency, throughput and availability.
@@ -135,7 +135,9 @@ fn table(names: Vec<&str>, rows: &[Row<'_>], values: impl Fn(&Row<'_>) -> Vec<St
         let same = before.iter().zip(&row.cell.labels).take_while(|(above, here)| above == here);
         cells.iter_mut().take(same.count()).for_each(String::clear);
         before = &row.cell.labels;
-        cells.extend((row.word != Word::Passed).then(|| row.word.name().to_uppercase()));
+        cells.extend(
+            (row.ending.word != Word::Passed).then(|| row.ending.word.name().to_uppercase()),
+        );
         table.push(cells.into_iter().map(Text::from).collect());
     }
     aligned(&table).iter().map(|line| format!("{line}\n")).collect()
@@ -195,6 +197,8 @@ struct CellSums<'a> {
     values: &'a [String],
     overrides: &'a [String],
     verdict: &'static str,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    caveats: &'a [String],
     seeds: u64,
     sent: u64,
     answered: u64,
@@ -212,11 +216,12 @@ struct CellSums<'a> {
 
 impl<'a> CellSums<'a> {
     fn of(row: &'a Row<'a>) -> Self {
-        let Row { cell, word, seeds, service, figures, reached } = row;
+        let Row { cell, ending, seeds, service, figures, reached } = row;
         Self {
             values: &cell.labels,
             overrides: &cell.overrides,
-            verdict: word.name(),
+            verdict: ending.word.name(),
+            caveats: &ending.caveats,
             seeds: *seeds,
             sent: service.sent,
             answered: service.answered,

@@ -139,7 +139,7 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
                 _ if value.is_empty() => Cell::styled("NEVER MEASURED", DOUBTFUL),
                 _ => {
                     let enough = grouped(summary.expectations.enough_seeds);
-                    format!("{value} so far (needs {enough}+ seeds)").into()
+                    Cell::styled(format!("{value}: OUT OF RANGE, run {enough} seeds"), DOUBTFUL)
                 }
             }
         }
@@ -151,11 +151,11 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER REACHED in {of}"), BAD),
         (Tense::Often, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("{runs} so far (needs {enough}+ seeds)").into()
+            format!("only {runs} (enforced from {enough} seeds)").into()
         }
         (Tense::Sometimes, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("not reached yet (needs {enough}+ seeds)").into()
+            format!("not reached (enforced from {enough} seeds)").into()
         }
         (_, Standing::Undecided) => {
             let undecided = many(row.undecided, "run");
@@ -167,11 +167,9 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         // An invariant was checked at every step until another violation ended the run, but that proves little.
         (_, Standing::NotJudged) if summary.broken_runs() == summary.ran && summary.ran > 0 => {
             match row.property {
-                property if invariants.contains(&property) => {
-                    "not violated (all runs stopped early)"
-                }
-                builtin::SCRIPT => "incomplete: every run ended earlier",
-                _ => "not checked: every run ended earlier",
+                property if invariants.contains(&property) => "held until another property failed",
+                builtin::SCRIPT => "unfinished: another property failed",
+                _ => "not checked: another property failed",
             }
             .into()
         }
@@ -370,8 +368,12 @@ fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<String> {
         };
         Some(format!("{} {}{cut}", family.name(), grouped(number)))
     };
-    let faults: Vec<String> = Family::ALL.into_iter().filter_map(fault).collect();
-    if faults.is_empty() { vec![String::from("none")] } else { faults }
+    let mut faults: Vec<String> = Family::ALL.into_iter().filter_map(fault).collect();
+    match faults.first_mut() {
+        Some(first) => *first = format!("{} injected: {first}", grouped(numbers.iter().sum())),
+        None => faults.push(String::from("none")),
+    }
+    faults
 }
 
 /// Those that are not zero: `sent 1,234`.
@@ -408,7 +410,10 @@ fn about_the_sweep(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     let summary = report.summary;
     let speed = [
         pace(summary.ran, " seeds", session.elapsed),
-        format!("{}x real time", grouped(speed_up(summary.simulated_ns, session.elapsed))),
+        match speed_up(summary.simulated_ns, session.elapsed) {
+            0 => String::from("slower than real time"),
+            times => format!("{}x real time", grouped(times)),
+        },
         many(session.jobs as u64, "thread"),
     ];
     let mut lines = paragraph("speed", &speed);
@@ -639,8 +644,8 @@ mod tests {
         assert_eq!(faults(numbers, 0), ["none"]);
         numbers[Family::Crash as usize] = 10_000;
         numbers[Family::Pause as usize] = 1;
-        assert_eq!(faults(numbers, 0), ["crash 10,000", "pause 1"]);
-        let some = ["crash 10,000 (997 mid-step)", "pause 1"];
+        assert_eq!(faults(numbers, 0), ["10,001 injected: crash 10,000", "pause 1"]);
+        let some = ["10,001 injected: crash 10,000 (997 mid-step)", "pause 1"];
         assert_eq!(faults(numbers, 997), some);
     }
 }

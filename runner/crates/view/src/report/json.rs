@@ -32,6 +32,8 @@ pub struct Sweep<'a> {
     seeds: Seeds,
     verdict: &'static str,
     why: &'a [String],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    warnings: &'a [String],
     exit_code: u8,
     fingerprint: String,
     simulated_ns: String,
@@ -224,6 +226,7 @@ impl<'a> Sweep<'a> {
             },
             verdict: report.ending.word.name(),
             why: &report.ending.why,
+            warnings: summary.warnings(),
             exit_code: report.ending.word.exit_code(),
             fingerprint: hex(summary.fingerprint),
             simulated_ns: summary.simulated_ns.to_string(),

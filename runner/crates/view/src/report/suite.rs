@@ -9,7 +9,7 @@ use super::scenario_report::ScenarioReport;
 use super::{Ending, Word};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
-use sim_text::words::many;
+use sim_text::words::{WIDTH, many, wrapped};
 
 /// The scenarios of one `sim run`.
 pub struct Suite<'a> {
@@ -31,8 +31,8 @@ impl Suite<'_> {
         match self.reports {
             [alone] if self.scenarios == 1 => alone.ending.clone(),
             reports => {
-                let words: Vec<Word> = reports.iter().map(|report| report.ending.word).collect();
-                Ending::together(&words, self.scenarios, "scenario")
+                let endings: Vec<&Ending> = reports.iter().map(|report| &report.ending).collect();
+                Ending::together(&endings, self.scenarios, "scenario")
             }
         }
     }
@@ -68,7 +68,9 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
             let (word, style) = word(report.ending.word);
             let ScenarioReport { path, ran, elapsed, .. } = report;
             let path = visible(path);
-            format!("{style}{word:12}{style:#}  {path}: {ran} in {}\n", spent(*elapsed))
+            let line = format!("{style}{word:12}{style:#}  {path}: {ran} in {}\n", spent(*elapsed));
+            let caveats = report.ending.caveats.iter().flat_map(|it| wrapped(it, WIDTH - 14));
+            caveats.fold(line, |text, line| format!("{text}{:14}{line}\n", ""))
         }
     }
 }

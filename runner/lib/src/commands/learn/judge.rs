@@ -89,7 +89,7 @@ impl Judge<'_> {
         }
         Ok(match Ending::of(&summary, None, false) {
             Ending { word: Word::Passed, .. } => Verdict::Passed(summary.ran),
-            Ending { word, why } => failed(word.name(), None, why.join("; ")),
+            Ending { word, why, .. } => failed(word.name(), None, why.join("; ")),
         })
     }
 

@@ -1,12 +1,14 @@
 //! Implements [`Prepared`] for the runs of a scenario.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
+use sim_core::check::builtin;
 use sim_core::decide::SharedDecider;
-use sim_core::engine::Simulator;
+use sim_core::engine::{Simulator, Tense};
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::Chosen;
 
@@ -22,7 +24,7 @@ use crate::run::prepared::{Notes, Prepared, Worker};
 use crate::run::runs::Runs;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
-use crate::spelt_out::{Asked, DrawRecorder, SpeltOut};
+use crate::spelt_out::{DrawRecorder, SpeltOut};
 use crate::story::{Story, opening};
 use crate::story_options::StoryOptions;
 use crate::summary::{Expectations, Summary};
@@ -42,7 +44,7 @@ impl Prepared for Runs {
 
     fn invariants(&self) -> Vec<&'static str> {
         let mut invariants = self.judged_on_the_way();
-        invariants.retain(|property| *property != sim_core::check::builtin::SCRIPT);
+        invariants.retain(|property| *property != builtin::SCRIPT);
         invariants
     }
 
@@ -80,7 +82,7 @@ impl Prepared for Runs {
 
     fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
         let summary = Summary::new(self.expectations(), seeds, remembered);
-        summary.expecting(self.scenario.measured.clone())
+        summary.expecting(self.scenario.measured.clone()).under(self.conditions())
     }
 
     fn quorum_remains(&self) -> bool {
@@ -123,14 +125,20 @@ impl Prepared for Runs {
         let recorder = Rc::new(RefCell::new(DrawRecorder::new(self.names(), self.facts.messages)));
         let schedule = self.schedule().map(|schedule| schedule as SharedDecider);
         plan.decider = in_turn(Some(Rc::clone(&recorder) as SharedDecider), schedule);
-        let given = Rc::clone(&recorder);
+        let (given, names) = (Rc::clone(&recorder), self.names().clone());
+        // Each task as a script would write it, and as the protocol prints it.
+        let printed = Rc::new(RefCell::new(BTreeMap::new()));
+        let tasks = Rc::clone(&printed);
         plan.on_task = Some(Rc::new(move |id, task| {
-            given.borrow_mut().gave(id, format!("{task:?}"));
+            let line = names.format(format_args!("{task:?}"));
+            tasks.borrow_mut().insert(line.clone(), format!("{task:?}"));
+            given.borrow_mut().gave(id, line);
         }));
         let simulation = self.unjudged(plan, Box::new(Rc::clone(&recorder)));
         let mut spelt = recorder.borrow_mut().spelt_out();
-        let written = |asked: Asked| Some(Asked { what: self.written(&asked.what)?, ..asked });
-        spelt.asked = spelt.asked.and_then(|asked| asked.into_iter().map(written).collect());
+        if !printed.borrow().iter().all(|(line, task)| self.is_read_as(line, task)) {
+            spelt.asked = None;
+        }
         let sprung = &recorder.borrow().sprung;
         spelt.sprung = sim_scenario::spelt_faults(self.names(), simulation.world(), sprung);
         spelt
@@ -162,6 +170,7 @@ impl Prepared for Runs {
         let recorder = Recorder::of_transcript(self.named_world(seed), options);
         let (outcome, recorder) =
             self.followed(seed, |runner| runner.begin_as(seed, recording), recorder);
+        let outcome = self.on_its_own(outcome);
         let (transcript, named) = recorder.transcript();
         let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
         let story = Story {
@@ -195,7 +204,9 @@ impl Prepared for Runs {
         };
         let record =
             || chronicle(self, seed, |runner| runner.begin_as(seed, recording), recorder).0;
-        watch::watched(watch, record)
+        let mut chronicle = watch::watched(watch, record)?;
+        chronicle.outcome = self.on_its_own(chronicle.outcome);
+        Some(chronicle)
     }
 
     fn chronicle_otherwise(&self, seed: u64, variation: &Variation) -> Chronicle {
@@ -247,7 +258,20 @@ impl Prepared for Runs {
     }
 
     fn exploration(&self) -> Result<(Exploration, u32), String> {
-        exploration(&self.scenario, &self.facts, &*self.terms)
+        self.exploration_of(&self.explorable())
+    }
+
+    fn explorable(&self) -> Vec<&'static str> {
+        let mut properties: Vec<&str> =
+            self.judged(Tense::EachStep).chain(self.judged(Tense::History)).collect();
+        let inapplicable = self.inapplicable();
+        properties.retain(|property| !inapplicable.contains(property));
+        properties.extend((self.scripted() > 0).then_some(builtin::SCRIPT));
+        properties
+    }
+
+    fn exploration_of(&self, properties: &[&'static str]) -> Result<(Exploration, u32), String> {
+        exploration(&self.scenario, &self.facts, &*self.terms, properties)
     }
 
     fn retell(&self, text: &str, found: &Counterexample) -> String {
