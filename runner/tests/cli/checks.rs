@@ -120,8 +120,8 @@ fn anomalies_of_transactions_have_their_names() {
     let said = check(skew, &[]).ends_with(1);
     for part in [
         "write skew (G2-item)",
-        "line 1 read :x and did not see 1, which line 2 wrote",
-        "the weaker model snapshot-isolation.",
+        "- Line 1 read :x and did not see 1, which line 2 wrote.",
+        "a weaker consistency model: snapshot-isolation.",
     ] {
         assert!(said.out.contains(part), "{}", said.out);
     }
@@ -421,6 +421,25 @@ fn a_promise_about_the_end_can_be_asked_for() {
 }
 
 #[test]
+fn the_verdict_on_a_workload_is_a_plain_statement_followed_by_the_requirement() {
+    let bank = "\
+{:process 0, :type :invoke, :f :read, :value nil}
+{:process 0, :type :ok, :f :read, :value {:a 30, :b 40}}
+";
+    let requirement = "\n  Requirement: no money is created or lost, and no account is overdrawn\n";
+    for (flags, code, verdict) in [
+        (&[][..], 3, "UNKNOWN: cannot tell whether the history is valid for the bank workload"),
+        (&["--total", "100"], 1, "VIOLATED: the history is not valid for the bank workload"),
+    ] {
+        let said = check(bank, flags).ends_with(code).out;
+        assert!(said.contains(&format!("{verdict}{requirement}")), "{said}");
+        assert!(said.lines().all(|line| line.chars().count() <= 80), "{said}");
+    }
+    let said = check(STALE, &["--consistency", "causal"]).ends_with(0);
+    assert_eq!(said.last_line(), "HOLDS: the history satisfies causal consistency");
+}
+
+#[test]
 fn a_value_of_thousands_of_letters_is_cut() {
     let long = "7".repeat(10_000);
     let stale = STALE.replace(":value 3", &format!(":value \"{long}\""));
@@ -463,7 +482,9 @@ fn an_aborted_read_satisfies_only_read_uncommitted() {
 {:process 1, :type :invoke, :f :txn, :value [[:r :x nil]]}
 {:process 1, :type :ok, :f :txn, :value [[:r :x [1]]]}
 ";
-    assert!(check(dirty, &[]).ends_with(1).out.contains("the weaker model read-uncommitted"));
+    assert!(
+        check(dirty, &[]).ends_with(1).out.contains("weaker consistency model: read-uncommitted")
+    );
     check(dirty, &["--consistency", "read-uncommitted"]).ends_with(0);
 }
 

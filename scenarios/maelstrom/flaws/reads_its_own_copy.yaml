@@ -1,5 +1,5 @@
 # linearizable does not hold under the flaw reads_its_own_copy: these operations fit in no order:
-# `read [1 1]` returned at c2#2, but register 1 could only hold 2 at that point:
+# `read [1 1]` (c2#2) is impossible: register 1 must have held 2 at that point:
 #   c1#1 write 1 2: ok
 #   c2#2 read 1: 1
 # Shrunk from seed 0 of scenarios/maelstrom/lin-kv.yaml with config.flaw=reads_its_own_copy:

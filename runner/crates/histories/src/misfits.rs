@@ -25,10 +25,10 @@ impl Explanation {
         states.dedup();
         let call = &history.calls[stuck];
         let because = format!(
-            "`{}` returned {}, but {}",
+            "`{}` ({}) is impossible: {}",
             history.words(call, &places),
             history.returned_at(call),
-            history.could_only_be(call, (model, name), &states)
+            history.possible_states(call, (model, name), &states)
         );
         let stuck = places.iter().position(|it| *it == stuck);
         history.explanation("these operations fit in no order", name, places, stuck, because)
@@ -63,7 +63,7 @@ impl Explanation {
             }
             None => ("garbage read", format!("no operation wrote {shown}")),
         };
-        let because = format!("`{words}` returned {at}, but {why}");
+        let because = format!("`{words}` ({at}) is impossible: {why}");
         let stuck = places.iter().position(|it| *it == place);
         history.explanation(anomaly, object, places, stuck, because)
     }
@@ -75,7 +75,7 @@ impl Explanation {
         let single = history.single(added).ok();
         let [object, element] = single.map_or([Symbol::NIL; 2], |it| [it.object, it.given]);
         let because = format!(
-            "`{}` returned {} without {}, which {} had added",
+            "`{}` ({}) is missing {}, which {} had added",
             history.words(found, &places),
             history.returned_at(found),
             history.symbols.show(element),
@@ -107,23 +107,23 @@ impl Recorded {
 
     /// Where a call returned.
     fn returned_at(&self, call: &Call) -> String {
-        format!("at {}", self.at(call.last_line()))
+        self.at(call.last_line())
     }
 
     /// The states that an object could have, and where a long one is not as the call found it.
-    fn could_only_be(
+    fn possible_states(
         &self,
         call: &Call,
         (model, name): (Model, Symbol),
         states: &[String],
     ) -> String {
         let (kind, verb) = match model {
-            Model::CasRegister => ("register", "hold"),
-            Model::KeyValue => ("key", "hold"),
-            Model::Set => ("set", "be"),
-            Model::UnorderedQueue | Model::FifoQueue => ("queue", "be"),
-            Model::Mutex => ("lock", "be"),
-            _ => ("object", "be"),
+            Model::CasRegister => ("register", "held"),
+            Model::KeyValue => ("key", "held"),
+            Model::Set => ("set", "been"),
+            Model::UnorderedQueue | Model::FifoQueue => ("queue", "been"),
+            Model::Mutex => ("lock", "been"),
+            _ => ("object", "been"),
         };
         let object = match name {
             Symbol::NIL => format!("the {kind}"),
@@ -149,7 +149,7 @@ impl Recorded {
             }
         }
         let states: Vec<String> = states.iter().map(|state| clipped(state)).collect();
-        format!("{object} could only {verb} {} at that point", states.join(" or "))
+        format!("{object} must have {verb} {} at that point", states.join(" or "))
     }
 }
 

@@ -117,7 +117,7 @@ impl<'a> Concerned<'a> {
 
     fn object(&self, object: Option<u32>) -> String {
         let object = object.map(Symbol::from_bits).filter(|object| *object != Symbol::NIL);
-        object.map_or_else(|| "the object".to_owned(), |it| self.recorded.symbols.show(it))
+        object.map_or_else(|| "the register".to_owned(), |it| self.recorded.symbols.show(it))
     }
 
     /// The dependencies in the cycle, and what else is needed to see them.
@@ -155,8 +155,8 @@ impl<'a> Concerned<'a> {
             (Kind::Overwrote, Some(since)) => {
                 let since = self.line(since);
                 format!(
-                    "{from} wrote to {object} before {to} did, because {since} saw {from} and still read \
-                     what {to} wrote"
+                    "{from} wrote to {object} before {to} did, because {since} had seen the effects of \
+                     {from} but read the value that {to} wrote"
                 )
             }
             (Kind::Read, _) => format!("{to} read what {from} wrote to {object}"),

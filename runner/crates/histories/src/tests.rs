@@ -72,7 +72,7 @@ fn a_violation_is_shown_by_the_operations_that_prove_it() {
     };
     let words: Vec<&str> = found.operations.iter().map(|operation| &*operation.words).collect();
     assert_eq!(words.last(), Some(&"read #{1}"));
-    assert_eq!(found.because, ["`read #{1}` returned at line 8 without 2, which line 3 had added"]);
+    assert_eq!(found.because, ["`read #{1}` (line 8) is missing 2, which line 3 had added"]);
 }
 
 /// The verdict on the lines that are shown, and nothing else.
@@ -114,10 +114,7 @@ fn a_lock_that_was_held_often_is_explained_by_a_few_operations() {
     };
     assert!(found.operations.len() <= 4, "{found:#?}");
     assert!(matches!(alone(&text, &found), Verdict::Violated(_)), "{found:#?}");
-    assert!(
-        found.because[0].ends_with("but the lock could only be held at that point"),
-        "{found:#?}"
-    );
+    assert!(found.because[0].ends_with("the lock must have been held at that point"), "{found:#?}");
 }
 
 #[test]
@@ -172,7 +169,7 @@ fn a_long_list_shows_the_elements_that_matter() {
         panic!("300 is missing")
     };
     assert!(found.operations.iter().all(|it| it.words.len() < 100), "{found:#?}");
-    assert!(found.because[0].ends_with("without 300, which line 1001 had added"), "{found:#?}");
+    assert!(found.because[0].ends_with("is missing 300, which line 1001 had added"), "{found:#?}");
 }
 
 #[test]
@@ -187,7 +184,7 @@ fn operations_in_one_line_are_named_by_their_index() {
         panic!("nothing wrote 7")
     };
     assert_eq!(history.counted_by(), "index");
-    assert!(found.because[0].contains("returned at index 13"), "{found:#?}");
+    assert!(found.because[0].contains("(index 13)"), "{found:#?}");
 }
 
 #[test]

@@ -79,7 +79,7 @@ pub(crate) const ALL: [About; 11] = [
     ),
     about(
         Workload::Counter,
-        ["counter", "every read of the counter is within bounds"],
+        ["counter", "every read returns a value that the counter could have had"],
         &[],
         &["add", "read"],
         false,

@@ -2,11 +2,13 @@
 
 pub mod page;
 pub mod traced;
+mod wording;
 
 use anstyle::{AnsiColor, Style};
 use serde_json::{Value as Json, json};
 use sim_histories::{Assumption, Edge, Explanation, Guarantee, Model, Recorded, Shown, Verdict};
 
+use self::wording::{capitalised, explanation_heading, title, weaker};
 use crate::terminal::{BAD, GOOD};
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, clipped, grouped, listed, many, readable, wrapped};
@@ -54,33 +56,11 @@ impl Promises {
     /// Each list with its heading, if it has anything.
     fn lists(&self) -> impl Iterator<Item = (&'static str, &[String])> {
         let lists = [
-            ("Violates", &self.ruled_out),
-            ("Satisfies", &self.kept),
-            ("Inconclusive", &self.unknown),
+            ("Consistency models violated", &self.ruled_out),
+            ("Consistency models satisfied", &self.kept),
+            ("Consistency models with no verdict", &self.unknown),
         ];
         lists.into_iter().filter(|(_, names)| !names.is_empty()).map(|(of, names)| (of, &names[..]))
-    }
-}
-
-impl Judged {
-    /// The promise: a workload has a sentence for it.
-    fn promise(&self) -> String {
-        self.model.promise().map_or_else(|| self.consistency.name(), str::to_owned)
-    }
-
-    /// The guarantee as a clause that can follow "whether".
-    fn claim(&self) -> String {
-        let name = self.consistency.name();
-        let verb = if name.ends_with("able") { "is" } else { "satisfies" };
-        self.model.promise().map_or_else(|| format!("the history {verb} {name}"), str::to_owned)
-    }
-}
-
-/// The name of an anomaly for people. JSON and saved failures keep the released name.
-fn title(anomaly: &str) -> &str {
-    match anomaly {
-        "these operations fit in no order" => "no valid order of these operations exists",
-        name => name,
     }
 }
 
@@ -92,45 +72,44 @@ pub fn text(judged: &Judged) -> String {
         1 => "1 process".to_owned(),
         processes => format!("{processes} processes"),
     };
-    let (promise, is_sentence) = (judged.promise(), model.promise().is_some());
-    let not = if is_sentence { "expected that " } else { "not " };
-    let mut lines = vec![format!("{file}: {}, {operations} by {processes}", model.name())];
+    let mut lines = hanging(&format!("{file}: {}, {operations} by {processes}", model.name()));
     for Assumption { text, .. } in &judged.assumptions {
-        lines.extend(wrapped(&format!("Assumption: {text}"), WIDTH));
+        lines.extend(hanging(&format!("Assumption: {text}")));
     }
+    let requirement = judged.requirement().map(|text| hanging(&format!("  {text}")));
     match verdict {
-        Verdict::Holds => lines.push(format!("{GOOD}HOLDS{GOOD:#}: {promise}")),
+        Verdict::Holds => lines.extend(headline(GOOD, "HOLDS", &judged.satisfied())),
         Verdict::Exhausted | Verdict::Unknown(_) => {
-            let mut headline =
-                wrapped(&format!("UNKNOWN: cannot tell whether {}", judged.claim()), WIDTH);
-            headline[0] = headline[0].replacen("UNKNOWN", &format!("{DOUBT}UNKNOWN{DOUBT:#}"), 1);
-            lines.extend(headline);
+            lines.extend(headline(DOUBT, "UNKNOWN", &judged.undecided()));
+            lines.extend(requirement.into_iter().flatten());
             lines.extend(wrapped(&format!("  {}", readable(&capitalised(&judged.why))), WIDTH));
         }
         Verdict::Violated(found) => {
             let on = found.object.as_ref().map(|object| format!(" on key {}", clipped(object, 40)));
-            lines.push(format!("{BAD}VIOLATED{BAD:#}: {not}{promise}{}", on.unwrap_or_default()));
-            lines.push(format!("  {}", title(&found.anomaly)));
+            lines.extend(headline(BAD, "VIOLATED", &(judged.violated() + &on.unwrap_or_default())));
+            lines.extend(requirement.into_iter().flatten());
+            lines.push(format!("  Anomaly: {}", title(&found.anomaly)));
             lines.push(String::new());
             lines.extend(table(found, history.counted_by()));
             lines.push(String::new());
+            lines.push(format!("  {}", explanation_heading(history.counted_by())));
             for reason in &found.because {
-                lines.extend(wrapped(&format!("  {}", readable(reason)), WIDTH));
+                lines.extend(hanging(&format!("  - {}", readable(&capitalised(reason)))));
             }
             if let Some(keeps) = keeps {
                 lines.push(String::new());
-                lines.push(format!("The history does satisfy the weaker model {}.", keeps.name()));
+                lines.extend(hanging(&weaker(*keeps)));
             }
             lines.extend(all(anomalies, history.counted_by()));
             for (heading, names) in judged.promises.lists() {
-                lines.extend(wrapped(&format!("{heading}: {}", names.join(", ")), WIDTH));
+                lines.extend(hanging(&format!("{heading}: {}", names.join(", "))));
             }
         }
     }
     for (anomaly, count, first) in kinds(notes) {
         let times = if count == 1 { "once".to_owned() } else { format!("{count} times") };
-        let note = format!("Allowed anomaly: {anomaly} ({times}). {}", capitalised(first));
-        lines.extend(wrapped(&readable(&note), WIDTH));
+        let note = format!("Allowed anomaly: {} ({times}). {}", title(anomaly), capitalised(first));
+        lines.extend(hanging(&readable(&note)));
     }
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
@@ -147,12 +126,21 @@ fn kinds(found: &[Explanation]) -> Vec<(&str, usize, &str)> {
     kinds
 }
 
-/// A reason as a sentence.
-fn capitalised(reason: &str) -> String {
-    let mut letters = reason.chars();
-    letters
-        .next()
-        .map_or_else(String::new, |first| format!("{}{}.", first.to_uppercase(), letters.as_str()))
+/// Wraps a text, and indents the lines after the first so that they do not look like new items.
+fn hanging(text: &str) -> Vec<String> {
+    if text.chars().count() <= WIDTH {
+        return vec![text.to_owned()];
+    }
+    let mut lines = wrapped(text, WIDTH - 2);
+    lines.iter_mut().skip(1).for_each(|line| line.insert_str(0, "  "));
+    lines
+}
+
+/// The verdict word in its colour, followed by a text.
+fn headline(style: Style, word: &str, text: &str) -> Vec<String> {
+    let mut lines = hanging(&format!("{word}: {text}"));
+    lines[0] = lines[0].replacen(word, &format!("{style}{word}{style:#}"), 1);
+    lines
 }
 
 /// All anomalies, each with its operations and the reasons.
@@ -170,7 +158,7 @@ fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
         let anomaly = title(anomaly);
         lines.extend(wrapped(&format!("  {anomaly}{on}: {}", listed(&places)), WIDTH));
         for reason in because {
-            lines.extend(wrapped(&format!("    {}", readable(reason)), WIDTH));
+            lines.extend(hanging(&format!("    - {}", readable(&capitalised(reason)))));
         }
     }
     lines
@@ -205,7 +193,7 @@ fn table(found: &Explanation, place: &str) -> Vec<String> {
         wrapped(&readable(words), room).into_iter().map(row).collect::<Vec<[Cell; 4]>>()
     };
     let dimmed = |text: String| Cell::styled(text, Style::new().dimmed());
-    let heading = [&format!("  {place}"), "process", "", "operation"];
+    let heading = [&format!("  {place}"), "process", "time", "operation"];
     let heading = heading.map(|text| dimmed(text.to_owned()));
     let rows: Vec<[Cell; 4]> =
         std::iter::once(heading).chain(operations.iter().flat_map(rows_of)).collect();
@@ -242,10 +230,10 @@ pub fn json(judged: &Judged) -> Json {
     });
     let assumption = |it: &Assumption| json!({ "name": it.name, "text": it.text });
     object["assumptions"] = judged.assumptions.iter().map(assumption).collect();
-    if model.promise().is_some() {
+    if let Some(promise) = model.promise() {
         let note =
             |(anomaly, count, first)| json!({ "anomaly": anomaly, "count": count, "first": first });
-        object["promise"] = json!(judged.promise());
+        object["promise"] = json!(promise);
         object["notes"] = kinds(notes).into_iter().map(note).collect();
     }
     match verdict {

@@ -60,14 +60,15 @@ pub(super) fn check(
         let same = all.next().filter(|first| all.all(|other| other == *first));
         let accept = match same {
             Some(value) => format!(
-                "--initial {} if every register started with that value, --infer-initial to accept any initial values",
+                "--initial {} if every register started with that value, or --infer-initial to accept any initial values",
                 history.symbols.brief(*value)
             ),
             None => "--infer-initial to accept these values".to_owned(),
         };
         let why = format!(
-            "the history passes only if {values}. Pass {accept}, or --initial {} to see the violation",
-            history.symbols.show(usual)
+            "the history passes only if {values}. Pass {accept}. If the registers started as {empty}, pass \
+             --initial {empty} to see the violation",
+            empty = history.symbols.show(usual)
         );
         inferred.verdict = Verdict::Unknown(why);
         return Ok(inferred);

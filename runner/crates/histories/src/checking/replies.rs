@@ -18,9 +18,9 @@ enum Nil {
 fn nil(model: Model, function: &str) -> Option<Nil> {
     let workload = model.about().map(|about| about.workload);
     Some(match (model, function) {
-        (Model::CasRegister, "read" | "get") => {
-            Nil::Unchecked("a read that returns nil matches any value, as in Knossos")
-        }
+        (Model::CasRegister, "read" | "get") => Nil::Unchecked(
+            "a read that returns nil is not checked, because Jepsen uses nil for an unknown result",
+        ),
         (Model::KeyValue, "read" | "get") => {
             Nil::Result("a read that returns nil means that the string was empty")
         }
@@ -41,7 +41,7 @@ fn nil(model: Model, function: &str) -> Option<Nil> {
             Nil::Result("a read that returns nil means that the set was empty")
         }
         (_, "generate" | "echo") if workload.is_some() => {
-            Nil::Result("nil is a reply like any other")
+            Nil::Result("a reply of nil is a real value, and not a missing result")
         }
         (Model::Specified(_), "read" | "get") => {
             Nil::Unchecked("a read that returns nil is not checked")
@@ -136,7 +136,7 @@ fn mismatch(history: &Recorded, model: Model, place: usize, call: &Call) -> Opti
     };
     let [invoked, returned] = call.lines.map(|line| history.at(line));
     let because =
-        format!("{invoked} requested {request}, but the reply at {returned} is for {reply}");
+        format!("{invoked} requested {request}, but the reply at {returned} contains {reply}");
     let anomaly = "reply does not match request";
     Some(history.explanation(anomaly, Symbol::NIL, vec![place], Some(0), because))
 }

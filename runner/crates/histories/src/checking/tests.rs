@@ -224,7 +224,7 @@ fn nil_is_an_empty_result_except_for_registers() {
     );
     expect("0 generate; 0 generate", "", 1, "duplicate");
     expect("0 echo 1 > 1; 0 echo 2 > nil", "", 1, "wrong echo");
-    expect("0 write 1; 0 read nil > 1; 0 read", "", 0, "as in Knossos");
+    expect("0 write 1; 0 read nil > 1; 0 read", "", 0, "returns nil is not checked");
 }
 
 #[test]

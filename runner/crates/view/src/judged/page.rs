@@ -3,42 +3,38 @@
 
 use sim_histories::{Explanation, Shown, Verdict};
 
-use super::{Judged, capitalised, title};
+use super::Judged;
+use super::wording::{capitalised, title, weaker};
 use crate::page::escaped;
 use sim_text::words::many;
 
 /// The page, complete.
 pub fn page(judged: &Judged) -> String {
     let Judged { file, history, model, verdict, keeps, .. } = judged;
-    let (promise, is_sentence) = (escaped(&judged.promise()), model.promise().is_some());
-    let claim = judged.claim();
-    let not = if is_sentence { "Expected that" } else { "The history violates" };
     let (class, word, proof) = match verdict {
-        Verdict::Holds => ("holds", escaped(&capitalised(&claim)), String::new()),
+        Verdict::Holds => ("holds", judged.claim(true), String::new()),
         Verdict::Exhausted | Verdict::Unknown(_) => {
             let why = format!("<p>{}</p>", escaped(&capitalised(&judged.why)));
-            ("unknown", format!("Cannot tell whether {}.", escaped(&claim)), why)
+            ("unknown", judged.undecided(), why)
         }
         Verdict::Violated(found) => {
             let place = history.counted_by();
             let mut page = proof(found, place);
             if let Some(keeps) = keeps {
-                page.push_str(&format!(
-                    "<p>The history does satisfy the weaker model <b>{}</b>.</p>",
-                    keeps.name()
-                ));
+                page.push_str(&format!("<p>{}</p>", weaker(*keeps)));
             }
             for (heading, names) in judged.promises.lists() {
                 page.push_str(&format!("<p>{heading}: {}</p>", names.join(", ")));
             }
             let others = judged.anomalies.iter().filter(|other| *other != found);
             others.for_each(|other| page.push_str(&proof(other, place)));
-            ("violated", format!("{not} {promise}."), page)
+            ("violated", judged.claim(false), page)
         }
     };
-    let assumptions =
-        judged.assumptions.iter().map(|it| format!("<p>Assumption: {}</p>\n", escaped(&it.text)));
-    let assumptions: String = assumptions.collect();
+    let word = escaped(&capitalised(&word));
+    let assumptions = judged.assumptions.iter().map(|it| format!("Assumption: {}", it.text));
+    let remarks = judged.requirement().into_iter().chain(assumptions);
+    let remarks: String = remarks.map(|text| format!("<p>{}</p>\n", escaped(&text))).collect();
     let about = format!(
         "{} · {} · {}",
         model.name(),
@@ -59,7 +55,7 @@ pub fn page(judged: &Judged) -> String {
 </head>
 <body>
 <header><h1><span class=\"badge {class}\">{class}</span> {word}</h1><p>{file} · {about}</p></header>
-{assumptions}{proof}
+{remarks}{proof}
 </body>
 </html>
 "
@@ -93,7 +89,7 @@ fn proof(found: &Explanation, place: &str) -> String {
         page.push_str("</ol>\n");
     }
     for why in because.iter().skip(cycle.len()) {
-        page.push_str(&format!("<p>{}</p>\n", escaped(why)));
+        page.push_str(&format!("<p>{}</p>\n", escaped(&capitalised(why))));
     }
     page.push_str("<h3>The operations</h3>\n<div class=\"wide\"><table>\n");
     page.push_str(&format!(

@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{BAD, DOUBT, GOOD};
+use super::{BAD, DOUBT, GOOD, headline};
 use sim_text::words::{WIDTH, clipped, many, wrapped};
 
 /// A trace with the verdict on it.
@@ -69,9 +69,11 @@ impl Traced {
                     lines.extend(wrapped(&format!("  {place}: {message}"), WIDTH));
                     lines.push(format!("  {}", clipped(event, WIDTH - 2)));
                 }
-                Found::Untested { missing } => lines.push(format!(
-                    "{DOUBT}UNKNOWN{DOUBT:#}: {property} was not checked: the trace has no `{missing}` event"
-                )),
+                Found::Untested { missing } => {
+                    let text =
+                        format!("{property} was not checked: the trace has no `{missing}` event");
+                    lines.extend(headline(DOUBT, "UNKNOWN", &text));
+                }
             }
         }
         lines.extend(held.iter().map(|property| format!("{GOOD}HOLDS{GOOD:#}: {property}")));

@@ -1,0 +1,95 @@
+//! The sentences of a verdict, which the terminal and the HTML report share.
+
+use sim_histories::Guarantee;
+
+use super::Judged;
+
+impl Judged {
+    /// What follows `HOLDS:`.
+    pub(super) fn satisfied(&self) -> String {
+        match self.model.promise() {
+            Some(requirement) => requirement.to_owned(),
+            None if is_adjective(self.consistency) => self.consistency.name(),
+            None => self.claim(true),
+        }
+    }
+
+    /// What follows `VIOLATED:`.
+    pub(super) fn violated(&self) -> String {
+        match self.model.promise() {
+            None if is_adjective(self.consistency) => format!("not {}", self.consistency.name()),
+            _ => self.claim(false),
+        }
+    }
+
+    /// What follows `UNKNOWN:`.
+    pub(super) fn undecided(&self) -> String {
+        format!("cannot tell whether {}", self.claim(true))
+    }
+
+    /// A clause that says that the history passes the check, or that it does not.
+    pub(super) fn claim(&self, passes: bool) -> String {
+        let (is, satisfies) =
+            if passes { ("is", "satisfies") } else { ("is not", "does not satisfy") };
+        let name = in_prose(self.consistency);
+        match self.model.promise() {
+            Some(_) => format!("the history {is} valid for the {} workload", self.model.name()),
+            None if is_adjective(self.consistency) => format!("the history {is} {name}"),
+            None => format!("the history {satisfies} {name}"),
+        }
+    }
+
+    /// What makes a history valid, if it is that of a workload.
+    pub(super) fn requirement(&self) -> Option<String> {
+        self.model.promise().map(|requirement| format!("Requirement: {requirement}"))
+    }
+}
+
+/// Whether the name describes a history, as `linearizable` does.
+fn is_adjective(guarantee: Guarantee) -> bool {
+    guarantee.name().ends_with("izable")
+}
+
+/// The name of a consistency model in a sentence.
+fn in_prose(guarantee: Guarantee) -> String {
+    match guarantee.name() {
+        name if name == "sequential" || name == "causal" => format!("{name} consistency"),
+        name => name,
+    }
+}
+
+/// The sentence about the strongest consistency model that a history satisfies after all.
+pub(super) fn weaker(guarantee: Guarantee) -> String {
+    format!("The history does satisfy a weaker consistency model: {}.", guarantee.name())
+}
+
+/// Introduces the reasons, in which a `line` or an `index` stands for an operation.
+pub(super) fn explanation_heading(place: &str) -> String {
+    format!("Explanation (each operation is identified by its {place} in the file):")
+}
+
+/// The name of an anomaly for people. JSON and saved failures keep the released name.
+pub(super) fn title(anomaly: &str) -> &str {
+    match anomaly {
+        "these operations fit in no order" | "no possible order" => {
+            "no valid order of these operations exists"
+        }
+        "garbage read" => "garbage read (a value that was never written)",
+        "own write missed" => "a transaction missed its own write",
+        "write seen without an earlier one" => "a write was visible before an earlier one",
+        "element missing at the end" => "element missing from a final read",
+        "counter out of bounds" => "impossible counter value",
+        "poll skip" => "a poll skipped messages",
+        "precommitted read" => "read of an uncommitted message",
+        "unseen message" => "a message was never polled",
+        name => name,
+    }
+}
+
+/// A clause as a sentence.
+pub(super) fn capitalised(clause: &str) -> String {
+    let mut letters = clause.chars();
+    letters
+        .next()
+        .map_or_else(String::new, |first| format!("{}{}.", first.to_uppercase(), letters.as_str()))
+}
