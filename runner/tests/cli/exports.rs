@@ -220,7 +220,7 @@ fn a_history_that_a_checker_cannot_judge_is_rejected() {
         said.err.split_whitespace().collect::<Vec<_>>().join(" ")
     };
     let said = refused("paxos/duel", "elle");
-    assert!(said.contains("Elle checks reads, writes and appends"), "{said}");
+    assert!(said.contains("cannot export this run as elle: there is no model"), "{said}");
     assert!(said.contains("such as `propose "), "{said}");
     place.write("silent.yaml", "protocol: raft\nnodes: 3\nrun: { for: 1s, seeds: 0..1 }\nexpect: { always: [log_matching] }\n");
     for notation in ["jepsen", "elle"] {
@@ -343,7 +343,8 @@ fn transactions_are_accesses_of_elles() {
     assert!(reads > 100, "{reads}");
     let deletes = ["--export", "elle", "--set", "clients.mix={ delete: 1, get: 1 }"];
     let said = place.sim(&[&REPLAY[..], &deletes].concat()).ends_with(2);
-    assert!(said.err.contains("but not `delete "), "{}", said.err);
+    let error = said.err.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(error.contains("but not `delete "), "{error}");
     assert_eq!(said.out, "");
 }
 

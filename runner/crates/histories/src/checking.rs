@@ -208,6 +208,13 @@ impl Recorded {
             Ok::<_, Wrong>(replies::review(history, model, checked))
         })?;
         checked.assumptions.extend(nil);
+        if self.remarks.skipped > 0 {
+            let text = format!(
+                "the operations marked `sim_skip` ({} in total) have no effect on the others",
+                self.remarks.skipped
+            );
+            checked = checked.assuming("skipped", text);
+        }
         let is_used = registers::has_registers(model) || totals::is_counter(model);
         if settings.initial.is_some() && !is_used {
             let text = "--initial is ignored, because this check always starts from an empty state";

@@ -24,6 +24,7 @@ struct Fields {
     index: Option<usize>,
     time: Option<usize>,
     error: Option<usize>,
+    check: Option<usize>,
     mark: Option<Mark>,
 }
 
@@ -54,6 +55,10 @@ impl Jepsen {
             ));
         }
         let fields = fields(form, text);
+        if let Some(node) = fields.check {
+            let name = String::from_utf8_lossy(word(&text[form.span(node)]));
+            self.pairing.remarks.check = Some(name.into_owned());
+        }
         let named = fields.process.filter(|node| form.kind(*node) != Node::Nil);
         // The nemesis injects faults. These are no operations on what is judged.
         if named.is_some_and(|node| is_nemesis(&text[form.span(node)])) {
@@ -137,6 +142,7 @@ fn fields(form: &Form, text: &[u8]) -> Fields {
             b"index" => fields.index = value,
             b"error" => fields.error = value,
             b"time" => fields.time = value,
+            b"sim-check" => fields.check = value,
             b"final?" if value.is_some_and(|node| &text[form.span(node)] == b"true") => {
                 fields.mark = Some(Mark::Final);
             }

@@ -17,6 +17,7 @@
 //! - `verdict`: what is said of a history, and the operations that prove it. `misfits` and `reasons` say why they do, of single
 //!   operations and of transactions.
 //! - `checking`: the verdict of `sim check`, with the assumptions that it makes about an incomplete file.
+//! - `exported`: the check that a history from `sim replay --export` asks for.
 //!
 //! ```
 //! use sim_histories::{Question, Verdict};
@@ -40,6 +41,7 @@ mod accesses;
 mod calls;
 mod checking;
 mod closed;
+mod exported;
 mod initial;
 mod jepsen;
 mod linearized;
@@ -73,6 +75,8 @@ use std::io::{self, Read};
 use std::ops::Range;
 
 pub use self::checking::{Assumption, Checked, Guarantee, Settings, inapplicable};
+pub use self::exported::NO_CHECK;
+use self::exported::Remarks;
 use self::jepsen::Jepsen;
 pub use self::model::Model;
 use self::notation::Notation;
@@ -140,6 +144,7 @@ pub struct Recorded {
     accesses: Vec<Access>,
     /// The request and the reply, in words, of each call that is marked as mismatched.
     mismatches: Vec<[String; 2]>,
+    remarks: Remarks,
 }
 
 impl Recorded {

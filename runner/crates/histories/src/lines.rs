@@ -3,10 +3,12 @@
 
 use std::collections::BTreeMap;
 
+use super::exported::Remarks;
 use super::notation::{Form, Kind, Notation, shown};
+use super::operations::{transaction, word};
 use super::stream::Stream;
 use super::symbols::{Symbol, Symbols};
-use super::{Call, Format, Found, Mark, Mistake, Outcome, Recorded, What, Wrong};
+use super::{Access, Call, Format, Found, Mark, Mistake, Outcome, Recorded, What, Wrong};
 
 /// When something happened: the time, and the place among all invocations and returns. Where no place is given, what
 /// happened at one time is in no order: then invocations come first.
@@ -16,6 +18,8 @@ type Moment = (u64, u64);
 struct Reader {
     symbols: Symbols,
     calls: Vec<Call>,
+    accesses: Vec<Access>,
+    remarks: Remarks,
     moments: Vec<[Option<Moment>; 2]>,
     processes: Vec<Symbol>,
     /// Each process with its place, and the end of its last operation with the line of that.
@@ -26,6 +30,8 @@ pub(super) fn read(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
     let mut reader = Reader {
         symbols: Symbols::default(),
         calls: Vec::new(),
+        accesses: Vec::new(),
+        remarks: Remarks::default(),
         moments: Vec::new(),
         processes: Vec::new(),
         known: BTreeMap::new(),
@@ -38,6 +44,11 @@ pub(super) fn read(mut stream: Stream<'_>) -> Result<Recorded, Wrong> {
         reader
             .operation(&Fields { form: &form, text, node: 0 }, line)
             .map_err(|wrong| stream.wrong(wrong))?;
+    }
+    if reader.calls.is_empty() && reader.remarks.skipped > 0 {
+        let what = "there is no model for the operations in this history";
+        let help = "only the simulation can check this protocol: use `sim run` or `sim replay`";
+        return Err(Wrong::whole(what, help));
     }
     Ok(reader.finish())
 }
@@ -61,6 +72,10 @@ impl<'a> Fields<'a> {
             }
         }
         None
+    }
+
+    fn is_true(&self, name: &str) -> bool {
+        self.get(name).is_some_and(|node| self.written(node) == b"true")
     }
 
     fn written(&self, node: usize) -> &'a [u8] {
@@ -106,6 +121,17 @@ impl Reader {
         if form.kind(0) != Kind::Map {
             let what = format!("`{}` is not an operation", shown(&text[form.span(0)]));
             return Err(Mistake::at(form.span(0), what, "each operation must be a JSON object"));
+        }
+        if self.calls.is_empty()
+            && let Some(node) = fields.get("sim_check")
+        {
+            let name = String::from_utf8_lossy(word(fields.written(node)));
+            self.remarks.check = Some(name.into_owned());
+        }
+        let reading = fields.get("reading").filter(|node| form.kind(*node) == Kind::Map);
+        if reading.is_none() && fields.is_true("sim_skip") {
+            self.remarks.skipped += 1;
+            return Ok(());
         }
         let client = fields.get("client");
         let client = client.ok_or_else(|| fields.missing("client", r#""client": "c1""#))?;
@@ -153,30 +179,31 @@ impl Reader {
         }
         (*last, *of) = (ended, line);
         let process = *process;
-        let what = self.what(fields)?;
-        let (lines, mark) = ([line, 0], Mark::None);
+        let example =
+            r#""reading": {"function": "read", "object": "x", "given": null, "found": 7}"#;
+        let reading = reading.ok_or_else(|| fields.missing("reading", example))?;
+        let reading = Fields { node: reading, ..*fields };
+        let what = self.what(&reading)?;
+        let mark = if reading.is_true("final") { Mark::Final } else { Mark::None };
+        let lines = [line, 0];
         self.calls.push(Call { process, lines, invoked: 0, ended: None, outcome, mark, what });
         self.moments.push([Some(invoked), ended]);
         Ok(())
     }
 
-    fn what(&mut self, fields: &Fields<'_>) -> Result<What, Mistake> {
-        let Fields { form, text, .. } = *fields;
-        let reading = fields.get("reading").filter(|node| form.kind(*node) == Kind::Map);
-        let example =
-            r#""reading": {"function": "read", "object": "x", "given": null, "found": 7}"#;
-        let reading = reading.ok_or_else(|| fields.missing("reading", example))?;
-        let reading = Fields { node: reading, ..*fields };
+    fn what(&mut self, reading: &Fields<'_>) -> Result<What, Mistake> {
+        let Fields { form, text, .. } = *reading;
+        if let Some(steps) = reading.get("steps").filter(|node| form.kind(*node) == Kind::List) {
+            return transaction(&mut self.symbols, &mut self.accesses, form, steps, text);
+        }
         let function = reading.get("function");
         let function =
             function.ok_or_else(|| reading.missing("function", r#""function": "read""#))?;
         let function = String::from_utf8_lossy(reading.written(function)).replace('"', "");
         let mut value = |node: Option<usize>| node.map(|node| self.symbols.of(form, node, text));
         let (key, given) = (value(reading.get("object")), value(reading.get("given")));
-        let is_declined =
-            reading.get("declined").is_some_and(|node| reading.written(node) == b"true");
         let found = match value(reading.get("found")) {
-            _ if is_declined => Found::Declined,
+            _ if reading.is_true("declined") => Found::Declined,
             Some(found) => Found::Value(found),
             None => Found::Unknown,
         };
@@ -207,8 +234,9 @@ impl Reader {
             symbols: self.symbols,
             processes: self.processes,
             calls: self.calls,
-            accesses: Vec::new(),
+            accesses: self.accesses,
             mismatches: Vec::new(),
+            remarks: self.remarks,
         }
     }
 }

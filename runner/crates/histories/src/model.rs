@@ -177,10 +177,13 @@ impl Model {
                 (_, Some(model)) => model,
                 ("transaction", _) => {
                     let what = format!(
-                        "line {}: this format does not record a transaction's reads and writes",
+                        "line {}: the transaction does not list its reads and writes",
                         call.lines[0]
                     );
-                    return Err(Wrong::whole(what, "export the run with --export elle instead"));
+                    return Err(Wrong::whole(
+                        what,
+                        "export the run again with this version of `sim`",
+                    ));
                 }
                 (_, None) => {
                     let what =

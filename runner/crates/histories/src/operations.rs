@@ -2,7 +2,7 @@
 
 use super::notation::{Form, Kind as Node, shown};
 use super::pairing::{Kind, Pairing};
-use super::symbols::Symbol;
+use super::symbols::{Symbol, Symbols};
 use super::{Access, AccessKind, Found, Mistake, Outcome, What};
 
 /// The parts of an event that say it, by their nodes in a form.
@@ -26,7 +26,9 @@ pub(super) fn what(
     if said.function == b"txn" && !is_log {
         let from = place(&pairing.accesses);
         let read = match said.value {
-            Some(node) if form.kind(node) == Node::List => transaction(pairing, form, node, text),
+            Some(node) if form.kind(node) == Node::List => {
+                transaction(&mut pairing.symbols, &mut pairing.accesses, form, node, text)
+            }
             other => {
                 let span = form.span(other.unwrap_or(0));
                 Err(Mistake::at(span, "a transaction must be a list of reads and writes", ACCESS))
@@ -53,13 +55,15 @@ fn has_messages(form: &Form, value: usize, text: &[u8]) -> bool {
     kind.is_some_and(|kind| matches!(word(&text[form.span(kind)]), b"send" | b"poll"))
 }
 
-fn transaction(
-    pairing: &mut Pairing,
+/// Reads a list of steps such as `[:r :x 1]`, and adds them to `accesses`.
+pub(super) fn transaction(
+    symbols: &mut Symbols,
+    accesses: &mut Vec<Access>,
     form: &Form,
     node: usize,
     text: &[u8],
 ) -> Result<What, Mistake> {
-    let from = place(&pairing.accesses);
+    let from = place(accesses);
     for access in form.items(node) {
         let wrong = || {
             let what =
@@ -78,11 +82,11 @@ fn transaction(
             _ => return Err(wrong()),
         };
         let value = items.next();
-        let key = pairing.symbols.of(form, key, text);
-        let value = value.map_or(Symbol::NIL, |value| pairing.symbols.of(form, value, text));
-        pairing.accesses.push(Access { kind, key, value });
+        let key = symbols.of(form, key, text);
+        let value = value.map_or(Symbol::NIL, |value| symbols.of(form, value, text));
+        accesses.push(Access { kind, key, value });
     }
-    Ok(What::Transaction { from, to: place(&pairing.accesses) })
+    Ok(What::Transaction { from, to: place(accesses) })
 }
 
 const ACCESS: &str = "write each step as [:r :x 1], [:w :x 1] or [:append :x 1]";

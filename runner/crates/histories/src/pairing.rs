@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::exported::Remarks;
 use super::model::Model;
 use super::order::Order;
 use super::symbols::{Symbol, Symbols};
@@ -50,6 +51,7 @@ pub(super) struct Pairing {
     has_invocations: bool,
     pub(super) has_faults: bool,
     pub(super) has_missing_keys: bool,
+    pub(super) remarks: Remarks,
     tuples: Tuples,
     /// The first return without an invocation, with the name of its process.
     alone: Option<(u64, Symbol)>,
@@ -80,6 +82,7 @@ impl Pairing {
             has_invocations: false,
             has_faults: false,
             has_missing_keys: false,
+            remarks: Remarks::default(),
             tuples: Tuples::default(),
             alone: None,
             mismatches: Vec::new(),
@@ -251,6 +254,7 @@ impl Pairing {
             calls: self.calls,
             accesses: self.accesses,
             mismatches: self.mismatches,
+            remarks: self.remarks,
         })
     }
 

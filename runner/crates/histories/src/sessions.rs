@@ -11,6 +11,7 @@
 )]
 use std::collections::HashMap;
 
+use super::exported::Remarks;
 use super::stream::Stream;
 use super::symbols::{Quick, Symbol, Symbols};
 use super::{Access, AccessKind, Call, Format, Mark, Mistake, Outcome, Recorded, What, Wrong};
@@ -92,6 +93,7 @@ impl Sessions {
             has_missing_keys: false,
             has_tuples: false,
             mismatches: Vec::new(),
+            remarks: Remarks::default(),
             symbols: self.symbols,
             processes: self.processes,
             calls,

@@ -6,10 +6,13 @@
 mod edn;
 mod elle;
 mod events;
+mod histories;
 mod jepsen;
 mod lines;
+mod maelstrom;
 mod mermaid;
 mod perfetto;
+mod read_back;
 mod shiviz;
 
 #[cfg(test)]
@@ -19,7 +22,9 @@ use std::cell::OnceCell;
 use std::io;
 
 use serde_json::Value as Json;
+use sim_histories::Model;
 
+use self::histories::History;
 use sim_record::chronicle::Chronicle;
 use sim_record::recording::Recording;
 use sim_record::run::prepared::Prepared;
@@ -29,7 +34,7 @@ use sim_record::run::prepared::Prepared;
 pub enum Notation {
     /// The history in Jepsen's EDN format. Knossos checks one key at a time with its cas-register model; to select
     /// key x, use `grep ':key :x,'`. For jepsen.independent, replace each value with
-    /// `(independent/tuple (:key op) (:value op))`
+    /// `(independent/tuple (:key op) (:value op))`. Maelstrom workloads are written in Maelstrom's own form
     Jepsen,
     /// The history as EDN transactions for Elle. If clients append to lists, check it with elle.list-append.
     /// Otherwise use elle.rw-register, and set `{:sequential-keys? true}` so that stale reads are detected
@@ -54,6 +59,12 @@ fn exact(number: u64) -> Json {
 }
 
 impl Notation {
+    /// Its name on the command line.
+    fn name(self) -> String {
+        let value = clap::ValueEnum::to_possible_value(&self);
+        value.map(|value| value.get_name().to_owned()).unwrap_or_default()
+    }
+
     /// Whether it has the events of the run, and not only its history.
     pub const fn has_events(self) -> bool {
         matches!(self, Self::Mermaid | Self::Perfetto | Self::Shiviz | Self::Events)
@@ -78,7 +89,8 @@ impl Exported<'_> {
     }
 }
 
-/// A run in these formats. `run` has its events, if a format [has](Notation::has_events) them.
+/// A run in these formats, and notes about them for the user. `run` has its events, if a format
+/// [has](Notation::has_events) them. `models` are those that the user has defined for `sim check`.
 ///
 /// # Errors
 /// Names the part of the run that a format cannot express.
@@ -88,16 +100,19 @@ pub fn exported<'a>(
     seed: u64,
     recording: Option<&Recording>,
     run: Option<&'a Chronicle>,
-) -> Result<Vec<Exported<'a>>, String> {
+    models: &[Model],
+) -> Result<(Vec<Exported<'a>>, Vec<String>), String> {
     // The history is recorded once, and only if a format needs it.
     let history = OnceCell::new();
-    let history = || history.get_or_init(|| scenario.history(seed, recording)).as_slice();
+    let history = || history.get_or_init(|| History::record(scenario, seed, recording, models));
+    let mut notes = Vec::new();
     let run = || run.expect("a format has the events");
     let exported = |notation| {
         Ok(match notation {
-            Notation::Jepsen => Exported::Text(jepsen::text(history())?),
-            Notation::Elle => Exported::Text(elle::text(history())?),
-            Notation::History => Exported::Text(lines::history(history())),
+            Notation::Jepsen | Notation::Elle | Notation::History => {
+                let history = history().as_ref().map_err(String::clone)?;
+                Exported::Text(history.export(notation, &mut notes)?)
+            }
             Notation::Mermaid => Exported::Text(mermaid::text(run())),
             Notation::Perfetto => Exported::Events(run(), perfetto::write),
             Notation::Shiviz => Exported::Events(run(), shiviz::write),
@@ -111,5 +126,6 @@ pub fn exported<'a>(
             }
         })
     };
-    notations.map(exported).collect()
+    let exports = notations.map(exported).collect::<Result<_, String>>()?;
+    Ok((exports, notes))
 }

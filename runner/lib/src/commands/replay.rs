@@ -37,7 +37,7 @@ pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyh
     }
     let options = options(args, &out);
     run.scenario.check_story(&options).map_err(|wrong| anyhow!(wrong))?;
-    let is_told = !export::all(&run, args, &mut out)?;
+    let is_told = !export::all(catalogue, &run, args, &mut out, color)?;
     let (outcome, difference) = match &args.html {
         Some(file) => drawn(catalogue, &run, args, file, &mut out)?,
         None if is_told => tell(&run, options.clone(), &mut out)?,

@@ -11,6 +11,10 @@ pub(super) enum Edn {
     Keyword(String),
     Text(String),
     Vector(Vec<Self>),
+    /// Keys with their values.
+    Map(Vec<[Self; 2]>),
+    /// A boolean or another kind of number, which EDN writes as JSON does.
+    Literal(String),
 }
 
 impl Edn {
@@ -59,6 +63,15 @@ impl fmt::Display for Edn {
                 }
                 f.write_str("]")
             }
+            Self::Map(entries) => {
+                f.write_str("{")?;
+                for (place, [key, value]) in entries.iter().enumerate() {
+                    let gap = if place > 0 { ", " } else { "" };
+                    write!(f, "{gap}{key} {value}")?;
+                }
+                f.write_str("}")
+            }
+            Self::Literal(text) => f.write_str(text),
         }
     }
 }

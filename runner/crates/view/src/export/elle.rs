@@ -9,43 +9,25 @@
 use sim_core::history::Access;
 
 use super::edn::Edn;
-use super::jepsen::{Lines, NO_HISTORY, Words};
+use super::histories::quoted;
+use super::jepsen::{Lines, Words};
 use sim_record::history::Operation;
 
-/// The history in lines, without the operations that the protocol does not translate.
+/// The history in lines. Every operation must have a reading.
 ///
 /// # Errors
-/// The first operation that cannot be expressed as accesses: if it wrote, Elle would judge another history without it.
-/// Or that there is no transaction, since Elle calls an empty history valid.
+/// The first operation that cannot be expressed as accesses: if it wrote, Elle would check another history without it.
 pub(super) fn text(history: &[Operation]) -> Result<String, String> {
-    let mut transactions = Vec::with_capacity(history.len());
-    for operation in history {
-        match &operation.reading {
-            None => {}
-            Some(reading) if reading.accesses.is_none() => {
-                return Err(format!(
-                    "Elle supports reads, writes and appends of single values, but not `{}` ({}): restrict the \
-                     clients to those with clients.mix, if the protocol has them, or use --export history",
-                    operation.asked, operation.id
-                ));
-            }
-            Some(_) => transactions.push(operation.clone()),
-        }
-    }
-    if transactions.is_empty() {
-        return Err(history.first().map_or_else(
-            || NO_HISTORY.into(),
-            |operation| {
-                format!(
-                    "Elle checks reads, writes and appends, but this protocol's clients use other operations, \
-                     such as `{}` ({}): --export history and --export jepsen include every operation and its result",
-                    operation.asked, operation.id
-                )
-            },
+    let is_other = |it: &&Operation| it.reading.as_ref().is_some_and(|it| it.accesses.is_none());
+    if let Some(operation) = history.iter().find(is_other) {
+        return Err(format!(
+            "Elle supports reads, writes and appends of single values, but not {}. Restrict the \
+             clients to those with clients.mix, if the protocol has them, or use --export history",
+            quoted(operation)
         ));
     }
     let mut lines = Lines::default();
-    lines.extend(&transactions, words);
+    lines.extend(history, words);
     Ok(lines.text)
 }
 
@@ -55,12 +37,8 @@ pub(super) fn words(operation: &Operation) -> Words {
     let accesses = reading.and_then(|reading| reading.accesses.as_deref()).unwrap_or_default();
     let transaction =
         |access: fn(&Access) -> Edn| Edn::Vector(accesses.iter().map(access).collect());
-    Words {
-        function: "txn".to_owned(),
-        key: None,
-        invoked: transaction(|access| written(access, false)),
-        returned: transaction(|access| written(access, true)),
-    }
+    let invoked = transaction(|access| written(access, false));
+    Words::new("txn", None, invoked, transaction(|access| written(access, true)))
 }
 
 /// `[:r :x 7]`. The value of a read is unknown until it returns.

@@ -21,33 +21,30 @@ use super::elle;
 use sim_record::history::{How, Operation};
 
 /// The history in lines.
-///
-/// # Errors
-/// If it is empty: an empty history fits every model.
-pub(super) fn text(history: &[Operation]) -> Result<String, String> {
-    if history.is_empty() {
-        return Err(NO_HISTORY.into());
-    }
+pub(super) fn text(history: &[Operation]) -> String {
     let mut lines = Lines::default();
     let readings = history.iter().filter_map(|operation| operation.reading.as_ref());
     let registers: BTreeSet<Option<&Value>> =
         readings.filter(|it| is_of_a_register(it)).map(|reading| reading.object.as_ref()).collect();
     for object in registers {
-        let key = object.map(Edn::from);
-        for kind in ["invoke", "ok"] {
-            lines.add(Time::ZERO, 0, kind, "write", key.as_ref(), &Edn::keyword(ABSENT));
-        }
+        lines.initialise(object.map(Edn::from), &Edn::keyword(ABSENT));
     }
     lines.extend(history, words);
-    Ok(lines.text)
+    lines.text
 }
 
-/// Why a run without clients cannot be exported as a history.
-pub(super) const NO_HISTORY: &str = "no client sent a request in this run, so there is no history to export: \
-                                     use --export events for the whole run";
+/// Whether a history has both transactions and single operations. No checker reads such a mix.
+pub(super) fn mixes_kinds(history: &[Operation]) -> bool {
+    let readings = || history.iter().filter_map(|operation| operation.reading.as_ref());
+    readings().any(is_transaction) && !readings().all(is_transaction)
+}
+
+pub(super) const fn is_transaction(reading: &Reading) -> bool {
+    reading.object.is_none() && reading.accesses.is_some()
+}
 
 /// The value of an empty register.
-const ABSENT: &str = "absent";
+pub(super) const ABSENT: &str = "absent";
 
 /// An operation in Jepsen's words: its function, and its value when it is invoked and when it returns.
 pub(super) struct Words {
@@ -56,6 +53,14 @@ pub(super) struct Words {
     pub(super) key: Option<Edn>,
     pub(super) invoked: Edn,
     pub(super) returned: Edn,
+    /// Whether it is one of the reads that end the test.
+    pub(super) is_final: bool,
+}
+
+impl Words {
+    pub(super) fn new(function: &str, key: Option<Edn>, invoked: Edn, returned: Edn) -> Self {
+        Self { function: function.to_owned(), key, invoked, returned, is_final: false }
+    }
 }
 
 /// A history, line by line.
@@ -66,10 +71,19 @@ pub(super) struct Lines {
 }
 
 impl Lines {
+    /// Adds the write that gives a register its initial value.
+    pub(super) fn initialise(&mut self, key: Option<Edn>, value: &Edn) {
+        let write = Words::new("write", key, Edn::Nil, Edn::Nil);
+        for kind in ["invoke", "ok"] {
+            self.add(Time::ZERO, 0, kind, &write, value);
+        }
+    }
+
     /// Adds the operations, in these words.
     pub(super) fn extend(&mut self, history: &[Operation], words: impl Fn(&Operation) -> Words) {
         for event in events(history) {
-            let Words { function, key, invoked, returned } = words(event.operation);
+            let words = words(event.operation);
+            let Words { invoked, returned, .. } = &words;
             let (kind, value) = match event.is_return {
                 false => ("invoke", invoked),
                 true => match (event.operation.how, declined(event.operation)) {
@@ -78,25 +92,19 @@ impl Lines {
                     (How::Unknown, _) => ("info", invoked),
                 },
             };
-            self.add(event.time, event.process, kind, &function, key.as_ref(), &value);
+            self.add(event.time, event.process, kind, &words, value);
         }
     }
 
-    fn add(
-        &mut self,
-        time: Time,
-        process: u64,
-        kind: &str,
-        function: &str,
-        key: Option<&Edn>,
-        value: &Edn,
-    ) {
+    fn add(&mut self, time: Time, process: u64, kind: &str, words: &Words, value: &Edn) {
         let (index, time) = (self.index, time.as_nanos());
-        let key = key.map(|key| format!(":key {key}, ")).unwrap_or_default();
+        let Words { function, key, is_final, .. } = words;
+        let key = key.as_ref().map(|key| format!(":key {key}, ")).unwrap_or_default();
+        let mark = if *is_final { ", :final? true" } else { "" };
         writeln!(
             self.text,
             "{{:index {index}, :time {time}, :process {process}, :type :{kind}, :f :{function}, \
-             {key}:value {value}}}"
+             {key}:value {value}{mark}}}"
         )
         .expect("a string takes all");
         self.index += 1;
@@ -115,14 +123,15 @@ fn is_of_a_register(reading: &Reading) -> bool {
 
 fn words(operation: &Operation) -> Words {
     let Some(reading) = &operation.reading else {
-        // An operation that the protocol does not translate is named by its first word, and printed.
+        // An operation that the protocol does not translate is named by its first word, and printed. Only a model
+        // that the user has defined can check it.
         let name = operation.asked.split_whitespace().next().unwrap_or_default();
         let function = if is_keyword(name) { name.to_lowercase() } else { "operation".to_owned() };
         let invoked = Edn::Text(operation.asked.clone());
         let returned = operation.told.clone().map_or(Edn::Nil, Edn::Text);
-        return Words { function, key: None, invoked, returned };
+        return Words::new(&function, None, invoked, returned);
     };
-    if reading.object.is_none() && reading.accesses.is_some() {
+    if is_transaction(reading) {
         return elle::words(operation);
     }
     let is_register = is_of_a_register(reading);
@@ -135,12 +144,8 @@ fn words(operation: &Operation) -> Words {
         _ => Edn::from(&reading.given),
     };
     let function = if reading.function == "delete" { "write" } else { reading.function };
-    Words {
-        function: function.to_owned(),
-        key: reading.object.as_ref().map(Edn::from),
-        invoked: given(),
-        returned: reading.found.as_ref().map_or_else(given, stored),
-    }
+    let returned = reading.found.as_ref().map_or_else(given, stored);
+    Words::new(function, reading.object.as_ref().map(Edn::from), given(), returned)
 }
 
 /// An invocation or a return.

@@ -1,12 +1,16 @@
 //! A history in lines of JSON, an object for each operation, in order of invocation. Described in
 //! `docs/reference/exports.md`.
 
+use std::ops::Not;
+
 use serde::Serialize;
-use serde_json::Value as Json;
-use sim_core::history::Value;
+use serde_json::{Value as Json, json};
+use sim_core::history::{Access, Value};
 
 use super::exact;
-use sim_record::history::Operation;
+use super::jepsen::is_transaction;
+use super::maelstrom::Call;
+use sim_record::history::{How, Operation};
 
 #[derive(Serialize)]
 struct Line<'a> {
@@ -21,6 +25,9 @@ struct Line<'a> {
     ended_order: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reading: Option<Reading>,
+    /// Tells `sim check` that the reading is absent on purpose.
+    #[serde(skip_serializing_if = "Not::not")]
+    sim_skip: bool,
 }
 
 #[derive(Serialize)]
@@ -32,18 +39,49 @@ struct Reading {
     #[serde(skip_serializing_if = "Option::is_none")]
     found: Option<Json>,
     declined: bool,
+    /// The reads and writes of a transaction.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    steps: Option<Json>,
+    #[serde(rename = "final", skip_serializing_if = "Not::not")]
+    is_final: bool,
 }
 
-/// The history in lines.
-pub(super) fn history(history: &[Operation]) -> String {
-    let lines = history.iter().map(|operation| {
-        let reading = operation.reading.as_ref().map(|reading| Reading {
+impl Reading {
+    fn of(operation: &Operation) -> Option<Self> {
+        let reading = operation.reading.as_ref()?;
+        let accesses = reading.accesses.as_ref().filter(|_| is_transaction(reading));
+        Some(Self {
             function: reading.function,
             object: reading.object.as_ref().map(json),
             given: json(&reading.given),
             found: reading.found.as_ref().map(json),
             declined: reading.declined,
-        });
+            steps: accesses.map(|accesses| accesses.iter().map(step).collect()),
+            is_final: false,
+        })
+    }
+
+    fn of_maelstrom(operation: &Operation) -> Option<Self> {
+        let Call { function, is_final, key, invoked, returned } = Call::of(operation)?;
+        let (mut given, mut found, mut steps) = (exactly(invoked), returned.map(exactly), None);
+        if function == "txn" {
+            // A malformed reply has no reads to check, but the transaction may still have written.
+            let is_malformed = operation.how == How::Ok && found.is_none();
+            let mut requested = given.take();
+            if let (true, Json::Array(steps)) = (is_malformed, &mut requested) {
+                steps.retain(|step| step[0] != "r");
+            }
+            steps = Some(found.take().unwrap_or(requested));
+        }
+        Some(Self { function, object: key, given, found, declined: false, steps, is_final })
+    }
+}
+
+/// The history in lines.
+pub(super) fn history(history: &[Operation], is_maelstrom: bool) -> String {
+    let lines = history.iter().map(|operation| {
+        let reading =
+            if is_maelstrom { Reading::of_maelstrom(operation) } else { Reading::of(operation) };
         let line = Line {
             id: operation.id.to_string(),
             client: operation.client().to_string(),
@@ -54,11 +92,29 @@ pub(super) fn history(history: &[Operation]) -> String {
             invoked_order: operation.invoked.order,
             ended_ns: operation.ended.map(|moment| exact(moment.time.as_nanos())),
             ended_order: operation.ended.map(|moment| moment.order),
+            sim_skip: reading.is_none(),
             reading,
         };
         serde_json::to_string(&line).expect("texts and numbers can be written") + "\n"
     });
     lines.collect()
+}
+
+fn step(access: &Access) -> Json {
+    match access {
+        Access::Read { object, found } => json!(["r", json(object), found.as_ref().map(json)]),
+        Access::Write { object, value } => json!(["w", json(object), json(value)]),
+        Access::Append { object, value } => json!(["append", json(object), json(value)]),
+    }
+}
+
+/// The same JSON, with [`exact`] numbers.
+fn exactly(value: Json) -> Json {
+    match value {
+        Json::Array(items) => items.into_iter().map(exactly).collect(),
+        Json::Object(fields) => fields.into_iter().map(|(key, it)| (key, exactly(it))).collect(),
+        value => value.as_u64().map_or(value, exact),
+    }
 }
 
 fn json(value: &Value) -> Json {

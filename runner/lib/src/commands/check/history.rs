@@ -43,15 +43,7 @@ fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judge
     let (file, source) = open(path)?;
     let wrong = |wrong: Wrong| Refused::new(path, wrong);
     let mut history = sim_histories::read(source, args.format).map_err(wrong)?;
-    let own = || catalogue.models().iter().copied().find(|model| model.describes(&history));
-    let model: Model = match &args.model {
-        Some(name) => model::find(catalogue, name).map_err(wrong)?,
-        None => match own() {
-            Some(own) => own,
-            None => Question::about(&history).map_err(wrong)?.model,
-        },
-    };
-    let mut settings = Promise::settings(args.consistency, &history, model).map_err(wrong)?;
+    let (mut settings, requested) = chosen(catalogue, args, &history).map_err(wrong)?;
     settings.initial.clone_from(&args.initial);
     settings.infers_initial = args.infer_initial;
     settings.total = args.total;
@@ -59,7 +51,8 @@ fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judge
     settings.lists_anomalies = args.anomalies;
     let limits = Limits::new(args);
     let goes_on = || limits.goes_on();
-    let checked = history.check(&settings, &goes_on).map_err(wrong)?;
+    let mut checked = history.check(&settings, &goes_on).map_err(wrong)?;
+    checked.assumptions.extend(requested);
     let (mut keeps, mut promises) = (None, Promises::default());
     if let Verdict::Violated(found) = &checked.verdict {
         if args.anomalies {
@@ -92,6 +85,28 @@ fn check_file(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<(Judge
         promises,
     };
     Ok((judged, checked.lacks_results))
+}
+
+/// The model and the guarantee to check. If the file chose them, also returns the assumption that says so.
+fn chosen(
+    catalogue: &Catalogue,
+    args: &Check,
+    history: &Recorded,
+) -> Result<(Settings, Option<Assumption>), Wrong> {
+    let own = || catalogue.models().iter().copied().find(|model| model.describes(history));
+    let model = args.model.as_ref().map(|name| model::find(catalogue, name)).transpose()?;
+    let model: Model = match (model.or_else(own), args.consistency, history.requested_check()) {
+        (Some(model), ..) => model,
+        (None, None, Some(name)) => {
+            let text = format!(
+                "the right check is {name}, as in the simulated run (change this with \
+                 --consistency or --model)"
+            );
+            return Ok((Settings::named(history, name)?, Some(Assumption::new("check", text))));
+        }
+        (None, ..) => Question::about(history)?.model,
+    };
+    Ok((Promise::settings(args.consistency, history, model)?, None))
 }
 
 /// The verdict for another guarantee; `None` if that does not apply to the history.

@@ -1,16 +1,24 @@
 //! `sim replay --export`: writes the run in the formats of other tools, to files or standard output.
 
-use anyhow::Context as _;
+use anyhow::{Context as _, anyhow};
 
 use super::{Run, excerpt};
 use crate::commands::args::Replay;
 use crate::commands::check_files;
+use sim_record::run::catalogue::Catalogue;
 use sim_text::files;
+use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{Notation, exported};
-use sim_view::terminal::Out;
+use sim_view::terminal::{Color, Out, complain};
 
 /// Writes the exports; says whether one of them was printed in place of the story.
-pub(super) fn all(run: &Run, args: &Replay, out: &mut Out) -> anyhow::Result<bool> {
+pub(super) fn all(
+    catalogue: &Catalogue,
+    run: &Run,
+    args: &Replay,
+    out: &mut Out,
+    color: Color,
+) -> anyhow::Result<bool> {
     let exports = &args.exports;
     check_files(exports)?;
     let notations = || exports.iter().map(|export| export.format);
@@ -19,8 +27,10 @@ pub(super) fn all(run: &Run, args: &Replay, out: &mut Out) -> anyhow::Result<boo
     let events = events.then(|| excerpt::record(run, &excerpt::excerpt(args, has_states)));
     let events = events.transpose()?;
     // Nothing is written unless every format can express the run.
-    let texts = exported(notations(), &*run.scenario, run.seed, run.recording(), events.as_ref());
-    let texts = texts.map_err(anyhow::Error::msg)?;
+    let (scenario, models) = (&*run.scenario, catalogue.models());
+    let all = exported(notations(), scenario, run.seed, run.recording(), events.as_ref(), models);
+    let width = WIDTH - "error: ".len();
+    let (texts, notes) = all.map_err(|why| anyhow!(wrapped(&why, width).join("\n       ")))?;
     let mut is_printed = false;
     for (export, text) in exports.iter().zip(texts) {
         match &export.file {
@@ -31,6 +41,9 @@ pub(super) fn all(run: &Run, args: &Replay, out: &mut Out) -> anyhow::Result<boo
                 is_printed = true;
             }
         }
+    }
+    for note in notes {
+        complain(color, &wrapped(&format!("note: {note}"), WIDTH).join("\n"));
     }
     Ok(is_printed)
 }

@@ -1,0 +1,184 @@
+//! The formats that `sim check` reads. Each export is checked before it is written, so that `sim check` gives it either
+//! the verdict of the run or no verdict at all.
+//!
+//! `jepsen` and `elle` exist for checkers, so they are refused if they would mislead one. `history` also serves as plain
+//! data, so it is always written.
+
+use sim_histories::{Model, NO_CHECK};
+
+use super::read_back::{self, Comparison};
+use super::{Notation, elle, jepsen, lines, maelstrom};
+use sim_record::history::{How, Operation};
+use sim_record::outcome::Outcome;
+use sim_record::recording::Recording;
+use sim_record::run::prepared::Prepared;
+use sim_text::words::{clipped, many};
+
+/// What to use instead of a format that is refused.
+const ALTERNATIVES: &str =
+    "Use --export history for the operations as plain data, or --export events for the whole run";
+
+/// The operations of a run, and the verdict that their export must agree with.
+pub(super) struct History<'a> {
+    operations: Vec<Operation>,
+    is_maelstrom: bool,
+    outcome: Outcome,
+    /// The properties that the scenario checks.
+    properties: Vec<&'static str>,
+    /// The models that the user has defined.
+    models: &'a [Model],
+}
+
+impl<'a> History<'a> {
+    /// Runs a seed, or repeats a recorded run.
+    pub(super) fn record(
+        scenario: &dyn Prepared,
+        seed: u64,
+        recording: Option<&Recording>,
+        models: &'a [Model],
+    ) -> Result<Self, String> {
+        let outcome = match recording {
+            Some(recording) => {
+                let retraced = scenario.retrace(seed, recording);
+                retraced.map_err(|why| format!("the file is corrupt: {why}"))?.outcome
+            }
+            None => scenario.worker().run(seed),
+        };
+        let expectations = scenario.expectations();
+        Ok(Self {
+            operations: scenario.history(seed, recording),
+            is_maelstrom: scenario.protocol() == maelstrom::PROTOCOL,
+            outcome,
+            properties: [expectations.always, expectations.violated].concat(),
+            models,
+        })
+    }
+
+    /// The text of the export. Adds what the user should know about it to `notes`.
+    ///
+    /// # Errors
+    /// Why a checker could not use the export, and what to use instead.
+    pub(super) fn export(
+        &self,
+        notation: Notation,
+        notes: &mut Vec<String>,
+    ) -> Result<String, String> {
+        let is_data = notation == Notation::History;
+        let format = notation.name();
+        let refusal = |why: String| format!("cannot export this run as {format}: {why}");
+        let (known, unknown): (Vec<Operation>, Vec<Operation>) =
+            self.operations.iter().cloned().partition(|it| self.expresses(notation, it));
+        // A user's model can read the printed form of an operation that has no reading.
+        if notation == Notation::Jepsen && !self.is_maelstrom && !self.models.is_empty() {
+            let text = jepsen::text(&self.operations);
+            if read_back::has_own_model(&text, self.models) {
+                return Ok(text);
+            }
+        }
+        let nothing_to_check = match (known.first(), unknown.first()) {
+            (Some(_), _) => None,
+            (None, None) => Some("no client sent a request in this run".to_owned()),
+            (None, Some(first)) => {
+                Some(format!("there is no model for operations such as {}", quoted(first)))
+            }
+        };
+        let text = match (notation, &nothing_to_check) {
+            (Notation::History, _) => lines::history(&self.operations, self.is_maelstrom),
+            (_, Some(why)) if unknown.is_empty() => {
+                return Err(refusal(format!("{why}. Use --export events for the whole run")));
+            }
+            (_, Some(why)) => return Err(refusal(format!("{why}. {ALTERNATIVES}"))),
+            _ => self.edn(notation, known).map_err(refusal)?,
+        };
+        if let (Some(first), None) = (unknown.first(), &nothing_to_check) {
+            let (count, first) = (many(unknown.len() as u64, "operation"), quoted(first));
+            let action = match is_data {
+                true => format!("`sim check` will skip {count} in the history export"),
+                false => format!("the {format} export leaves out {count}"),
+            };
+            let example = if unknown.len() == 1 { ":" } else { ", such as" };
+            notes.push(format!(
+                "{action} that cannot be checked as a read or a write{example} {first}"
+            ));
+        }
+        let comparison = match nothing_to_check {
+            Some(why) => Comparison::Unusable { why },
+            None if read_back::has_own_model(&text, self.models) => return Ok(text),
+            None => read_back::compare(&text, &self.outcome, &self.properties),
+        };
+        let check = match comparison {
+            Comparison::Same { check } => check,
+            Comparison::Inconclusive { check, why } => {
+                notes.push(format!(
+                    "`sim check` may reach no verdict on the {format} export: {why}"
+                ));
+                check
+            }
+            Comparison::Unrelated { why } => {
+                notes.push(format!(
+                    "`sim check` cannot check the {format} export unless you pass --consistency or \
+                     --model: {why}"
+                ));
+                Some(NO_CHECK)
+            }
+            Comparison::Unusable { why } if is_data => {
+                notes.push(format!("`sim check` cannot check the history export: {why}"));
+                Some(NO_CHECK)
+            }
+            Comparison::Unusable { why } => return Err(refusal(format!("{why}. {ALTERNATIVES}"))),
+        };
+        Ok(requesting(text, notation, check))
+    }
+
+    /// Whether a format can express an operation in a way that a checker understands.
+    fn expresses(&self, notation: Notation, operation: &Operation) -> bool {
+        operation.reading.as_ref().is_some_and(|reading| {
+            // A read that returns several siblings has no single value. In EDN it would seem to have returned nil.
+            let lacks_value =
+                operation.how == How::Ok && reading.function == "read" && reading.found.is_none();
+            !lacks_value || notation == Notation::History || self.is_maelstrom
+        })
+    }
+
+    /// Operations that have readings, in one of the formats that use EDN.
+    fn edn(&self, notation: Notation, operations: Vec<Operation>) -> Result<String, String> {
+        match (notation, self.is_maelstrom) {
+            (Notation::Elle, false) => elle::text(&operations),
+            (_, false) if jepsen::mixes_kinds(&operations) => {
+                let why = "its clients use both transactions and single operations, which one Jepsen \
+                           history cannot mix. Use --export elle instead";
+                Err(why.to_owned())
+            }
+            (_, false) => Ok(jepsen::text(&operations)),
+            (_, true) => {
+                let is_transaction =
+                    |it: &&Operation| it.reading.as_ref().is_some_and(|it| it.function == "txn");
+                match operations.iter().find(|it| !is_transaction(it)) {
+                    Some(other) if notation == Notation::Elle => Err(format!(
+                        "Elle checks transactions, and {} is not one. Use --export jepsen instead",
+                        quoted(other)
+                    )),
+                    _ => Ok(maelstrom::text(operations)),
+                }
+            }
+        }
+    }
+}
+
+/// An operation in a message.
+pub(super) fn quoted(operation: &Operation) -> String {
+    format!("`{}` ({})", clipped(&operation.asked, 60), operation.id)
+}
+
+/// Adds the name of a check to the first operation. Unlike a comment or a header, an extra key does not disturb other
+/// readers.
+fn requesting(mut text: String, notation: Notation, check: Option<&str>) -> String {
+    if let (Some(check), Some(end)) = (check, text.find("}\n")) {
+        let field = match notation {
+            Notation::History => format!(r#","sim_check":"{check}""#),
+            _ => format!(r#", :sim-check "{check}""#),
+        };
+        text.insert_str(end, &field);
+    }
+    text
+}

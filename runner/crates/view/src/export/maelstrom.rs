@@ -1,0 +1,162 @@
+//! The operations of Maelstrom's workloads, in the form in which Maelstrom records them.
+//!
+//! Programs reply with arbitrary JSON, so their readings hold the `:value` of each invocation and completion as JSON text.
+//! `readings.rs` in `sim-programs` writes them.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value as Json;
+use sim_core::history::Value;
+
+use super::edn::{Edn, is_keyword};
+use super::jepsen::{ABSENT, Lines, Words};
+use sim_record::history::{How, Operation};
+
+/// The protocol whose readings have this form.
+pub(super) const PROTOCOL: &str = "maelstrom";
+
+/// An operation of a workload.
+pub(super) struct Call {
+    pub(super) function: &'static str,
+    /// Whether it is one of the reads that end the test.
+    pub(super) is_final: bool,
+    /// The key of a `lin-kv` operation. The values below do not repeat it.
+    pub(super) key: Option<Json>,
+    pub(super) invoked: Json,
+    /// `None` if there was no reply, or if it was malformed.
+    pub(super) returned: Option<Json>,
+}
+
+impl Call {
+    /// Decodes the reading of an operation, if it has one.
+    pub(super) fn of(operation: &Operation) -> Option<Self> {
+        let reading = operation.reading.as_ref()?;
+        let json = |value: &Value| serde_json::from_str::<Json>(&value.to_string()).ok();
+        let is_final = reading.function == "final-read";
+        let function = if is_final { "read" } else { reading.function };
+        let (mut invoked, mut returned) =
+            (json(&reading.given)?, reading.found.as_ref().and_then(json));
+        let mut key = None;
+        if matches!(function, "read" | "write" | "cas") && invoked.is_array() {
+            key = Some(invoked[0].clone());
+            invoked = invoked[1].clone();
+            returned = returned.map(|pair| pair[1].clone());
+        }
+        Some(Self { function, is_final, key, invoked, returned })
+    }
+
+    fn words(&self) -> Words {
+        let written = |value: Edn| match &self.key {
+            Some(key) => Edn::Vector(vec![edn(key), value]),
+            None => value,
+        };
+        let value = |value: &Json| match (self.function, value) {
+            ("txn" | "send" | "poll", Json::Array(steps)) => {
+                Edn::Vector(steps.iter().map(step).collect())
+            }
+            _ => edn(value),
+        };
+        let returned = match &self.returned {
+            Some(Json::Null) if self.key.is_some() => Edn::keyword(ABSENT),
+            returned => value(returned.as_ref().unwrap_or(&self.invoked)),
+        };
+        Words {
+            is_final: self.is_final,
+            ..Words::new(self.function, None, written(value(&self.invoked)), written(returned))
+        }
+    }
+}
+
+/// The history in EDN. Every operation must have a reading.
+pub(super) fn text(mut history: Vec<Operation>) -> String {
+    let call = |operation: &Operation| Call::of(operation).expect("the reading is JSON");
+    let mut lines = Lines::default();
+    let mut registers = BTreeSet::new();
+    for operation in &mut history {
+        let Call { key, returned, .. } = call(operation);
+        // A malformed reply does not show whether the operation took effect.
+        if operation.how == How::Ok && returned.is_none() {
+            operation.how = How::Unknown;
+        }
+        if let Some(key) = key.filter(|key| registers.insert(key.to_string())) {
+            lines.initialise(None, &Edn::Vector(vec![edn(&key), Edn::keyword(ABSENT)]));
+        }
+    }
+    lines.extend(&history, |operation| call(operation).words());
+    lines.text
+}
+
+/// A step such as `[:append 0 7]`, which starts with a keyword.
+fn step(step: &Json) -> Edn {
+    match step.as_array().map(Vec::as_slice) {
+        Some([Json::String(kind), rest @ ..]) => {
+            Edn::Vector([name(kind)].into_iter().chain(rest.iter().map(edn)).collect())
+        }
+        _ => edn(step),
+    }
+}
+
+fn name(name: &str) -> Edn {
+    if is_keyword(name) { Edn::keyword(name) } else { Edn::Text(name.to_owned()) }
+}
+
+fn edn(value: &Json) -> Edn {
+    match value {
+        Json::Null => Edn::Nil,
+        Json::String(text) => Edn::Text(text.clone()),
+        Json::Array(items) => Edn::Vector(items.iter().map(edn).collect()),
+        Json::Object(fields) => {
+            Edn::Map(fields.iter().map(|(key, value)| [name(key), edn(value)]).collect())
+        }
+        Json::Bool(_) | Json::Number(_) => {
+            value.as_u64().map_or_else(|| Edn::Literal(value.to_string()), Edn::Number)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::Time;
+    use sim_core::history::{Moment, Reading};
+    use sim_core::id::{ClientId, RequestId};
+
+    use super::*;
+
+    /// The completion of a single operation, from its type on.
+    fn completion(function: &'static str, given: &str, found: Option<&str>, how: How) -> String {
+        let json = |text: &str| Value::Name(text.to_owned());
+        let (given, found) = (json(given), found.map(json));
+        let reading =
+            Reading { function, object: None, given, found, declined: false, accesses: None };
+        let text = text(vec![Operation {
+            id: RequestId { client: ClientId(0), number: 1 },
+            asked: String::new(),
+            invoked: Moment { time: Time::ZERO, order: 1 },
+            ended: Some(Moment { time: Time::ZERO, order: 2 }),
+            how,
+            told: None,
+            reading: Some(reading),
+        }]);
+        text.rsplit_once(":type :").expect("it has a completion").1.trim_end().to_owned()
+    }
+
+    #[test]
+    fn a_read_of_a_missing_key_returns_a_value_that_checkers_compare() {
+        let read = completion("read", "[3,null]", Some("[3,null]"), How::Ok);
+        assert_eq!(read, "ok, :f :read, :value [3 :absent]}");
+    }
+
+    #[test]
+    fn a_timeout_and_a_malformed_reply_have_an_unknown_outcome() {
+        for how in [How::Unknown, How::Ok] {
+            assert_eq!(completion("write", "[3,7]", None, how), "info, :f :write, :value [3 7]}");
+        }
+    }
+
+    #[test]
+    fn any_json_that_a_program_returns_becomes_edn() {
+        let id =
+            completion("generate", "null", Some(r#"{"a b":[-1,2.5,true],"n":"x\"y"}"#), How::Ok);
+        assert_eq!(id, r#"ok, :f :generate, :value {"a b" [-1 2.5 true], :n "x\"y"}}"#);
+    }
+}
