@@ -134,7 +134,7 @@ impl Ask {
                 .map_err(|_| "write the value as JSON: `value [1, 2]`")?;
             Ok(Answer::Value(value))
         },
-        ..Operations::NONE
+        reading: crate::readings::reading,
     };
 
     /// Whether it changes nothing, so that a request without a reply has failed and not perhaps succeeded.

@@ -24,6 +24,7 @@ mod node;
 mod packed;
 mod program;
 mod published;
+mod readings;
 mod reference;
 mod rules;
 mod service;
