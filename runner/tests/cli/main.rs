@@ -20,6 +20,7 @@ mod plays;
 mod released;
 mod replays;
 mod results;
+mod round_trips;
 mod scenarios;
 mod schedules;
 mod shards;

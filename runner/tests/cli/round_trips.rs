@@ -1,0 +1,255 @@
+//! What `sim replay --export` writes, `sim check` reads back with the verdict of the run. Otherwise the export is refused,
+//! or it says that `sim check` gives no verdict.
+
+use serde_json::Value;
+
+use super::place::Place;
+
+/// What becomes of an export.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Fate {
+    /// `sim check` gives it the verdict of the run.
+    Same,
+    /// It is written with a note, and `sim check` gives no verdict.
+    Unchecked,
+    /// It is not written.
+    Refused,
+}
+
+use Fate::{Refused, Same, Unchecked};
+
+const FORMATS: [&str; 3] = ["jepsen", "history", "elle"];
+
+/// A shipped scenario, and the fate of each format.
+type Case = (&'static str, [Fate; 3]);
+
+const ALL: [Fate; 3] = [Same; 3];
+const NOT_ELLE: [Fate; 3] = [Same, Same, Refused];
+const ONLY_DATA: [Fate; 3] = [Refused, Unchecked, Refused];
+
+/// Runs that pass: at least one for each protocol and each Maelstrom workload.
+const CORRECT: &[Case] = &[
+    ("ben_or/deaf_node", ONLY_DATA),
+    ("bracha/late", ONLY_DATA),
+    ("byzantine_generals/costs", ONLY_DATA),
+    ("cache/half_written", ALL),
+    ("causal_memory/deaf_replica", NOT_ELLE),
+    ("causal_store/cart", ONLY_DATA),
+    ("circuit_breaker/invalid_requests", ONLY_DATA),
+    ("clocks/one_millisecond_apart", ONLY_DATA),
+    ("consistent_hashing/churn", ONLY_DATA),
+    ("crdt/eleven", ONLY_DATA),
+    ("crdt/slow_clock", [Unchecked; 3]),
+    ("dynamo/cap", [Same, Unchecked, Same]),
+    ("erasure_code/dies", ALL),
+    ("gossip/members", [Unchecked, Unchecked, Refused]),
+    ("hash_ring/deaf_node", ALL),
+    ("kademlia/joins", ONLY_DATA),
+    ("kraft/dead_replica", ONLY_DATA),
+    ("lock_manager/sleepers", ALL),
+    ("lock_service/circle_of_three", ONLY_DATA),
+    ("maelstrom/broadcast", NOT_ELLE),
+    ("maelstrom/echo", NOT_ELLE),
+    ("maelstrom/g-counter", NOT_ELLE),
+    ("maelstrom/g-set", NOT_ELLE),
+    ("maelstrom/kafka", NOT_ELLE),
+    ("maelstrom/lin-kv", NOT_ELLE),
+    ("maelstrom/pn-counter", NOT_ELLE),
+    ("maelstrom/txn-list-append", ALL),
+    ("maelstrom/txn-rw-register", ALL),
+    ("maelstrom/unique-ids", NOT_ELLE),
+    ("multi_paxos/deaf_leader", NOT_ELLE),
+    ("mvcc/as_of", ONLY_DATA),
+    ("nakamoto/restarts", ONLY_DATA),
+    ("paxos/lost_proposals", ONLY_DATA),
+    ("pbft/swapped_batches", ALL),
+    ("percolator/lossy", ALL),
+    ("primary_backup/hunted_primaries", ALL),
+    ("query_tasks/lossy", ONLY_DATA),
+    ("quorum_store/weak", [Unchecked; 3]),
+    ("raft/leader_dies", NOT_ELLE),
+    ("regions/region_lost", ALL),
+    ("registry/registry_restarts", ONLY_DATA),
+    ("replicated_log/deaf_follower", ONLY_DATA),
+    ("retries/herd", ONLY_DATA),
+    ("saga/lossy", ONLY_DATA),
+    ("shared_text/states", ONLY_DATA),
+    ("swim/probes", ONLY_DATA),
+    ("table_commits/lost_reply", ALL),
+    ("transfers/lossy", ONLY_DATA),
+    ("two_phase_commit/deaf_participant", ONLY_DATA),
+    ("write_ahead_log/reopened", NOT_ELLE),
+];
+
+/// Runs that violate a property of their history.
+const FLAWED: &[Case] = &[
+    ("cache/flaws/forgets_to_invalidate", ALL),
+    ("lock_manager/flaws/no_fencing", ALL),
+    ("maelstrom/flaws/counts_again", NOT_ELLE),
+    ("maelstrom/flaws/counts_in_memory", NOT_ELLE),
+    ("maelstrom/flaws/echoes_the_last", NOT_ELLE),
+    ("maelstrom/flaws/keeps_elements_in_memory", NOT_ELLE),
+    ("maelstrom/flaws/keeps_logs_in_memory", NOT_ELLE),
+    ("maelstrom/flaws/leaves_out_a_field", [Unchecked, Unchecked, Refused]),
+    ("maelstrom/flaws/reads_an_old_state", ALL),
+    ("maelstrom/flaws/reads_its_own_copy", NOT_ELLE),
+    ("maelstrom/flaws/tells_once", NOT_ELLE),
+    // The evidence is a `cas` that failed, and Jepsen's checkers ignore failed operations.
+    ("multi_paxos/flaws/retry_applied_again", [Refused, Same, Refused]),
+    ("percolator/flaws/reads_past_locks", ALL),
+    ("raft/flaws/no_read_index", ALL),
+    ("regions/flaws/reads_locked_rows", [Refused, Same, Same]),
+    ("table_commits/flaws/keeps_its_reads", ALL),
+    ("transfers/flaws/reads_locked_accounts", ONLY_DATA),
+];
+
+fn unwrapped(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Exports seed 0 of a scenario in every format, and checks each file that is written.
+fn round_trip((scenario, fates): Case, verdict: &str) {
+    let place = Place::new();
+    let path = format!("{}/../scenarios/{scenario}.yaml", env!("CARGO_MANIFEST_DIR"));
+    let export = |formats: &[&str]| {
+        let exports: Vec<String> = formats.iter().map(|it| format!("--export={it}={it}")).collect();
+        let mut arguments = vec!["replay", &path, "--seed", "0"];
+        arguments.extend(exports.iter().map(String::as_str));
+        place.sim(&arguments)
+    };
+    let mut written = Vec::new();
+    for (format, fate) in FORMATS.into_iter().zip(fates) {
+        if fate != Refused {
+            written.push((format, fate));
+            continue;
+        }
+        let error = export(&[format]).ends_with(2).err;
+        assert!(error.lines().all(|line| line.chars().count() <= 80), "{error}");
+        let error = unwrapped(&error);
+        let has_reason = error.contains(&format!("cannot export this run as {format}: "));
+        assert!(has_reason && error.contains("se --export "), "{scenario}: {error}");
+        assert!(!place.at(format).exists(), "{scenario} as {format}");
+    }
+    let formats: Vec<&str> = written.iter().map(|(format, _)| *format).collect();
+    // A flaw's scenario expects its violation, so it too ends with 0.
+    let replayed = export(&formats).ends_with(0);
+    assert_eq!(replayed.out.contains("VIOLATED"), verdict == "violated", "{replayed:#?}");
+    let notes = unwrapped(&replayed.err);
+    let checked = place.sim(&[&["check", "--json"][..], &formats].concat()).out;
+    assert_eq!(checked.lines().count(), written.len(), "{scenario}: {checked}");
+    for ((format, fate), line) in written.into_iter().zip(checked.lines()) {
+        let found: Value = serde_json::from_str(line).expect("an object");
+        let is_noted = ["cannot check", "may reach no verdict on"]
+            .iter()
+            .any(|note| notes.contains(&format!("`sim check` {note} the {format} export")));
+        assert_eq!(is_noted, fate == Unchecked, "{scenario} as {format}: {notes}");
+        let allowed = if fate == Same { &[verdict][..] } else { &["refused", "unknown"] };
+        assert!(allowed.iter().any(|it| found["verdict"] == *it), "{scenario}: {line}");
+    }
+}
+
+#[test]
+fn the_export_of_a_correct_run_passes_or_gets_no_verdict() {
+    for entry in sim_runner::Catalogue::standard().entries() {
+        let folder = format!("{}/", entry.name());
+        let is_covered = CORRECT.iter().any(|(scenario, _)| scenario.starts_with(&folder));
+        assert!(is_covered, "add a scenario from {folder} to CORRECT");
+    }
+    CORRECT.iter().for_each(|case| round_trip(*case, "holds"));
+}
+
+#[test]
+fn the_export_of_a_flawed_run_fails_or_gets_no_verdict() {
+    FLAWED.iter().for_each(|case| round_trip(*case, "violated"));
+}
+
+/// Writes a scenario with this script, and returns its export with the notes.
+fn scripted(place: &Place, header: &str, script: &[&str], format: &str) -> (String, String) {
+    let line =
+        |(second, step): (u32, &&str)| format!("  - {{ at: {second}s, through: A, do: {step} }}\n");
+    let script: String = (1..).zip(script).map(line).collect();
+    let rest = "network: { latency: 1ms }\nrun: { for: 6s, seeds: 0..1 }";
+    place.write("run.yaml", &format!("{header}\n{rest}\nscript:\n{script}"));
+    let said = place.sim(&["replay", "run.yaml", "--seed", "0", "--export", format]).ends_with(0);
+    place.write("export", &said.out);
+    (said.out, unwrapped(&said.err))
+}
+
+#[test]
+fn maelstrom_workloads_have_maelstroms_form() {
+    let place = Place::new();
+    for (workload, script, expected) in [
+        ("lin-kv", &["write 0 7", "read 0"][..], ":type :ok, :f :read, :value [0 7]}"),
+        ("lin-kv", &["write 0 7", "cas 0 7 8"], ":type :ok, :f :cas, :value [0 [7 8]]}"),
+        ("pn-counter", &["add -3", "count finally"], ":f :read, :value -3, :final? true}"),
+        ("kafka", &["send 0 7", "drain 1"], r#":f :poll, :value [[:poll {"0" [[0 7]]}]]}"#),
+        ("txn-list-append", &[r#"'txn [["append",1,5],["r",1,null]]'"#], "[:r 1 [5]]]}"),
+    ] {
+        let header = format!(
+            "protocol: maelstrom\nnodes: [A]\nconfig: {{ workload: {workload} }}\n\
+             expect: {{ always: [well_formed] }}"
+        );
+        let (text, notes) = scripted(&place, &header, script, "jepsen");
+        assert!(text.contains(expected) && notes.is_empty(), "{text}{notes}");
+        place.sim(&["check", "export"]).ends_with(0);
+    }
+}
+
+#[test]
+fn an_operation_that_is_not_a_read_or_a_write_is_left_out_with_a_note() {
+    let place = Place::new();
+    let header = "protocol: raft\nnodes: [A, B, C]\nexpect: { always: all }";
+    for format in FORMATS {
+        let (text, notes) = scripted(&place, header, &["put x 1", "transfer B", "get x"], format);
+        assert!(notes.contains("1 operation") && notes.ends_with("`transfer B` (c1#2)"), "{notes}");
+        let checked = place.sim(&["check", "export"]).ends_with(0).words();
+        let is_kept = format == "history";
+        assert_eq!(text.contains("transfer"), is_kept, "{text}");
+        assert_eq!(checked.contains("marked `sim_skip` (1 in total)"), is_kept, "{checked}");
+    }
+    // Without the mark, a missing reading is a mistake in the file.
+    let (text, _) = scripted(&place, header, &["put x 1", "transfer B"], "history");
+    place.write("export", &text.replace(r#","sim_skip":true"#, ""));
+    assert!(place.sim(&["check", "export"]).ends_with(2).err.contains("has no `reading`"));
+}
+
+#[test]
+fn options_and_own_models_override_the_check_that_a_file_asks_for() {
+    let place = Place::new();
+    let export = |scenario: &str| {
+        place.sim(&["replay", scenario, "--seed", "0", "--export", "jepsen=export"]).ends_with(0)
+    };
+    let strict = ["check", "export", "--consistency", "linearizable"];
+    export("causal_memory/deaf_replica");
+    let said = place.sim(&["check", "export"]).ends_with(0).words();
+    assert!(said.contains("Assumption: the right check is causal"), "{said}");
+    place.sim(&strict).ends_with(1);
+    export("quorum_store/weak");
+    let error = unwrapped(&place.sim(&["check", "export"]).ends_with(2).err);
+    assert!(error.contains("choose a check with --consistency or --model"), "{error}");
+    place.sim(&strict).ends_with(1);
+
+    let counter = "{:process 0, :type :invoke, :f :read, :value nil, :sim-check \"NAME\"}\n\
+                   {:process 0, :type :ok, :f :read, :value 0}\n";
+    place.write("export", &counter.replace("NAME", "none"));
+    place.sim(&["check", "export"]).ends_with(2);
+    place.counter(&["check", "export"]).ends_with(0);
+    place.write("export", &counter.replace("NAME", "strong"));
+    assert!(place.sim(&["check", "export"]).ends_with(2).err.contains("unknown check `strong`"));
+}
+
+#[test]
+fn a_violation_of_another_property_never_becomes_a_pass() {
+    let place = Place::new();
+    place.write(
+        "run.yaml",
+        "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms }\nscript:\n\
+         - { at: 1s, through: A, do: put x 1 }\n- { at: 2s, through: A, do: get x, expect: value 2 }\n\
+         run: { for: 3s, seeds: 0..1 }\nexpect: { always: all }\n",
+    );
+    let said = place.sim(&["replay", "run.yaml", "--seed", "0", "--export", "jepsen=export"]);
+    let notes = unwrapped(&said.ends_with(1).err);
+    assert!(notes.ends_with("which `sim check` does not check"), "{notes}");
+    place.sim(&["check", "export"]).ends_with(2);
+    place.sim(&["check", "export", "--consistency", "linearizable"]).ends_with(0);
+}
