@@ -68,6 +68,18 @@ pub struct Pass {
     exceptions: Vec<String>,
 }
 
+impl Conclusion {
+    /// The exit code of a command with this verdict.
+    #[must_use]
+    pub const fn exit_code(&self) -> u8 {
+        match self {
+            Self::Passed(_) => 0,
+            Self::Violated | Self::Unmet(_) => 1,
+            Self::Inconclusive(_) => 3,
+        }
+    }
+}
+
 impl Pass {
     /// The exempt items, as sentences that the verdict must include.
     #[must_use]
@@ -84,6 +96,15 @@ impl Checklist {
             doubts: Vec::new(),
             gaps: Vec::new(),
         }
+    }
+
+    /// A checklist of safety properties whose checkers have all given a result.
+    pub fn of_results(results: impl IntoIterator<Item = (&'static str, Status)>) -> Self {
+        let mut checklist = Self::new([]);
+        results
+            .into_iter()
+            .for_each(|(name, status)| checklist.record((Tense::Always, name), status));
+        checklist
     }
 
     /// The items that have no result yet.

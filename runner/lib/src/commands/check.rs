@@ -16,6 +16,7 @@ use serde_json::{Value as Json, json};
 use sim_histories::{Verdict, Wrong};
 
 use crate::commands::args::Check;
+use sim_record::checklist::{Checklist, Status};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
 use sim_scenario::{Problem, ScenarioErrors};
@@ -64,11 +65,14 @@ fn history(catalogue: &Catalogue, args: &Check, path: &Path) -> Result<Said, Ref
             Refused::new(path, Wrong::Whole { what, help })
         })?;
     }
-    let code = match judged.verdict {
-        Verdict::Holds => 0,
-        Verdict::Violated(_) => 1,
-        Verdict::Exhausted | Verdict::Unknown(_) => 3,
+    let status = match &judged.verdict {
+        Verdict::Holds => Status::Held,
+        Verdict::Violated(_) => Status::Violated,
+        Verdict::Exhausted | Verdict::Unknown(_) => {
+            Status::NotChecked("the history is undecided".into())
+        }
     };
+    let code = Checklist::of_results([("the history", status)]).conclusion().exit_code();
     Ok((judged::text(&judged), judged::json(&judged), code))
 }
 

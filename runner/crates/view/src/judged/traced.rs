@@ -1,6 +1,7 @@
 //! The verdict on a trace, as text and as JSON.
 
 use serde_json::{Value as Json, json};
+use sim_record::checklist::{Checklist, Status};
 
 use super::{BAD, DOUBT, GOOD, headline};
 use sim_text::words::{WIDTH, clipped, many, wrapped};
@@ -44,13 +45,14 @@ pub enum Found {
 impl Traced {
     /// 1 if an invariant is violated, otherwise 3 if one was not checked, otherwise 0.
     pub fn exit_code(&self) -> u8 {
-        let codes = self.found.iter().map(|(_, found)| match found {
-            Found::Violated { .. } => 1,
-            Found::Holds => 0,
-            Found::Untested { .. } => 3,
+        let results = self.found.iter().map(|(name, found)| match found {
+            Found::Violated { .. } => (*name, Status::Violated),
+            Found::Holds => (*name, Status::Held),
+            Found::Untested { missing } => {
+                (*name, Status::NotChecked(format!("no {missing} event")))
+            }
         });
-        let codes: Vec<u8> = codes.collect();
-        [1, 3].into_iter().find(|code| codes.contains(code)).unwrap_or(0)
+        Checklist::of_results(results).conclusion().exit_code()
     }
 
     /// The report for the terminal.
