@@ -9,18 +9,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use serde::Deserialize;
 
+use crate::limits::Limit;
 use crate::program::Loaded;
 use crate::wasi::{End, System};
 
-/// The instructions that a program may take before it waits: some seconds of real time. A program that needs more never
-/// waits.
-const MOST_INSTRUCTIONS: u64 = if cfg!(test) { 1_000_000 } else { 5_000_000_000 };
-
-/// The memory that a program may have.
-pub(crate) const MOST_MEMORY: usize = 1 << 30;
-
-/// The bytes that the calls of a program may take on the stack.
-const MOST_STACK: usize = 8 << 20;
+/// The limits that each runtime enforces in its own way.
+const MOST_INSTRUCTIONS: u64 = Limit::Instructions.most();
+const MOST_STACK: usize = Limit::Stack.most() as usize;
 
 /// The runtime that executes a program. Both runtimes produce the same run, except that they stop
 /// an infinite loop or recursion at different instructions.
@@ -117,17 +112,17 @@ impl From<Trap> for End {
     fn from(trap: Trap) -> Self {
         Self::Failed(match trap {
             Trap::Unreachable => "it aborted: it executed the instruction `unreachable`".into(),
-            Trap::Memory => "it accessed an address outside its memory".into(),
+            // Rust and C keep part of their stack in the program's memory, where a runtime cannot tell it from other data.
+            Trap::Memory => "it accessed an address outside its memory, because its stack \
+                             overflowed or a pointer is invalid"
+                .into(),
             Trap::Call => "it called through an invalid function pointer".into(),
             Trap::DivisionByZero => "it divided an integer by zero".into(),
             Trap::Overflow => {
                 "the result of a division or conversion does not fit in an integer".into()
             }
-            Trap::Stack => "its stack overflowed".into(),
-            Trap::Fuel => {
-                "it appears to loop forever: it executed billions of instructions without waiting"
-                    .into()
-            }
+            Trap::Stack => format!("its stack overflowed: {}", Limit::Stack),
+            Trap::Fuel => Limit::Instructions.to_string(),
         })
     }
 }

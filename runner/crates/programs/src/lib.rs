@@ -20,6 +20,7 @@ mod flaw;
 mod guest;
 mod invariants;
 mod judge;
+mod limits;
 mod node;
 mod packed;
 mod program;

@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
+use std::panic::resume_unwind;
 use std::rc::Rc;
 
 use serde::Deserialize;
@@ -18,7 +19,7 @@ use crate::published::{PUBLISHED, Published, ROLES, SIM, State};
 use crate::reference::Reference;
 use crate::service::{Kind, Service};
 use crate::setup::{self, Setup};
-use crate::wasi::{Deed, System};
+use crate::wasi::{Deed, Log, System, clipped};
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq)]
@@ -94,8 +95,6 @@ pub struct Node {
     wakes: Option<Time>,
     /// The number of syncs.
     syncs: u64,
-    /// The last line of its log, which says why it ended.
-    last_words: String,
 }
 
 #[derive(Debug)]
@@ -145,7 +144,6 @@ impl Protocol for Node {
             found: Files::default(),
             wakes: None,
             syncs: 0,
-            last_words: String::new(),
         }
     }
 
@@ -279,10 +277,7 @@ impl Node {
     fn carry_out(&mut self, cx: &mut Context<Self>, deed: Deed) {
         match deed {
             Deed::Said(line) => self.say(cx, &line),
-            Deed::Logged(line) => {
-                tracing::info!(target: "stderr", "{line}");
-                self.last_words = line;
-            }
+            Deed::Logged(line) => tracing::info!(target: "stderr", "{line}"),
             Deed::Wrote(call) => cx.write(call),
             Deed::Syncs => {
                 self.syncs += 1;
@@ -306,23 +301,25 @@ impl Node {
         }
     }
 
-    /// Ends the process: the engine reports a panic of a node as a violation of `no_panic`.
+    /// Ends the run because the program ended or misbehaved, and quotes its log.
     fn fail(&self, why: &str) -> ! {
-        panic!(
-            "the program on {} {why}; its last log line was: {:?}",
-            self.name(),
-            self.last_words
-        );
+        let log = match &self.process {
+            Process::Program(guest) => guest.system().log(),
+            _ => Log::default(),
+        };
+        violate(format!("the program on {} {why}{log}", self.name()))
     }
 
     /// Sends a line of the program to the node or client that it names.
     fn say(&mut self, cx: &mut Context<Self>, line: &str) {
         let me = self.name();
         let said: Line<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
-            panic!(
-                "{me} wrote a line to standard output that is not a valid message ({error}); \
-                 write logs to standard error instead: {line}"
-            )
+            violate(format!(
+                "{me} wrote a line to standard output that is not a valid message ({}); \
+                 write logs to standard error instead: {}",
+                clipped(&error.to_string()),
+                clipped(line)
+            ))
         });
         let body = said.body.get();
         if let Some(node) = self.node(&said.dest) {
@@ -339,14 +336,16 @@ impl Node {
             return self.setup.replied(body).unwrap_or_else(|why| self.fail(&why));
         }
         let Some(client) = client(&said.dest) else {
-            panic!("{me} sent a message to {:?}, but there is no such node: {line}", said.dest)
+            let (to, line) = (clipped(&said.dest), clipped(line));
+            violate(format!("{me} sent a message to {to:?}, but there is no such node: {line}"))
         };
         let reply = serde_json::from_str::<Reply>(body).ok().and_then(|reply| reply.in_reply_to);
         let Some(number) = reply else {
-            panic!(
-                "{me} replied to {} without `in_reply_to`, the `msg_id` of the request: {line}",
-                said.dest
-            )
+            violate(format!(
+                "{me} replied to {} without `in_reply_to`, the `msg_id` of the request: {}",
+                said.dest,
+                clipped(line)
+            ))
         };
         cx.reply(RequestId { client, number }, Message { body: body.into(), source: None });
     }
@@ -359,9 +358,15 @@ impl Node {
                 self.state = Some(state);
                 cx.reached(PUBLISHED);
             }
-            Err(why) => panic!("{} sent `{SIM}` {body}: {why}", self.name()),
+            Err(why) => violate(format!("{} sent `{SIM}` {}: {why}", self.name(), clipped(body))),
         }
     }
+}
+
+/// Ends the run with a violation of `no_panic`. Unlike `panic!`, this records no source location: the mistake is in the
+/// program, and a location in this file would mislead its author.
+fn violate(message: String) -> ! {
+    resume_unwind(Box::new(message))
 }
 
 /// The client that programs know by this name.

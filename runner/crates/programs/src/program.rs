@@ -10,7 +10,8 @@ use wasmi::{ExternType, FuncType, Module};
 
 #[cfg(feature = "compiler")]
 use crate::guest::compiler;
-use crate::guest::{MOST_MEMORY, interpreter};
+use crate::guest::interpreter;
+use crate::limits::Limit;
 use crate::packed::Packed;
 use crate::wasi::{self, FUNCTIONS};
 
@@ -120,11 +121,10 @@ fn check_interface(module: &Module) -> Result<(), String> {
         }
     }
     match module.get_export("memory") {
-        Some(ExternType::Memory(memory)) if memory.minimum() * PAGE <= MOST_MEMORY as u64 => Ok(()),
-        Some(ExternType::Memory(_)) => {
-            Err("starts with more than one gigabyte of memory; link it with a smaller initial \
-                 memory"
-                .into())
+        Some(ExternType::Memory(memory)) => {
+            Limit::Memory.check(memory.minimum().saturating_mul(PAGE)).map_err(|limit| {
+                format!("cannot start: {limit}; link it with a smaller initial memory")
+            })
         }
         _ => Err("does not export `memory`; build it for wasm32-wasip1".into()),
     }

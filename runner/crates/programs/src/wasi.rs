@@ -8,8 +8,10 @@
 
 mod errno;
 mod files;
+mod log;
 mod memory;
 mod polling;
+mod quota;
 mod streams;
 
 use std::fmt;
@@ -19,10 +21,12 @@ use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
 use sim_core::files::{Call, Files};
 
-use self::errno::{Errno, INVAL, IO, OK};
+use self::errno::{AGAIN, Errno, INVAL, IO, OK};
 use self::files::Folder;
+pub(crate) use self::log::{Log, clipped};
 pub(crate) use self::memory::Memory;
 use self::polling::Poll;
+use crate::limits::{Limit, Usage};
 use crate::packed::PackedFiles;
 
 /// The name under which programs import the functions.
@@ -37,6 +41,12 @@ pub(crate) enum Stop {
     Exits(u32),
     /// The program is wrong: it did what no simulated program can do.
     Fails(String),
+}
+
+impl From<Limit> for Stop {
+    fn from(limit: Limit) -> Self {
+        Self::Fails(limit.to_string())
+    }
 }
 
 /// How a program came to an end.
@@ -57,15 +67,34 @@ impl fmt::Display for End {
 
 impl std::error::Error for End {}
 
+impl From<Limit> for End {
+    fn from(limit: Limit) -> Self {
+        Self::Failed(limit.to_string())
+    }
+}
+
 /// A call that waits.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Waits {
     /// A read of standard input: the buffers, and the address of the length.
     Input { list: u64, count: u64, length: u64 },
+    /// A non-blocking read in a busy loop, which fails when input arrives or at this time, and is then repeated.
+    Retry(Time),
     /// A `poll_oneoff`.
     Poll(Poll),
-    /// An `fsync`, with its result when the disk has one.
+    /// An `fsync` or a synchronous write, with its result when the disk has one.
     Disk(Option<Errno>),
+}
+
+impl Waits {
+    /// Whether input ends the wait.
+    fn is_for_input(&self) -> bool {
+        match self {
+            Self::Input { .. } | Self::Retry(_) => true,
+            Self::Poll(poll) => poll.is_for_input(),
+            Self::Disk(_) => false,
+        }
+    }
 }
 
 /// An act of a program that others notice.
@@ -87,9 +116,6 @@ const DATE: u64 = 1_767_225_600_000_000_000;
 /// The time between two readings of a clock in one step. A loop that waits for a time by reading the clock ends.
 const A_READING_NS: u64 = 100;
 
-/// How often a program may yield in one step.
-const MOST_YIELDS: u32 = 1_000_000;
-
 /// The operating system of one process.
 pub(crate) struct System {
     /// The arguments and the environment, each with a zero behind it.
@@ -98,8 +124,7 @@ pub(crate) struct System {
     /// Since the beginning of the run, by the clocks of the node.
     monotonic: u64,
     wall: u64,
-    /// How often it has yielded in this step.
-    yields: u32,
+    usage: Usage,
     /// How often in a row it has looked for input in vain.
     looks: u32,
     random: ChaCha8Rng,
@@ -124,7 +149,7 @@ impl System {
             environment: environment.iter().map(ended).collect(),
             monotonic: 0,
             wall: 0,
-            yields: 0,
+            usage: Usage::default(),
             looks: 0,
             random,
             streams: streams::Streams::new(is_blocking),
@@ -139,7 +164,7 @@ impl System {
         // A reading that was ahead of the simulation stays behind later ones.
         self.monotonic = self.monotonic.max(monotonic.as_nanos());
         self.wall = wall.as_nanos();
-        self.yields = 0;
+        self.usage.begin_step(monotonic.as_nanos());
     }
 
     /// Gives the program a line on standard input.
@@ -153,6 +178,11 @@ impl System {
         std::mem::take(&mut self.deeds)
     }
 
+    /// The lines of the log that a failure quotes.
+    pub(crate) fn log(&self) -> Log {
+        self.streams.log()
+    }
+
     /// Carries out a call of the program; `None` if it waits.
     pub(crate) fn call(
         &mut self,
@@ -160,21 +190,31 @@ impl System {
         memory: &mut Memory<'_>,
         arguments: &[u64],
     ) -> Result<Option<Errno>, End> {
+        self.usage.add(Limit::Calls, 1)?;
         function(self, memory, arguments).map(Some).or_else(|stop| self.stop(stop))
     }
 
     /// The result of the call that waits, if it has one now.
     pub(crate) fn answer(&mut self, memory: &mut Memory<'_>) -> Result<Option<Errno>, End> {
         let Some(waits) = self.waits.take() else { return Ok(None) };
+        // The program is not to blame for how often others wake it with messages.
+        let is_own_doing = !self.streams.has_input() || !waits.is_for_input();
         let answer = match &waits {
             Waits::Input { list, count, length } => {
                 self.streams.read(memory, *list, *count, *length)
+            }
+            Waits::Retry(at) => {
+                Ok((self.streams.has_input() || at.as_nanos() <= self.monotonic).then_some(AGAIN))
             }
             Waits::Poll(poll) => self.ready(memory, poll),
             Waits::Disk(result) => Ok(*result),
         };
         match answer {
-            Ok(Some(answer)) => Ok(Some(answer)),
+            Ok(Some(answer)) => {
+                self.usage.add(Limit::WakeUps, is_own_doing.into())?;
+                self.streams.resumed(&waits);
+                Ok(Some(answer))
+            }
             Ok(None) => self.stop(Stop::Waits(waits)),
             Err(stop) => self.stop(stop),
         }
@@ -204,6 +244,7 @@ impl System {
     /// When that call has a result without further input.
     pub(crate) fn deadline(&self) -> Option<Time> {
         match self.waits.as_ref()? {
+            Waits::Retry(at) => Some(*at),
             Waits::Poll(poll) => poll.deadline(),
             Waits::Input { .. } | Waits::Disk(_) => None,
         }
@@ -211,13 +252,8 @@ impl System {
 
     /// Go's `os/signal` waits for a signal in a loop of these, and then never polls its input.
     fn sched_yield(&mut self) -> Returned {
-        self.yields += 1;
-        if self.yields < MOST_YIELDS {
-            return Ok(OK);
-        }
-        let why = "it yields forever, as Go's `os/signal` does under WASI; remove `signal.Notify` and \
-             `signal.NotifyContext`";
-        Err(Stop::Fails(why.into()))
+        self.usage.add(Limit::Yields, 1)?;
+        Ok(OK)
     }
 
     fn clock(&mut self, clock: u64) -> Option<u64> {
@@ -259,6 +295,7 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
         Ok(OK)
     }),
     ("random_get", "ii", |system, memory, at| {
+        system.usage.add(Limit::ReadBytes, at[1])?;
         system.random.fill_bytes(memory.room(at[0], at[1])?);
         Ok(OK)
     }),

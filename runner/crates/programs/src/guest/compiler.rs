@@ -6,11 +6,12 @@ use std::sync::{LazyLock, OnceLock};
 use std::task::{Context, Poll, Waker};
 
 use wasmtime::{
-    Caller, Config, Engine, Error, FuncType, InstancePre, Linker, Memory, Module, Store,
-    StoreLimits, StoreLimitsBuilder, Val, ValType,
+    Caller, Config, Engine, Error, FuncType, InstancePre, Linker, Memory, Module, ResourceLimiter,
+    Store, Val, ValType,
 };
 
-use super::{Instance, MOST_INSTRUCTIONS, MOST_MEMORY, MOST_STACK, Shared, Trap};
+use super::{Instance, MOST_INSTRUCTIONS, MOST_STACK, Shared, Trap};
+use crate::limits::Allocated;
 use crate::wasi::{self, End, FUNCTIONS};
 
 /// The functions that programs may import, with the engine of all programs; or why this machine has none.
@@ -45,8 +46,28 @@ pub(crate) struct Code {
 /// Everything that an instance reaches outside of its memory.
 struct Host {
     system: Shared,
-    limits: StoreLimits,
+    allocated: Allocated,
     memory: Option<Memory>,
+}
+
+impl ResourceLimiter for Allocated {
+    fn memory_growing(
+        &mut self,
+        current: usize,
+        desired: usize,
+        maximum: Option<usize>,
+    ) -> Result<bool, Error> {
+        Ok(self.grow_memory(current, desired, maximum).map_err(End::from)?)
+    }
+
+    fn table_growing(
+        &mut self,
+        current: usize,
+        desired: usize,
+        maximum: Option<usize>,
+    ) -> Result<bool, Error> {
+        Ok(self.grow_table(current, desired, maximum).map_err(End::from)?)
+    }
 }
 
 /// The whole life of a process.
@@ -88,9 +109,9 @@ impl Instance for Compiled {
 }
 
 async fn run(program: InstancePre<Host>, system: Shared) -> Result<(), Error> {
-    let limits = StoreLimitsBuilder::new().memory_size(MOST_MEMORY).build();
-    let mut store = Store::new(program.module().engine(), Host { system, limits, memory: None });
-    store.limiter(|host| &mut host.limits);
+    let host = Host { system, allocated: Allocated::default(), memory: None };
+    let mut store = Store::new(program.module().engine(), host);
+    store.limiter(|host| &mut host.allocated);
     store.set_fuel(MOST_INSTRUCTIONS)?;
     let instance = program.instantiate_async(&mut store).await?;
     store.data_mut().memory = instance.get_memory(&mut store, "memory");

@@ -3,13 +3,14 @@
 use std::fmt;
 use std::sync::LazyLock;
 
-use wasmi::errors::HostError;
+use wasmi::errors::{HostError, LimiterError, MemoryError};
 use wasmi::{
-    Caller, Config, Engine, Error, FuncType, Linker, Memory, Module, OperatorCost, ResumableCall,
-    ResumableCallHostTrap, Store, StoreLimits, StoreLimitsBuilder, TrapCode, Val, ValType,
+    Caller, Config, CustomFuelCosts, Engine, Error, FuncType, Linker, Memory, Module, OperatorCost,
+    ResourceLimiter, ResumableCall, ResumableCallHostTrap, Store, TrapCode, Val, ValType,
 };
 
-use super::{Instance, MOST_INSTRUCTIONS, MOST_MEMORY, MOST_STACK, Shared, Trap};
+use super::{Instance, MOST_INSTRUCTIONS, MOST_STACK, Shared, Trap};
+use crate::limits::Allocated;
 use crate::wasi::{self, End, FUNCTIONS};
 
 /// Only one engine: its programs can share their functions.
@@ -17,6 +18,12 @@ static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
     let mut config = Config::default();
     // With fuel, a loop without end ends at the same instruction in every run.
     config.consume_fuel(true).operator_cost(costs());
+    // A function is translated by the first run that calls it. If that took fuel, runs would depend on each other.
+    config.fuel_cost(CustomFuelCosts {
+        bytes_copied_per_fuel: 64,
+        fuel_per_bytes_translated: 0,
+        fuel_per_bytes_validated: 0,
+    });
     // Such a function would run before `_start`, where it cannot wait.
     config.allow_start_fn(false);
     // The default, a thousand calls, is less than CPython and Go allow. A compiled call takes 16 bytes at least.
@@ -24,8 +31,9 @@ static ENGINE: LazyLock<Engine> = LazyLock::new(|| {
     Engine::new(&config)
 });
 
-/// The fuel of one step. A unit is a call, a branch of an `if` or a round of a loop: some five instructions.
-const FUEL: u64 = MOST_INSTRUCTIONS / 5;
+/// The fuel of one step. A unit is a call, a branch of an `if` or a round of a loop. Judging by their running time, that is
+/// some 25 instructions in CPython and Go. Starting CPython and importing asyncio takes a seventh of this fuel.
+const FUEL: u64 = MOST_INSTRUCTIONS / 25;
 
 /// The common instructions are free. wasmi charges each round of a loop for its whole body, also for the cases of a `switch`
 /// that it skips; the main loop of CPython, or of any long function in Go, would use up all fuel within a fraction of a second.
@@ -64,10 +72,61 @@ pub(crate) struct Code(pub(crate) Module);
 /// Everything that an instance reaches outside of its memory.
 struct Host {
     system: Shared,
-    limits: StoreLimits,
+    allocated: Allocated,
     memory: Option<Memory>,
-    /// The end to which the last call led.
+    /// The end to which the last call or allocation led.
     end: Option<End>,
+}
+
+impl Host {
+    fn deny(&mut self, end: End) -> LimiterError {
+        self.end = Some(end);
+        LimiterError::ResourceLimiterDeniedAllocation
+    }
+}
+
+impl ResourceLimiter for Host {
+    fn memory_growing(
+        &mut self,
+        current: usize,
+        desired: usize,
+        maximum: Option<usize>,
+    ) -> Result<bool, LimiterError> {
+        let may_grow = self.allocated.grow_memory(current, desired, maximum);
+        may_grow.map_err(|limit| self.deny(limit.into()))
+    }
+
+    fn table_growing(
+        &mut self,
+        current: usize,
+        desired: usize,
+        maximum: Option<usize>,
+    ) -> Result<bool, LimiterError> {
+        let may_grow = self.allocated.grow_table(current, desired, maximum);
+        may_grow.map_err(|limit| self.deny(limit.into()))
+    }
+
+    /// A program must not see that the machine is short of memory: the run would not be a function of its seed.
+    fn memory_grow_failed(&mut self, error: &MemoryError) -> Result<(), LimiterError> {
+        let why = "the machine that runs `sim` has no memory left for it; try fewer --jobs";
+        match error {
+            MemoryError::OutOfSystemMemory => Err(self.deny(End::Failed(why.into()))),
+            _ => Ok(()),
+        }
+    }
+
+    fn instances(&self) -> usize {
+        1
+    }
+
+    // The sizes of tables and memories are limited, and not their number.
+    fn tables(&self) -> usize {
+        usize::MAX
+    }
+
+    fn memories(&self) -> usize {
+        usize::MAX
+    }
 }
 
 struct Interpreted {
@@ -83,9 +142,9 @@ impl Code {
     }
 
     pub(super) fn instance(&self, system: Shared) -> Box<dyn Instance> {
-        let limits = StoreLimitsBuilder::new().memory_size(MOST_MEMORY).build();
-        let mut store = Store::new(&ENGINE, Host { system, limits, memory: None, end: None });
-        store.limiter(|host| &mut host.limits);
+        let host = Host { system, allocated: Allocated::default(), memory: None, end: None };
+        let mut store = Store::new(&ENGINE, host);
+        store.limiter(|host| host);
         Box::new(Interpreted { module: self.0.clone(), store, waits: None })
     }
 }

@@ -26,6 +26,8 @@ fn program(main: &str) -> Program {
             (import "wasi_snapshot_preview1" "path_open"
                 (func $open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))
             (import "wasi_snapshot_preview1" "poll_oneoff" (func $poll (param i32 i32 i32 i32) (result i32)))
+            (import "wasi_snapshot_preview1" "fd_fdstat_set_flags" (func $set_flags (param i32 i32) (result i32)))
+            (import "wasi_snapshot_preview1" "sched_yield" (func $yield (result i32)))
             (import "wasi_snapshot_preview1" "proc_exit" (func $exit (param i32)))
             (import "wasi_snapshot_preview1" "sock_accept" (func $accept (param i32 i32 i32) (result i32)))
             (memory (export "memory") 1)
@@ -95,6 +97,31 @@ fn the_count_of_instructions_begins_anew_after_each_wait() {
         for _ in 0..100 {
             guest.system().hear("seven");
             assert_eq!(guest.go_on(), None);
+        }
+    }
+}
+
+#[test]
+fn calls_and_yields_are_limited_between_two_waits() {
+    let writes_nothing = "(call $write (i32.const 1) (i32.const 0) (i32.const 0) (i32.const 20))";
+    for (limit, call) in [(Limit::Calls, writes_nothing), (Limit::Yields, "(call $yield)")] {
+        let calls = |times: u64| {
+            format!(
+                "(i64.store (i32.const 900) (i64.const {times}))
+                 (loop (drop {call})
+                    (i64.store (i32.const 900) (i64.sub (i64.load (i32.const 900)) (i64.const 1)))
+                    (br_if 0 (i64.ne (i64.load (i32.const 900)) (i64.const 0))))"
+            )
+        };
+        for (_, end) in started(&calls(limit.most() + 1)) {
+            assert_eq!(end, Some(limit.into()));
+        }
+        let twice = format!("{} {READS} {}", calls(limit.most() - 1), calls(limit.most()));
+        for (mut guest, end) in started(&twice) {
+            assert_eq!(end, None);
+            guest.system().set_clocks(Time::ZERO, Time::ZERO);
+            guest.system().hear("seven");
+            assert_eq!(guest.go_on(), Some(End::Exited(0)));
         }
     }
 }
@@ -176,6 +203,56 @@ fn a_program_waits_for_its_disk() {
 }
 
 #[test]
+fn a_synchronous_write_returns_when_it_is_durable() {
+    let (dsync, sync) = (2, 16);
+    for flag in [dsync, sync] {
+        // Go clears and sets other flags after it has opened a file.
+        let main = format!(
+            "(drop (call $open (i32.const 3) (i32.const 0) (i32.const 100) (i32.const 5) (i32.const 1) (i64.const 0)
+                (i64.const 0) (i32.const {flag}) (i32.const 20)))
+             (drop (call $set_flags (i32.const 4) (i32.const 0)))
+             (drop {WRITES}) (call $exit {WRITES})"
+        );
+        let durable = |at| {
+            let write = Call::Write { file: "hello".into(), at, bytes: b"hello\n".to_vec() };
+            let calls = [write, Call::Sync { file: "hello".into() }, Call::SyncDirectory];
+            calls.map(Deed::Wrote).into_iter().chain([Deed::Syncs]).collect::<Vec<_>>()
+        };
+        for (mut guest, end) in started(&main) {
+            assert_eq!(end, None);
+            assert_eq!(guest.system().take_deeds()[1..], durable(0));
+            guest.system().synced(true);
+            assert_eq!(guest.go_on(), None);
+            assert_eq!(guest.system().take_deeds(), durable(6));
+            guest.system().synced(false);
+            assert_eq!(guest.go_on(), Some(End::Exited(29)), "the disk failed: EIO");
+        }
+    }
+}
+
+#[test]
+fn standard_input_can_be_made_non_blocking() {
+    let sets = |flags: u32| format!("(drop (call $set_flags (i32.const 0) (i32.const {flags})))");
+    let read = "(call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 20))";
+    for (_, end) in started(&format!("{} (call $exit {read})", sets(4))) {
+        assert_eq!(end, Some(End::Exited(6)), "EAGAIN");
+    }
+    for (guest, end) in started(&format!("{} {} (call $exit {read})", sets(4), sets(0))) {
+        assert_eq!((end, guest.system().deadline()), (None, None), "it blocks again");
+    }
+    // A loop that never sleeps still lets time pass.
+    for (mut guest, end) in started(&format!("{} (loop (br_if 0 {read})) {SAYS_HELLO}", sets(4))) {
+        let after = |millis| Time::ZERO + Duration::from_millis(millis);
+        assert_eq!((end, guest.system().deadline()), (None, Some(after(1))));
+        guest.system().set_clocks(after(1), Time::ZERO);
+        assert_eq!((guest.go_on(), guest.system().deadline()), (None, Some(after(2))));
+        guest.system().hear("seven");
+        assert_eq!(guest.go_on(), Some(End::Exited(0)));
+        assert_eq!(guest.system().take_deeds(), [Deed::Said("seven".into())]);
+    }
+}
+
+#[test]
 fn a_packed_file_can_be_read_and_not_written() {
     let reads = "(drop (call $read (i32.const 4) (i32.const 0) (i32.const 1) (i32.const 20)))";
     for (guest, end) in
@@ -189,7 +266,7 @@ fn a_packed_file_can_be_read_and_not_written() {
 #[test]
 fn what_no_simulated_program_can_do_is_named() {
     for (main, why) in [
-        ("(loop $forever (br $forever))", "it appears to loop forever"),
+        ("(loop $forever (br $forever))", "it exceeded the limit of about 1,000,000 instructions"),
         ("(drop (call $accept (i32.const 3) (i32.const 0) (i32.const 0)))", "it uses a socket"),
         ("unreachable", "it aborted"),
         ("(drop (i32.load (i32.const 70000)))", "it accessed an address outside its memory"),
@@ -229,7 +306,7 @@ fn a_file_that_is_no_program_for_wasi_says_what_it_is() {
             "needs more than WASI",
         ),
         (main.into(), "does not export `memory`"),
-        (format!(r#"{main} (memory (export "memory") 20000)"#), "more than one gigabyte"),
+        (format!(r#"{main} (memory (export "memory") 20000)"#), "the limit of 256 MiB of memory"),
         (
             format!(r#"{main} {memory} (@custom "sim:file:../a" "")"#),
             "an invalid section `sim:file:../a`",

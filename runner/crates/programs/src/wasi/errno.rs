@@ -11,6 +11,7 @@ pub(crate) const EXIST: Errno = 20;
 pub(crate) const INVAL: Errno = 28;
 pub(crate) const IO: Errno = 29;
 pub(crate) const ISDIR: Errno = 31;
+pub(crate) const NAMETOOLONG: Errno = 37;
 pub(crate) const NOENT: Errno = 44;
 pub(crate) const NOTDIR: Errno = 54;
 pub(crate) const NOTEMPTY: Errno = 55;

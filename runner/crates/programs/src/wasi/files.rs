@@ -11,15 +11,18 @@ use std::ops::Bound;
 use sim_core::files::{Call, Files};
 
 use super::errno::{
-    BADF, EXIST, Errno, INVAL, ISDIR, NOENT, NOTDIR, NOTEMPTY, NOTSUP, OK, ROFS, SPIPE,
+    BADF, EXIST, Errno, INVAL, ISDIR, NAMETOOLONG, NOENT, NOTDIR, NOTEMPTY, NOTSUP, OK, ROFS, SPIPE,
 };
 use super::memory::Memory;
+use super::quota::Quota;
 use super::{Deed, Returned, Stop, System, Waits, streams};
+use crate::limits::Limit;
 use crate::packed::PackedFiles;
 
 /// The files, and the descriptors of a process.
 pub(super) struct Folder {
     files: Files,
+    quota: Quota,
     packed: PackedFiles,
     /// The folders that this process made.
     made: BTreeSet<String>,
@@ -33,8 +36,18 @@ struct Open {
     path: String,
     is_folder: bool,
     at: u64,
-    appends: bool,
+    /// Those of `APPEND` and `SYNCHRONOUS` that are set.
+    flags: u16,
 }
+
+/// The `fdflags` of a descriptor.
+const APPEND: u16 = 1;
+const NON_BLOCKING: u16 = 4;
+/// `dsync` and `sync`. With either, a write returns when it is durable.
+const SYNCHRONOUS: u16 = 2 | 16;
+
+/// The longest path, in bytes: `PATH_MAX` of Linux.
+const LONGEST_PATH: u64 = 4_096;
 
 /// The first descriptor behind the standard streams: the root folder, which is open from the beginning.
 const ROOT: u64 = 3;
@@ -45,8 +58,9 @@ const REGULAR_FILE: u8 = 4;
 
 impl Folder {
     pub(super) fn new(files: Files, packed: PackedFiles) -> Self {
-        let root = Open { path: String::new(), is_folder: true, at: 0, appends: false };
-        Self { files, packed, made: BTreeSet::new(), open: vec![Some(root)] }
+        let root = Open { path: String::new(), is_folder: true, at: 0, flags: 0 };
+        let quota = Quota::new(&files);
+        Self { files, quota, packed, made: BTreeSet::new(), open: vec![Some(root)] }
     }
 
     pub(super) fn is_open(&self, descriptor: u64) -> bool {
@@ -110,21 +124,35 @@ impl Folder {
     }
 
     /// Opens a path at the lowest free descriptor.
-    fn descriptor(&mut self, open: Open) -> u64 {
+    fn descriptor(&mut self, open: Open) -> Result<u64, Limit> {
         let free = self.open.iter().position(Option::is_none).unwrap_or_else(|| {
             self.open.push(None);
             self.open.len() - 1
         });
+        // All lower descriptors are open, and the first of them is the root.
+        Limit::Descriptors.check(free as u64)?;
         self.open[free] = Some(open);
-        ROOT + free as u64
+        Ok(ROOT + free as u64)
     }
 }
 
 impl System {
     /// Changes a file now, and on the disk after the step.
-    fn change(&mut self, call: Call) {
+    fn change(&mut self, call: Call) -> Result<(), Limit> {
+        self.folder.quota.admit(&call, &self.folder.files, &mut self.usage)?;
         self.folder.files.apply(&call);
         self.deeds.push(Deed::Wrote(call));
+        Ok(())
+    }
+
+    /// Waits until the names of all files are durable, and the contents of this file.
+    fn sync(&mut self, file: Option<String>) -> Returned {
+        if let Some(file) = file {
+            self.change(Call::Sync { file })?;
+        }
+        self.change(Call::SyncDirectory)?;
+        self.deeds.push(Deed::Syncs);
+        Err(Stop::Waits(Waits::Disk(None)))
     }
 
     /// The name of a path below an open folder.
@@ -133,6 +161,9 @@ impl System {
         let Some(folder) = self.folder.open(descriptor) else { return Ok(Err(BADF)) };
         if !folder.is_folder {
             return Ok(Err(NOTDIR));
+        }
+        if (folder.path.len() as u64).saturating_add(length) > LONGEST_PATH {
+            return Ok(Err(NAMETOOLONG));
         }
         let written = memory.text(at, length)?;
         let mut path: Vec<&str> = folder.path.split('/').filter(|name| !name.is_empty()).collect();
@@ -162,7 +193,7 @@ impl System {
             Some(kind) => kind == DIRECTORY,
             None if how & CREATE == 0 => return Ok(NOENT),
             None => {
-                self.change(Call::Write { file: path.clone(), at: 0, bytes: Vec::new() });
+                self.change(Call::Write { file: path.clone(), at: 0, bytes: Vec::new() })?;
                 false
             }
         };
@@ -173,10 +204,10 @@ impl System {
             return Ok(ROFS);
         }
         if how & TRUNCATE != 0 && self.folder.length(&path) > 0 {
-            self.change(Call::Truncate { file: path.clone(), length: 0 });
+            self.change(Call::Truncate { file: path.clone(), length: 0 })?;
         }
-        let open = Open { path, is_folder, at: 0, appends: flags & 1 != 0 };
-        let descriptor = self.folder.descriptor(open);
+        let open = Open { path, is_folder, at: 0, flags: fdflags(flags) & (APPEND | SYNCHRONOUS) };
+        let descriptor = self.folder.descriptor(open)?;
         memory.put_u32(result, u32::try_from(descriptor).unwrap_or(u32::MAX))?;
         Ok(OK)
     }
@@ -190,7 +221,7 @@ impl System {
     pub(super) fn fd_read(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
         let [descriptor, list, count, length] = *args else { return Ok(INVAL) };
         if descriptor == 0 {
-            return streams::read(&mut self.streams, memory, [list, count, length]);
+            return streams::read(&mut self.streams, memory, [list, count, length], self.monotonic);
         }
         let Some(at) = self.folder.open(descriptor).map(|open| open.at) else { return Ok(BADF) };
         let result = self.fd_pread(memory, &[descriptor, list, count, at, length])?;
@@ -212,6 +243,7 @@ impl System {
         for (buffer, room) in memory.buffers(list, count)? {
             let from = usize::try_from(at).unwrap_or(usize::MAX).min(contents.len());
             let size = (contents.len() - from).min(usize::try_from(room).unwrap_or(usize::MAX));
+            self.usage.add(Limit::ReadBytes, size as u64)?;
             memory.put(buffer, &contents[from..from + size])?;
             at += size as u64;
             read += u32::try_from(size).unwrap_or(u32::MAX);
@@ -225,20 +257,22 @@ impl System {
         if matches!(descriptor, 1 | 2) {
             let mut written = 0;
             for (at, size) in memory.buffers(list, count)? {
-                self.streams.write(descriptor == 2, memory.bytes(at, size)?, &mut self.deeds);
+                let bytes = memory.bytes(at, size)?;
+                self.streams.write(descriptor == 2, bytes, &mut self.deeds, &mut self.usage)?;
                 written += u32::try_from(size).unwrap_or(u32::MAX);
             }
             memory.put_u32(length, written)?;
             return Ok(OK);
         }
         let Some(open) = self.folder.open(descriptor) else { return Ok(BADF) };
-        let at = if open.appends { self.folder.length(&open.path) } else { open.at };
-        let result = self.fd_pwrite(memory, &[descriptor, list, count, at, length])?;
-        if result == OK {
+        let at = if open.flags & APPEND == 0 { open.at } else { self.folder.length(&open.path) };
+        let result = self.fd_pwrite(memory, &[descriptor, list, count, at, length]);
+        // A synchronous write has already changed the file when it waits for the disk.
+        if matches!(result, Ok(OK) | Err(Stop::Waits(_))) {
             let written = u64::from(memory.u32(length)?);
             self.folder.open_mut(descriptor).expect("it is open").at = at + written;
         }
-        Ok(result)
+        result
     }
 
     pub(super) fn fd_pwrite(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
@@ -250,20 +284,20 @@ impl System {
         if self.folder.is_packed(&open.path) {
             return Ok(ROFS);
         }
-        let file = open.path.clone();
+        let (file, is_synchronous) = (open.path.clone(), open.flags & SYNCHRONOUS != 0);
         let mut bytes = Vec::new();
         for (buffer, size) in memory.buffers(list, count)? {
+            // Buffers may overlap, so their total is not bounded by the program's memory.
+            Limit::DiskBytes.check(bytes.len() as u64 + size)?;
             bytes.extend(memory.bytes(buffer, size)?);
         }
         memory.put_u32(length, u32::try_from(bytes.len()).unwrap_or(u32::MAX))?;
+        if bytes.is_empty() {
+            return Ok(OK);
+        }
         let at = usize::try_from(at).unwrap_or(usize::MAX);
-        if at.saturating_add(bytes.len()) > LARGEST_FILE {
-            return Err(Stop::Fails(format!("it wrote more than 1 GB to {file}")));
-        }
-        if !bytes.is_empty() {
-            self.change(Call::Write { file, at, bytes });
-        }
-        Ok(OK)
+        self.change(Call::Write { file: file.clone(), at, bytes })?;
+        if is_synchronous { self.sync(Some(file)) } else { Ok(OK) }
     }
 
     pub(super) fn fd_seek(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
@@ -292,22 +326,16 @@ impl System {
 
     pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
         let Some(open) = self.folder.open(args[0]) else { return Ok(BADF) };
-        if !open.is_folder && !self.folder.is_packed(&open.path) {
-            let file = open.path.clone();
-            self.deeds.push(Deed::Wrote(Call::Sync { file }));
-        }
-        self.deeds.extend([Deed::Wrote(Call::SyncDirectory), Deed::Syncs]);
-        Err(Stop::Waits(Waits::Disk(None)))
+        let has_contents = !open.is_folder && !self.folder.is_packed(&open.path);
+        self.sync(has_contents.then(|| open.path.clone()))
     }
 
     pub(super) fn fd_fdstat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> Returned {
-        const APPEND: u16 = 1;
-        const NON_BLOCKING: u16 = 4;
         let (kind, flags) = match (args[0], self.folder.open(args[0])) {
-            (0, _) if !self.streams.is_blocking => (CHARACTER_DEVICE, NON_BLOCKING),
+            (0, _) if !self.streams.is_blocking() => (CHARACTER_DEVICE, NON_BLOCKING),
             (0..ROOT, _) => (CHARACTER_DEVICE, 0),
             (_, Some(open)) if open.is_folder => (DIRECTORY, 0),
-            (_, Some(open)) => (REGULAR_FILE, if open.appends { APPEND } else { 0 }),
+            (_, Some(open)) => (REGULAR_FILE, open.flags),
             (_, None) => return Ok(BADF),
         };
         memory.put(args[1], &[0; 24])?;
@@ -320,11 +348,16 @@ impl System {
     }
 
     pub(super) fn fd_fdstat_set_flags(&mut self, _: &mut Memory<'_>, args: &[u64]) -> Returned {
+        let flags = fdflags(args[1]);
+        if args[0] == 0 {
+            self.streams.set_blocking(flags & NON_BLOCKING == 0);
+        }
         if args[0] < ROOT {
             return Ok(OK);
         }
         let Some(open) = self.folder.open_mut(args[0]) else { return Ok(BADF) };
-        open.appends = args[1] & 1 != 0;
+        // As with `F_SETFL` on Linux, only opening a file decides whether its writes are synchronous.
+        open.flags = (open.flags & SYNCHRONOUS) | (flags & APPEND);
         Ok(OK)
     }
 
@@ -354,10 +387,11 @@ impl System {
             return Ok(ROFS);
         }
         let file = open.path.clone();
-        match usize::try_from(args[1]) {
-            Ok(length) if length <= LARGEST_FILE => self.change(Call::Truncate { file, length }),
-            _ => return Ok(INVAL),
+        if args[1].cast_signed() < 0 {
+            return Ok(INVAL);
         }
+        let length = usize::try_from(args[1]).unwrap_or(usize::MAX);
+        self.change(Call::Truncate { file, length })?;
         Ok(OK)
     }
 
@@ -399,6 +433,7 @@ impl System {
             written.extend([kind, 0, 0, 0]);
             written.extend(name.as_bytes());
         }
+        self.usage.add(Limit::ReadBytes, written.len() as u64)?;
         // An entry that is cut off is read again.
         written.truncate(usize::try_from(room).unwrap_or(usize::MAX));
         memory.put(buffer, &written)?;
@@ -414,6 +449,7 @@ impl System {
         Ok(match self.path(memory, [args[0], args[1], args[2]])? {
             Ok(path) if self.folder.kind(&path).is_some() => EXIST,
             Ok(path) => {
+                self.folder.quota.resize(None, Some(0))?;
                 self.folder.made.insert(path);
                 OK
             }
@@ -426,11 +462,18 @@ impl System {
         memory: &mut Memory<'_>,
         args: &[u64],
     ) -> Returned {
-        Ok(match self.path(memory, [args[0], args[1], args[2]])? {
-            Ok(path) if self.folder.made.remove(&path) && !self.folder.is_folder(&path) => OK,
-            Ok(path) if self.folder.is_folder(&path) => NOTEMPTY,
-            Ok(_) => NOENT,
-            Err(error) => error,
+        let path = match self.path(memory, [args[0], args[1], args[2]])? {
+            Ok(path) => path,
+            Err(error) => return Ok(error),
+        };
+        let was_made = self.folder.made.remove(&path);
+        if was_made {
+            self.folder.quota.resize(Some(0), None)?;
+        }
+        Ok(match self.folder.is_folder(&path) {
+            true => NOTEMPTY,
+            false if was_made => OK,
+            false => NOENT,
         })
     }
 
@@ -441,7 +484,7 @@ impl System {
         };
         match self.folder.kind(&path) {
             Some(_) if self.folder.is_packed(&path) => return Ok(ROFS),
-            Some(REGULAR_FILE) => self.change(Call::Remove { file: path }),
+            Some(REGULAR_FILE) => self.change(Call::Remove { file: path })?,
             Some(_) => return Ok(ISDIR),
             None => return Ok(NOENT),
         }
@@ -462,7 +505,7 @@ impl System {
                 for open in self.folder.open.iter_mut().flatten().filter(|open| open.path == from) {
                     open.path.clone_from(&to);
                 }
-                self.change(Call::Rename { from, to });
+                self.change(Call::Rename { from, to })?;
                 Ok(OK)
             }
             Some(_) => Ok(NOTSUP),
@@ -471,8 +514,10 @@ impl System {
     }
 }
 
-/// The largest file of a simulated disk.
-const LARGEST_FILE: usize = 1 << 30;
+/// The flags of a descriptor, which are passed as a wider number.
+fn fdflags(argument: u64) -> u16 {
+    u16::try_from(argument & 0xffff).expect("16 bits are left")
+}
 
 fn put_filestat(memory: &mut Memory<'_>, at: u64, kind: u8, length: u64) -> Returned {
     memory.put(at, &[0; 64])?;

@@ -7,11 +7,11 @@ use super::memory::Memory;
 use super::{DATE, Returned, Stop, System, Waits};
 
 /// How often a program may look for input in vain, and without a timeout, before it counts as busy-waiting.
-const MOST_LOOKS: u32 = 64;
+pub(super) const MOST_LOOKS: u32 = 64;
 
 /// The time that each further look takes, unless input arrives. Computing takes no simulated time, so such a loop would
 /// never let the next event happen.
-const A_LOOK_NS: u64 = 1_000_000;
+pub(super) const A_LOOK_NS: u64 = 1_000_000;
 
 /// A `poll_oneoff` that waits.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -55,6 +55,11 @@ impl Event {
 }
 
 impl Poll {
+    /// Whether it waits for standard input, among other things.
+    pub(super) fn is_for_input(&self) -> bool {
+        self.subscriptions.iter().any(|it| it.to == Event::Read { file: 0 })
+    }
+
     /// The first time that it waits for.
     pub(super) fn deadline(&self) -> Option<Time> {
         let times = self.subscriptions.iter().filter_map(|subscription| match subscription.to {
@@ -84,8 +89,7 @@ impl System {
     }
 
     fn slow_down_busy_waiting(&mut self, poll: &mut Poll) {
-        let is_input = |it: &Subscription| it.to == Event::Read { file: 0 };
-        let is_in_vain = poll.subscriptions.iter().any(is_input)
+        let is_in_vain = poll.is_for_input()
             && !self.streams.has_input()
             && poll.deadline().is_some_and(|due| due.as_nanos() <= self.monotonic);
         self.looks = if is_in_vain { self.looks.saturating_add(1) } else { 0 };

@@ -1,0 +1,204 @@
+//! The lines of a program's log that explain why it ended.
+//!
+//! The last line rarely does: Rust ends a panic with advice on backtraces, Go with a stack frame, and Python may add
+//! warnings while it shuts down. So the lines in which each runtime states the cause are recognised as they are written.
+
+use std::collections::VecDeque;
+use std::fmt;
+
+/// The number of lines that a failure quotes.
+const QUOTED: usize = 3;
+
+/// How a line starts that gives the cause of a crash.
+const CAUSES: [&str; 7] = [
+    // Go.
+    "panic: ",
+    "fatal error: ",
+    // Rust.
+    "panicked at ",
+    "memory allocation of ",
+    "fatal runtime error: ",
+    // C, and Python's interpreter.
+    "Assertion failed: ",
+    "Fatal Python error: ",
+];
+
+/// Words in a cause that show a feature which WASI lacks, with an explanation.
+const UNSUPPORTED: [(&str, &str); 4] = [
+    ("failed to spawn thread", NO_THREADS),
+    ("can't spawn worker thread", NO_THREADS),
+    ("can't start new thread", NO_THREADS),
+    ("in socketpair", "WASI has no sockets, which asyncio needs; use `select` instead"),
+];
+const NO_THREADS: &str = "WASI has no threads; do all the work in one thread";
+
+/// What is remembered of a log.
+#[derive(Default, Clone)]
+pub(crate) struct Log {
+    last: VecDeque<String>,
+    /// The latest statement of a cause since the program last waited.
+    cause: Vec<String>,
+    within: Within,
+}
+
+/// The report that the next line continues.
+#[derive(Default, Clone)]
+enum Within {
+    #[default]
+    Nothing,
+    /// A panic of Rust, whose message follows its location.
+    Panic,
+    /// A traceback of Python, with its innermost frame so far, or the one that needs a missing feature. The exception
+    /// follows the frames.
+    Traceback(Option<String>),
+}
+
+impl Log {
+    pub(super) fn add(&mut self, line: &str) {
+        let line = clipped(line);
+        if line.is_empty() {
+            return;
+        }
+        self.within = self.read(&line);
+        if self.last.len() == QUOTED {
+            self.last.pop_front();
+        }
+        self.last.push_back(line);
+    }
+
+    fn read(&mut self, line: &str) -> Within {
+        match std::mem::take(&mut self.within) {
+            Within::Traceback(outer) if line.starts_with("  File ") => {
+                let outer = outer.filter(|outer| unsupported(outer).is_some());
+                Within::Traceback(outer.or_else(|| Some(line.into())))
+            }
+            within @ Within::Traceback(_) if line.starts_with(' ') => within,
+            Within::Traceback(frame) => {
+                self.cause = frame.into_iter().chain([line.into()]).collect();
+                Within::Nothing
+            }
+            Within::Panic if !line.starts_with("note: ") && self.cause.len() < QUOTED => {
+                self.cause.push(line.into());
+                Within::Panic
+            }
+            _ if line == "Traceback (most recent call last):" => {
+                // An exception in a destructor does not end the program.
+                let is_ignored =
+                    self.last.back().is_some_and(|it| it.starts_with("Exception ignored"));
+                if is_ignored { Within::Nothing } else { Within::Traceback(None) }
+            }
+            _ if line.starts_with("thread '") && line.contains(" panicked at ") => {
+                self.cause = vec![line.into()];
+                Within::Panic
+            }
+            _ if CAUSES.iter().any(|start| line.starts_with(start)) => {
+                self.cause = vec![line.into()];
+                Within::Nothing
+            }
+            _ => Within::Nothing,
+        }
+    }
+
+    /// The program waits, so it has survived whatever it reported.
+    pub(super) fn survived(&mut self) {
+        self.cause.clear();
+        self.within = Within::Nothing;
+    }
+}
+
+/// The lines to append to a failure; nothing if the log is empty.
+impl fmt::Display for Log {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (heading, mut lines): (_, Vec<&String>) = match self.cause.is_empty() {
+            true => ("its log ends with:", self.last.iter().collect()),
+            false => ("its log says:", self.cause.iter().collect()),
+        };
+        if lines.is_empty() {
+            return Ok(());
+        }
+        lines.dedup();
+        write!(f, "\n{heading}")?;
+        lines.iter().try_for_each(|line| write!(f, "\n  {}", line.trim_start()))?;
+        let explanation = lines.iter().find_map(|line| unsupported(line));
+        explanation.map_or(Ok(()), |explanation| write!(f, "\n{explanation}"))
+    }
+}
+
+/// The explanation, if a line shows that the program needs a feature which WASI lacks.
+fn unsupported(line: &str) -> Option<&'static str> {
+    UNSUPPORTED.iter().find(|(words, _)| line.contains(words)).map(|(_, explanation)| *explanation)
+}
+
+/// The start of a line that a program wrote, short enough to quote.
+pub(crate) fn clipped(line: &str) -> String {
+    const LONGEST: usize = 200;
+    match line.char_indices().nth(LONGEST) {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn log(text: &str) -> Log {
+        let mut log = Log::default();
+        text.lines().for_each(|line| log.add(line));
+        log
+    }
+
+    #[test]
+    fn a_rust_panic_is_quoted_without_the_note_on_backtraces() {
+        let text = "started\n\nthread 'main' (1) panicked at src/main.rs:7:5:\n\
+                    failed to spawn thread: Unsupported\nnote: run with `RUST_BACKTRACE=1`";
+        assert_eq!(
+            log(text).to_string(),
+            format!(
+                "\nits log says:\n  thread 'main' (1) panicked at src/main.rs:7:5:\n  \
+                 failed to spawn thread: Unsupported\n{NO_THREADS}"
+            )
+        );
+    }
+
+    #[test]
+    fn a_go_panic_is_quoted_however_long_its_trace_is() {
+        let trace = "main.main()\n\t/src/main.go:9 +0x2\n".repeat(1_000);
+        let text = format!("panic: assignment to entry in nil map\n\ngoroutine 1:\n{trace}");
+        assert_eq!(
+            log(&text).to_string(),
+            "\nits log says:\n  panic: assignment to entry in nil map"
+        );
+    }
+
+    #[test]
+    fn a_python_exception_is_quoted_and_not_what_follows_it() {
+        let text = "Traceback (most recent call last):
+  File \"main.py\", line 3, in <module>
+  File \"socket.py\", line 633, in socketpair
+    lsock = socket(family, type, proto)
+  File \"socket.py\", line 232, in __init__
+OSError: [Errno 58] Not supported
+Exception ignored in: <function BaseEventLoop.__del__>
+Traceback (most recent call last):
+  File \"base_events.py\", line 691, in __del__
+AttributeError: no attribute '_ssock'
+sys:1: RuntimeWarning: coroutine 'main' was never awaited";
+        assert_eq!(
+            log(text).to_string(),
+            "\nits log says:\n  File \"socket.py\", line 633, in socketpair\n  \
+             OSError: [Errno 58] Not supported\n\
+             WASI has no sockets, which asyncio needs; use `select` instead"
+        );
+    }
+
+    #[test]
+    fn without_a_recent_cause_the_last_lines_are_quoted() {
+        assert_eq!(log("").to_string(), "");
+        let mut log = log("panic: recovered\none\ntwo");
+        log.survived();
+        log.add(&"é".repeat(1_000));
+        let long = "é".repeat(200);
+        assert_eq!(log.to_string(), format!("\nits log ends with:\n  one\n  two\n  {long}…"));
+    }
+}
