@@ -3,6 +3,7 @@
 mod place;
 
 mod anywhere;
+mod budgets;
 mod checks;
 mod explains;
 mod explores;

@@ -15,6 +15,9 @@ pub struct Budget {
 }
 
 impl Budget {
+    /// How long a sweep may exceed its budget to finish its first seed, without which it has no result.
+    pub const GRACE: Duration = Duration::from_secs(5);
+
     /// A budget that begins now.
     pub fn new(length: Option<Duration>) -> Self {
         Self { clock: Stopwatch::start(), from: Duration::ZERO, until: length }
@@ -39,6 +42,12 @@ impl Budget {
     /// Whether the time is over.
     pub fn is_over(self) -> bool {
         self.left().is_some_and(Duration::is_zero)
+    }
+
+    /// Whether a sweep that has finished this many seeds must end.
+    pub(crate) fn ends_after(self, seeds: u64) -> bool {
+        let grace = if seeds == 0 { Self::GRACE } else { Duration::ZERO };
+        Self { until: self.until.map(|until| until.saturating_add(grace)), ..self }.is_over()
     }
 
     /// The part of the time that is over, in thousandths.

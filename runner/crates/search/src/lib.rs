@@ -13,4 +13,5 @@ pub mod progress;
 pub mod shrink;
 pub mod sweep;
 mod threads;
+pub mod unfinished;
 pub mod zoo;

@@ -13,11 +13,13 @@ use std::thread;
 
 use sim_core::{Duration, Time};
 
+use crate::budget::Budget;
+use crate::unfinished::Unfinished;
 use sim_record::outcome::{Outcome, Verdict};
-use sim_record::run::prepared::{Notes, Prepared};
+use sim_record::run::prepared::{Notes, Prepared, Worker};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
-use sim_record::run::watch::{self, Position};
+use sim_record::run::watch::{self, Pace, Position};
 use sim_record::summary::Summary;
 use sim_text::durations::rough;
 use sim_text::words::{listed, many};
@@ -120,14 +122,51 @@ pub fn taking_long(under_way: &[UnderWay]) -> String {
 pub fn watched(
     scenario: &dyn Prepared,
     plan: &Plan<'_>,
+    on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
+) -> Summary {
+    add_up(scenario, &Work::new(plan, false), on_event)
+}
+
+/// Runs a sweep until its budget is over, and then stops the seeds that are still running. The first seed has
+/// [`Budget::GRACE`] longer. The summary is that of a sweep of the seeds before the first that did not finish.
+#[doc(hidden)]
+pub fn within(
+    budget: Budget,
+    scenario: &dyn Prepared,
+    plan: &Plan<'_>,
+    mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
+) -> (Summary, Unfinished) {
+    let work = Work::new(plan, budget.left().is_some());
+    let mut summary = add_up(scenario, &work, |summary, news| {
+        let is_interrupted = matches!(news, SweepEvent::Overdue(_));
+        on_event(summary, news);
+        if is_interrupted || !budget.ends_after(summary.ran) {
+            return ControlFlow::Continue(());
+        }
+        work.is_out_of_time.store(true, Ordering::Relaxed);
+        ControlFlow::Break(())
+    });
+    if !work.is_out_of_time.load(Ordering::Relaxed) {
+        return (summary, Unfinished::default());
+    }
+    summary.seeds.end = summary.seeds.start + summary.ran;
+    let unfinished = work.unfinished.into_inner().unwrap_or_else(PoisonError::into_inner);
+    let unfinished = unfinished.beyond(&summary);
+    (summary, unfinished)
+}
+
+/// Starts the threads, and adds up their outcomes in the order of the seeds.
+fn add_up(
+    scenario: &dyn Prepared,
+    work: &Work<'_>,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
+    let plan = work.plan;
     let mut summary = scenario.summary(plan.seeds.clone(), plan.remembered);
-    let work = Work::new(plan);
     thread::scope(|threads| {
         let (send, receive) = mpsc::channel();
         for running in &work.running {
-            let (send, work) = (send.clone(), &work);
+            let send = send.clone();
             threads.spawn(move || {
                 let position = Arc::clone(&running.position);
                 let watch = move |at| {
@@ -196,6 +235,10 @@ struct Work<'a> {
     blocks: u64,
     /// Whether the threads must end.
     over: AtomicBool,
+    /// Whether the sweep has a budget, and whether that is over, so that running seeds must stop too.
+    has_budget: bool,
+    is_out_of_time: Arc<AtomicBool>,
+    unfinished: Mutex<Unfinished>,
     /// The number of seeds that were counted.
     counted: Mutex<u64>,
     moved: Condvar,
@@ -238,7 +281,7 @@ struct Done {
 }
 
 impl<'a> Work<'a> {
-    fn new(plan: &'a Plan<'a>) -> Self {
+    fn new(plan: &'a Plan<'a>, has_budget: bool) -> Self {
         let idle = |_| Running {
             seed: AtomicU64::new(Running::NONE),
             since: AtomicU64::new(0),
@@ -251,6 +294,9 @@ impl<'a> Work<'a> {
             next: AtomicU64::new(0),
             blocks: plan.seeds.end.saturating_sub(plan.seeds.start).div_ceil(BLOCK),
             over: AtomicBool::new(false),
+            has_budget,
+            is_out_of_time: Arc::default(),
+            unfinished: Mutex::default(),
             counted: Mutex::new(0),
             moved: Condvar::new(),
         }
@@ -261,6 +307,7 @@ impl<'a> Work<'a> {
         // If this thread panics, the sweep never gets its blocks: the flag then ends the other threads.
         let stops_others = SetOnDrop(&self.over);
         let mut worker = scenario.worker_noting(self.plan.notes);
+        let mut pace = Pace::SLOWEST;
         'blocks: loop {
             let block = self.next.fetch_add(1, Ordering::Relaxed);
             if block >= self.blocks {
@@ -279,8 +326,10 @@ impl<'a> Work<'a> {
                 }
                 running.since.store(now.as_nanos(), Ordering::Relaxed);
                 running.seed.store(seed, Ordering::Relaxed);
-                outcomes.push(worker.run(seed));
+                let outcome = self.run_seed(&mut *worker, seed, &mut pace);
                 running.seed.store(Running::NONE, Ordering::Relaxed);
+                let Some(outcome) = outcome else { break 'blocks };
+                outcomes.push(outcome);
                 // Outcomes of long runs do not wait for the rest of the block.
                 now = self.clock.elapsed();
                 if seed + 1 == end || now >= sent.saturating_add(TICK) {
@@ -294,6 +343,26 @@ impl<'a> Work<'a> {
             }
         }
         std::mem::forget(stops_others);
+    }
+
+    /// Runs a seed; `None` if the budget stopped it.
+    fn run_seed(&self, worker: &mut dyn Worker, seed: u64, pace: &mut Pace) -> Option<Outcome> {
+        if !self.has_budget {
+            return Some(worker.run(seed));
+        }
+        let is_out_of_time = Arc::clone(&self.is_out_of_time);
+        let watch = move |_| match is_out_of_time.load(Ordering::Relaxed) {
+            true => ControlFlow::Break(()),
+            false => ControlFlow::Continue(()),
+        };
+        let outcome = watch::closely(pace, watch, || worker.run(seed));
+        let unfinished = || self.unfinished.lock().unwrap_or_else(PoisonError::into_inner);
+        match outcome.as_ref().map(|outcome| &outcome.verdict) {
+            None => unfinished().stop(seed),
+            Some(Verdict::Violated(violation)) => unfinished().violate(seed, violation.property),
+            Some(_) => {}
+        }
+        outcome
     }
 
     fn goes_on(&self) -> bool {

@@ -223,8 +223,9 @@ pub(crate) struct Run {
     #[arg(long, value_name = "TEXT")]
     pub(crate) salt: Option<String>,
 
-    /// Stop after this much wall-clock time, shared among all scenarios. Without --seeds, each
-    /// scenario runs as many seeds as time allows
+    /// Stop after this much wall-clock time, shared among all scenarios. Running seeds are stopped,
+    /// except that each scenario's first seed gets a further 5s. Without --seeds, each scenario
+    /// runs as many seeds as time allows
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     pub(crate) budget: Option<Duration>,
 
@@ -818,7 +819,7 @@ pub(crate) fn jobs(text: &str) -> Result<NonZeroUsize, String> {
 /// A larger number is a typing error.
 const MOST_JOBS: usize = 1_024;
 
-fn duration(text: &str) -> Result<Duration, impl std::error::Error + use<>> {
+pub(crate) fn duration(text: &str) -> Result<Duration, impl std::error::Error + use<>> {
     quantities::plain(text).as_deref().unwrap_or(text).parse::<Duration>()
 }
 

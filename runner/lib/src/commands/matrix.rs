@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use sim_core::Duration;
 
 use super::planned::Planned;
-use super::run::{Task, left_behind, plan, within};
+use super::run::{Task, doubt_unfinished, left_behind, plan, stopped};
 use crate::commands::args::Run;
 use crate::commands::results::{self, SoFar};
 use sim_record::run::prepared::Prepared;
@@ -14,9 +14,10 @@ use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Summary;
 use sim_scenario::{Matrix, Source};
 use sim_search::progress::{Tally, so_far};
-use sim_search::sweep::{SweepEvent, UnderWay, taking_long};
+use sim_search::sweep::{SweepEvent, UnderWay, taking_long, within};
+use sim_search::unfinished::Unfinished;
 use sim_text::paths;
-use sim_text::words::many;
+use sim_text::words::{listed, many};
 use sim_view::report::figures::Figures;
 use sim_view::report::grid::{self, Row};
 use sim_view::report::scenario_report::{self, Broken, ScenarioReport};
@@ -47,7 +48,7 @@ pub(super) fn run(
     let name = &source.name;
     let (rows, said, broken) = (Vec::new(), Vec::new(), Vec::new());
     let mut tables = SoFar::default();
-    let mut grid = Grid { args, source, matrix, rows, said, broken, clock };
+    let mut grid = Grid { args, source, matrix, rows, said, broken, stopped: Vec::new(), clock };
     for (place, (cell, (source, scenario))) in matrix.cells.iter().zip(cells).enumerate() {
         let scenario = scenario.as_ref();
         let plan = plan(args, scenario, stop);
@@ -55,14 +56,16 @@ pub(super) fn run(
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
         let folder = grid::folder(name, place, cell);
-        let ended = |summary: &Summary, overdue: &[UnderWay]| {
+        let ended = |summary: &Summary, unfinished: &Unfinished, overdue: &[UnderWay]| {
             let interrupted =
                 stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
             let mut ending = Ending::of(summary, None, interrupted);
             ending.why.extend(left_behind(overdue));
-            let report =
+            doubt_unfinished(&mut ending, summary, unfinished);
+            let mut report =
                 Report { name: &folder, ending, ..Report::new(&path, source, scenario, summary) };
             let results = results::write(&args.out, &report, scenario, args.max_failures)?;
+            report.ending.why.extend(stopped(unfinished));
             let word = report.ending.word;
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let session = Session { elapsed, jobs: plan.jobs, invocation, results };
@@ -81,7 +84,7 @@ pub(super) fn run(
             ))
         };
         let mut so_far = SoFar::default();
-        let summary = within(budget, scenario, &plan, |summary, news| match news {
+        let (summary, unfinished) = within(budget, scenario, &plan, |summary, news| match news {
             SweepEvent::Counted(_) => {
                 progress.is_at(|| about(&labels, summary, &[]));
                 if so_far.is_due() {
@@ -92,11 +95,13 @@ pub(super) fn run(
             SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
             SweepEvent::Overdue(seeds) => {
                 progress.over();
-                let ended = ended(summary, seeds).map(|cell| grid.add(cell));
+                let ended =
+                    ended(summary, &Unfinished::default(), seeds).map(|cell| grid.add(cell));
                 task.leave(ended.and_then(|()| grid.report()));
             }
         });
-        grid.add(ended(&summary, &[])?);
+        grid.add(ended(&summary, &unfinished, &[])?);
+        grid.stopped.extend(unfinished.stopped().map(|seeds| format!("{seeds} ({labels})")));
         if tables.is_due() {
             grid.place()?;
         }
@@ -126,6 +131,8 @@ struct Grid<'a> {
     said: Vec<String>,
     /// The expectations that a cell did not meet, each once.
     broken: Vec<Broken>,
+    /// The seeds that the budget stopped, for each cell that has any.
+    stopped: Vec<String>,
     clock: Stopwatch,
 }
 
@@ -156,9 +163,12 @@ impl<'a> Grid<'a> {
     /// Writes the tables; returns the result of all cells.
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json) = self.place()?;
-        let Self { source, matrix, rows, said, broken, clock, .. } = self;
+        let Self { source, matrix, rows, said, broken, stopped, clock, .. } = self;
         let endings: Vec<&Ending> = rows.iter().map(|row| &row.ending).collect();
-        let ending = Ending::together(&endings, matrix.cells.len(), "cell");
+        let mut ending = Ending::together(&endings, matrix.cells.len(), "cell");
+        if !stopped.is_empty() {
+            ending.why.push(format!("--budget stopped {} unfinished", listed(stopped)));
+        }
         let path = paths::shown(&source.path);
         let verdict = human::verdict(&ending).join("\n");
         let said: String = said.iter().map(|text| format!("{text}\n")).collect();

@@ -20,7 +20,8 @@ use sim_scenario::Source;
 use sim_search::budget::Budget;
 use sim_search::determinism::parting;
 use sim_search::progress::Progress;
-use sim_search::sweep::{Plan, SweepEvent, UnderWay, taking_long, watched};
+use sim_search::sweep::{Plan, SweepEvent, UnderWay, taking_long, watched, within};
+use sim_search::unfinished::Unfinished;
 use sim_text::paths;
 use sim_view::invocation::Invocation;
 use sim_view::report::json::Sweep;
@@ -96,8 +97,8 @@ fn sweep(task: &Task<'_>, scenario: &dyn Prepared) -> anyhow::Result<()> {
     let (plan, path) = (plan(args, scenario, stop), paths::shown(&source.path));
     let sweeper = Sweeper { task, scenario, plan, path, twice: asked.unwrap_or(1) };
 
-    let (summary, fingerprints, elapsed) = sweeper.first_time();
-    let swept = Swept { summary: &summary, overdue: &[], elapsed };
+    let (summary, unfinished, fingerprints, elapsed) = sweeper.first_time();
+    let swept = Swept { summary: &summary, unfinished: &unfinished, overdue: &[], elapsed };
 
     let is_compared = asked.is_some() || summary.ran >= WORTH_A_REPETITION;
     let determinism = is_compared.then(|| sweeper.second_time(&fingerprints, &swept));
@@ -125,8 +126,8 @@ struct Sweeper<'a> {
 }
 
 impl Sweeper<'_> {
-    /// Runs the sweep; returns its summary, the fingerprints of the first runs, and the real time.
-    fn first_time(&self) -> (Summary, Vec<u64>, Duration) {
+    /// Runs the sweep; returns its summary, what the budget cut off, the fingerprints of the first runs, and the real time.
+    fn first_time(&self) -> (Summary, Unfinished, Vec<u64>, Duration) {
         let Task { args, reports, planned: Planned { source, .. }, budget, .. } = *self.task;
         let what = match reports.is_alone() {
             true => String::from("run"),
@@ -135,7 +136,7 @@ impl Sweeper<'_> {
         let seeds = self.plan.seeds.end - self.plan.seeds.start;
         let mut progress = Progress::new(what, seeds, args.quiet, budget);
         let (mut fingerprints, mut so_far) = (Vec::new(), SoFar::default());
-        let summary = within(budget, self.scenario, &self.plan, |summary, news| {
+        let (summary, unfinished) = within(budget, self.scenario, &self.plan, |summary, news| {
             progress.update(summary, &news);
             match news {
                 SweepEvent::Counted(outcome) => {
@@ -148,13 +149,14 @@ impl Sweeper<'_> {
                     }
                 }
                 SweepEvent::Overdue(overdue) => {
-                    let swept = Swept { summary, overdue, elapsed: progress.over() };
+                    let (unfinished, elapsed) = (&Unfinished::default(), progress.over());
+                    let swept = Swept { summary, unfinished, overdue, elapsed };
                     self.task.leave(self.conclude(&swept, None));
                 }
                 SweepEvent::Waits(_) => {}
             }
         });
-        (summary, fingerprints, progress.over())
+        (summary, unfinished, fingerprints, progress.over())
     }
 
     /// Runs the first seeds again, and compares the fingerprints. Threads take seeds in a random order, so this also
@@ -194,7 +196,7 @@ impl Sweeper<'_> {
     ) -> anyhow::Result<ScenarioReport> {
         let Task { args, planned, reports, stop, invocation, .. } = *self.task;
         let Planned { source, written, flaw, .. } = planned;
-        let Swept { summary, overdue, elapsed } = *swept;
+        let Swept { summary, unfinished, overdue, elapsed } = *swept;
         let compared = determinism.as_ref();
         let is_cut = !summary.is_complete()
             || !overdue.is_empty()
@@ -203,22 +205,29 @@ impl Sweeper<'_> {
             });
         let mut ending = Ending::of(summary, compared, stop.load(Ordering::Relaxed) && is_cut);
         ending.why.extend(left_behind(overdue));
+        doubt_unfinished(&mut ending, summary, unfinished);
         if let Some(flaw) = flaw.filter(|flaw| flaw.scenario != source.name) {
             ending.why.extend(hidden(flaw, summary, &ending));
         }
         let report = Report::new(&self.path, source, self.scenario, summary);
-        let report = Report { ending, determinism, ..report };
+        let mut report = Report { ending, determinism, ..report };
         let results = results::write(&args.out, &report, self.scenario, args.max_failures);
         let results = results.map_err(|error| reports.lost(error)).unwrap_or_default();
+        // Only now, so that the files are those of a sweep of the same seeds without a budget.
+        report.ending.why.extend(stopped(unfinished));
         let session = Session { elapsed, jobs: self.plan.jobs, invocation, results };
         let json = serde_json::to_string_pretty(&Sweep::new(&report).here(&report, &session))?;
         let brief = human::brief(&report, &session);
+        let seeds = match unfinished.stopped() {
+            Some(stopped) => format!("{}, stopped {stopped}", human::seeds_of(summary)),
+            None => human::seeds_of(summary),
+        };
         Ok(ScenarioReport {
             name: source.name.clone(),
             seeds: summary.ran,
             ran: match summary.failures.keys().any(|property| summary.is_lesson(property)) {
-                true => format!("expected violation, {}", human::seeds_of(summary)),
-                false => human::seeds_of(summary),
+                true => format!("expected violation, {seeds}"),
+                false => seeds,
             },
             elapsed,
             summary: if args.quiet { brief.clone() } else { human::summary(&report, &session) },
@@ -246,6 +255,7 @@ pub(super) const WORTH_A_REPETITION: u64 = 100;
 /// The result of a sweep, complete or not.
 struct Swept<'a> {
     summary: &'a Summary,
+    unfinished: &'a Unfinished,
     /// The seeds that were still running when an interrupted sweep stopped waiting.
     overdue: &'a [UnderWay],
     elapsed: Duration,
@@ -255,6 +265,31 @@ struct Swept<'a> {
 pub(super) fn left_behind(overdue: &[UnderWay]) -> Option<String> {
     let seeds = taking_long(overdue);
     (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
+}
+
+/// The seeds that the budget stopped, in words.
+pub(super) fn stopped(unfinished: &Unfinished) -> Option<String> {
+    unfinished.stopped().map(|seeds| format!("--budget stopped {seeds} unfinished"))
+}
+
+/// Makes a sweep inconclusive if the budget left it without a seed, or kept a violation from being counted.
+pub(super) fn doubt_unfinished(ending: &mut Ending, summary: &Summary, unfinished: &Unfinished) {
+    if summary.ran == 0 && ending.word != Word::Interrupted && unfinished.stopped().is_some() {
+        let why = format!(
+            "the first seed did not finish within the budget and a further {}, so raise --budget",
+            Budget::GRACE
+        );
+        *ending = Ending { word: Word::Inconclusive, why: vec![why] };
+    }
+    for (seed, property) in unfinished.uncounted() {
+        if ending.word == Word::Passed {
+            *ending = Ending { word: Word::Inconclusive, why: Vec::new() };
+        }
+        ending.why.push(format!(
+            "seed {seed} violated {property}, but the budget was over before it was counted, so \
+             run it with --seed {seed}"
+        ));
+    }
 }
 
 /// The settings of the sweep.
@@ -290,23 +325,4 @@ pub(super) fn salted(scenario: &dyn Prepared, salt: Option<&str>) -> Range<u64> 
     let own = scenario.seeds();
     let first = salt.map_or(own.start, |salt| content(salt) % 1_000_000_000 * 1_000_000);
     first..first.saturating_add(own.end - own.start)
-}
-
-/// Runs a sweep until its time is over, but at least one seed. The summary is that of a sweep of the seeds that ran.
-pub(super) fn within(
-    budget: Budget,
-    scenario: &dyn Prepared,
-    plan: &Plan<'_>,
-    mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
-) -> Summary {
-    let mut is_over = false;
-    let mut summary = watched(scenario, plan, |summary, news| {
-        on_event(summary, news);
-        is_over = summary.ran > 0 && budget.is_over();
-        if is_over { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    });
-    if is_over {
-        summary.seeds.end = summary.seeds.start + summary.ran;
-    }
-    summary
 }

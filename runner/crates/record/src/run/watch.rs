@@ -1,18 +1,20 @@
 //! Runs that are watched: the one place where a run can be told to stop.
 //!
-//! Every run goes through `run`, which shows its position to the watch of its thread after every thousand events. A
-//! run that is told to stop has no result, and neither has the code that asked for it: it unwinds up to [`watched`].
+//! Every run goes through `run`, which shows its position to the watch of its thread after every thousand events, or
+//! sooner if it is watched [`closely`]. A run that is told to stop has no result, and neither has the code that asked for
+//! it: it unwinds up to [`watched`].
 
 use std::cell::{Cell, RefCell};
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
-use sim_core::Time;
 use sim_core::engine::Simulator;
 use sim_core::process::on_own_thread;
+use sim_core::{Duration, Time};
 use tracing::dispatcher;
 
+use crate::run::stopwatch::Stopwatch;
 use crate::run::{panics, signals};
 
 /// The position of a run.
@@ -31,10 +33,28 @@ type Watch = Rc<dyn Fn(Position) -> ControlFlow<()>>;
 thread_local! {
     /// Sees the runs of this thread.
     static WATCH: RefCell<Option<Watch>> = const { RefCell::new(None) };
+    /// The pace of the runs of this thread, while they are watched closely.
+    static PACE: Cell<Option<Pace>> = const { Cell::new(None) };
 }
 
 /// The number of events after which a run shows its position.
 const A_PART: u64 = 1_000;
+
+/// The number of events between two looks at a run that is watched [`closely`]. An event of a state machine takes
+/// nanoseconds and one of an interpreted program can take a second, so the number adapts to the real time they take.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Pace(u64);
+
+impl Pace {
+    /// The pace of runs whose speed is not yet known.
+    pub const SLOWEST: Self = Self(1);
+
+    /// The pace after a part of a run that took this long.
+    fn after(self, took: Duration) -> Self {
+        const LONG: Duration = Duration::from_millis(10);
+        if took < LONG { Self((2 * self.0).min(A_PART)) } else { Self::SLOWEST }
+    }
+}
 
 /// Unwinds from a run that was told to stop.
 struct Stopped;
@@ -49,25 +69,34 @@ pub(crate) fn run_until(
     simulation: &mut dyn Simulator,
     is_enough: impl Fn() -> bool,
 ) -> Option<String> {
-    let watch = WATCH.with_borrow(Option::clone);
-    if !simulation.is_service() {
-        return go(simulation, watch.as_ref(), is_enough);
+    let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
+    let mut place = None;
+    if simulation.is_service() {
+        // The other thread hears of the run what this one would: notes of the service, and places of panics.
+        let notes = dispatcher::get_default(Clone::clone);
+        on_own_thread(&mut || {
+            place = dispatcher::with_default(&notes, || {
+                go(simulation, watch.as_ref(), &pace, &is_enough)
+            });
+        });
+    } else {
+        place = go(simulation, watch.as_ref(), &pace, is_enough);
     }
-    // The other thread hears of the run what this one would: notes of the service, and places of panics.
-    let (notes, mut place) = (dispatcher::get_default(Clone::clone), None);
-    on_own_thread(&mut || {
-        dispatcher::with_default(&notes, || place = go(simulation, watch.as_ref(), &is_enough));
-    });
+    PACE.set(pace.get());
     place
 }
 
 fn go(
     simulation: &mut dyn Simulator,
     watch: Option<&Watch>,
+    pace: &Cell<Option<Pace>>,
     is_enough: impl Fn() -> bool,
 ) -> Option<String> {
     loop {
-        let (goes_on, place) = panics::quietly(|| simulation.run_some(A_PART));
+        let timed = pace.get().map(|pace| (pace, Stopwatch::start()));
+        let events = timed.map_or(A_PART, |(pace, _)| pace.0);
+        let (goes_on, place) = panics::quietly(|| simulation.run_some(events));
+        pace.set(timed.map(|(pace, clock)| pace.after(clock.elapsed())));
         if !goes_on || is_enough() {
             return place;
         }
@@ -104,6 +133,25 @@ pub fn watched<T>(
     }
 }
 
+/// Like [`watched`], for a watch that must be prompt even if events are slow. `pace` carries over to the next call.
+pub fn closely<T>(
+    pace: &mut Pace,
+    watch: impl Fn(Position) -> ControlFlow<()> + 'static,
+    work: impl FnOnce() -> T,
+) -> Option<T> {
+    /// Restores the pace around this call, also when an outer watch stops the work.
+    struct Outer(Option<Pace>);
+    impl Drop for Outer {
+        fn drop(&mut self) {
+            PACE.set(self.0);
+        }
+    }
+    let _outer = Outer(PACE.replace(Some(*pace)));
+    let done = watched(watch, work);
+    *pace = PACE.get().unwrap_or(Pace::SLOWEST);
+    done
+}
+
 /// Does some work whose result can be missed; `None` if a signal asked the process to end, and its runs take too long.
 pub fn in_time<T>(work: impl FnOnce() -> T) -> Option<T> {
     let watch = |_| match signals::is_late() {
@@ -111,4 +159,18 @@ pub fn in_time<T>(work: impl FnOnce() -> T) -> Option<T> {
         false => ControlFlow::Continue(()),
     };
     watched(watch, work)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_pace_grows_while_events_are_fast_and_drops_when_they_are_slow() {
+        let fast = |pace: Pace, _| pace.after(Duration::from_micros(1));
+        assert_eq!((0..3).fold(Pace::SLOWEST, fast), Pace(8));
+        let fastest = (0..100).fold(Pace::SLOWEST, fast);
+        assert_eq!(fastest, Pace(A_PART));
+        assert_eq!(fastest.after(Duration::from_secs(1)), Pace::SLOWEST);
+    }
 }

@@ -1,0 +1,54 @@
+//! What a sweep left out because its budget was over.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim_record::summary::Summary;
+use sim_text::words::listed;
+
+/// The seeds that a sweep started, and that its summary does not cover.
+#[derive(Clone, Default, Debug)]
+pub struct Unfinished {
+    /// The seeds that were stopped.
+    stopped: BTreeSet<u64>,
+    /// The lowest seed that violated each property.
+    violated: BTreeMap<&'static str, u64>,
+}
+
+impl Unfinished {
+    pub(crate) fn stop(&mut self, seed: u64) {
+        self.stopped.insert(seed);
+    }
+
+    pub(crate) fn violate(&mut self, seed: u64, property: &'static str) {
+        let lowest = self.violated.entry(property).or_insert(seed);
+        *lowest = seed.min(*lowest);
+    }
+
+    /// Keeps only the violations that this summary neither reports nor expects.
+    pub(crate) fn beyond(mut self, summary: &Summary) -> Self {
+        self.violated.retain(|property, _| {
+            !summary.failures.contains_key(property) && !summary.is_lesson(property)
+        });
+        self
+    }
+
+    /// The seeds that were stopped, in words: `seeds 3 and 8`.
+    pub fn stopped(&self) -> Option<String> {
+        const NAMED: usize = 8;
+        let mut seeds: Vec<String> = self.stopped.iter().take(NAMED).map(u64::to_string).collect();
+        if self.stopped.len() > NAMED {
+            seeds.push(format!("{} more", self.stopped.len() - NAMED));
+        }
+        match &seeds[..] {
+            [] => None,
+            [seed] => Some(format!("seed {seed}")),
+            seeds => Some(format!("seeds {}", listed(seeds))),
+        }
+    }
+
+    /// The violations that were found but not counted, each as its seed and its property. Seeds are counted in order, so
+    /// a seed that was stopped hides all later ones.
+    pub fn uncounted(&self) -> impl Iterator<Item = (u64, &'static str)> {
+        self.violated.iter().map(|(property, seed)| (*seed, *property))
+    }
+}

@@ -1,0 +1,49 @@
+//! `sim run --budget` stops seeds that are still running.
+
+use super::place::{Place, RAFT};
+
+/// A run that ends only if its one request is lost: seed 25 loses it, and seed 17 does not.
+const ENDLESS: &str = "\
+protocol: raft
+nodes: [A, B, C]
+network: { latency: 1ms..10ms, loss: 30% }
+script: [{ at: 2s, through: A, do: put x 1, expect: ok }]
+limits: { events: 1000000000000 }
+run: { for: 800000h, seeds: 17..100 }
+expect: { always: [one_leader_per_term] }
+";
+
+#[test]
+fn a_sweep_whose_first_seed_does_not_finish_is_inconclusive() {
+    let place = Place::new();
+    place.write("endless.yaml", ENDLESS);
+    let said = place.sim(&["run", "endless.yaml", "--budget=1ms", "--jobs=2"]).ends_with(3);
+    let words = said.words();
+    assert!(words.contains("INCONCLUSIVE: the first seed did not finish"), "{said:#?}");
+    assert!(words.contains("--budget stopped seeds 17 and "), "{said:#?}");
+    // The second thread starts eight seeds later.
+    assert!(words.contains("seed 25 violated script, but the budget was over"), "{said:#?}");
+}
+
+#[test]
+fn each_scenario_of_a_folder_has_time_for_one_seed() {
+    let place = Place::new();
+    place.write("some/a.yaml", ENDLESS);
+    place.write("some/b.yaml", RAFT);
+    let said = place.sim(&["run", "some", "--budget=1ns", "--jobs=1"]).ends_with(3);
+    assert!(said.words().contains("--budget stopped seed 17 unfinished"), "{said:#?}");
+    assert_eq!(said.last_line(), "INCONCLUSIVE: 1 of 2 scenarios inconclusive", "{said:#?}");
+}
+
+#[test]
+fn a_grid_names_the_cell_whose_seed_was_stopped() {
+    let place = Place::new();
+    place.write(
+        "grid.yaml",
+        &format!("{ENDLESS}matrix: {{ run.for: [800000h, 5s] }}\nmeasure: [latency]"),
+    );
+    let said = place.sim(&["run", "grid.yaml", "--seed=17", "--budget=1ms"]).ends_with(3);
+    let verdict =
+        "INCONCLUSIVE: 1 of 2 cells inconclusive; --budget stopped seed 17 (800000h) unfinished";
+    assert!(said.words().ends_with(verdict), "{said:#?}");
+}
