@@ -118,6 +118,85 @@ fn a_folder_that_cannot_be_judged_has_a_mark_too() {
 }
 
 #[test]
+fn an_option_that_would_have_no_effect_is_refused() {
+    let place = Place::new();
+    for (arguments, expected) in [
+        ("lock --once --format csv", "--format has no effect without --mark"),
+        ("--verify --format csv", "--format has no effect without --mark"),
+        ("lock --hint --salt exam", "--salt has no effect without --mark or --verify"),
+        ("--verify --budget 1s", "--budget has no effect without --mark"),
+        ("--seeds 2", "no effect on the list of exercises"),
+        ("--jobs 2", "no effect on the list of exercises"),
+    ] {
+        let arguments: Vec<&str> = ["learn"].into_iter().chain(arguments.split(' ')).collect();
+        let said = without_tools(&place, &arguments).ends_with(2);
+        assert!(said.err.contains(expected), "{said:#?}");
+    }
+    assert!(!place.at("lock").exists());
+}
+
+#[test]
+fn only_the_passes_of_the_present_solution_count() {
+    let place = Place::new();
+    // As the release f659712 wrote it, without the hash of the solution.
+    let mut progress = json!({
+        "schema": 1, "exercise": "same-id", "program": "new", "failure": null, "hints": 0,
+        "passed": { "1-no-crash": "old", "2-crash": "new" },
+    });
+    let listed = |progress: &Value| {
+        place.write("same-id/.sim-learn.json", &progress.to_string());
+        place.sim(&["learn"]).ends_with(0).words()
+    };
+    assert!(listed(&progress).contains("The duplicate ID 1 of 3"));
+    place.write("same-id/solution.rs", "changed since it was tested");
+    progress["solution"] = json!(["rust", "0000000000000000"]);
+    assert!(listed(&progress).contains("The duplicate ID edited"));
+}
+
+#[test]
+#[ignore = "needs Rust for WASI"]
+fn a_solution_that_misbehaves_costs_no_other_its_mark() {
+    let place = Place::new();
+    let reference = shipped("same-id/reference.rs");
+    let starting_with =
+        |code: &str| reference.replace("let limit =", &format!("{code} let limit ="));
+    place.write("right/solution.rs", &reference);
+    place.write("hoards/solution.rs", &starting_with("std::hint::black_box(vec![0_u8; 1 << 29]);"));
+    let import =
+        r#"#[link(wasm_import_module = "x")] unsafe extern "C" { fn y(); } unsafe { y() };"#;
+    place.write("imports/solution.rs", &starting_with(import));
+    let line = ["learn", "same-id", "--seeds", "2", "--mark", "hoards", "imports", "right"];
+    let said = place.sim(&line).ends_with(0);
+    let marks: Vec<Value> =
+        said.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    assert!(text(&marks[0]["failed"]["message"]).contains("256 MiB of memory"), "{said:#?}");
+    assert!(text(&marks[1]["error"]).contains("it imports x.y"), "{said:#?}");
+    assert_eq!([&marks[2]["passed"], &marks[2]["seeds"]], [3, 2], "{said:#?}");
+}
+
+#[test]
+#[ignore = "needs Rust for WASI"]
+fn a_mark_says_that_its_seeds_or_time_were_limited() {
+    let place = Place::new();
+    own_course(&place, "order", "order");
+    let endless = shipped("same-id/scenarios/1-no-crash.yaml").replace("0..20", "0..1000000000");
+    place.write("course/mine/scenarios/1-no-crash.yaml", &endless);
+    place.write("mine/solution.rs", &shipped("same-id/reference.rs"));
+    let learn =
+        |more: &[&str]| place.sim(&[&["learn", "mine", "--course", "course"], more].concat());
+
+    let said = learn(&["--seeds", "2", "--format", "csv", "--mark", "mine"]).ends_with(0);
+    assert!(said.out.ends_with("error,seeds\nmine,mine,rust,2,2,,,2\n"), "{said:#?}");
+    let said = learn(&["--budget", "1ms", "--mark", "mine"]).ends_with(0);
+    assert!(said.out.contains(r#""passed":0"#) && said.out.contains("raise --budget"), "{said:#?}");
+
+    let said = learn(&["--once", "--seeds", "2"]).ends_with(3);
+    assert!(said.words().contains("--seeds left some out"), "{said:#?}");
+    assert!(place.sim(&["learn", "--course", "course"]).words().contains("0 of 2"));
+}
+
+#[test]
 #[ignore = "needs Rust for WASI"]
 fn a_learner_is_led_from_a_failure_to_the_end() {
     let place = Place::new();

@@ -6,6 +6,7 @@
 
 mod course;
 mod hints;
+mod isolated;
 mod judge;
 mod language;
 mod lesson;
@@ -20,6 +21,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::{ArgGroup, Args};
+use sim_core::Duration;
 
 use self::course::Course;
 use self::judge::Judge;
@@ -34,8 +36,7 @@ use sim_view::invocation::Invocation;
 use sim_view::terminal::{Color, GOOD, Out};
 
 #[derive(Args, Debug)]
-#[command(group = ArgGroup::new("task").args(["hint", "once", "marked", "verify"]))]
-#[command(group = ArgGroup::new("teaching").args(["marked", "verify"]))]
+#[command(group = ArgGroup::new("task").args(["hint", "once", "marked", "verify", "program"]))]
 pub(crate) struct Learn {
     /// The exercise to work on. A folder with this name is created if it does not exist
     #[arg(value_name = "EXERCISE")]
@@ -59,21 +60,32 @@ pub(crate) struct Learn {
     #[arg(long = "mark", value_name = "DIR", num_args = 1..)]
     marked: Vec<PathBuf>,
 
-    /// The output format for --mark
-    #[arg(long, value_name = "FORMAT", default_value = "json", requires = "marked")]
-    format: marks::Format,
+    /// The output format for --mark [default: json]
+    #[arg(long, value_name = "FORMAT")]
+    format: Option<marks::Format>,
+
+    /// With --mark, leave a solution unmarked if testing it takes more wall-clock time than this
+    /// [default: 1h]
+    #[arg(long, value_name = "DURATION", value_parser = args::duration)]
+    budget: Option<Duration>,
+
+    /// Test this built solution, and print the result. --mark runs this for each folder
+    #[arg(long, hide = true, value_name = "FILE", requires = "exercise")]
+    program: Option<PathBuf>,
 
     /// Check the exercises themselves: every reference solution must pass, and every skeleton and
     /// known mistake must fail as declared
     #[arg(long)]
     verify: bool,
 
-    /// Derive the first seed from this text, so that learners cannot know the seeds in advance
-    #[arg(long, value_name = "TEXT", requires = "teaching")]
+    /// With --mark or --verify, derive the first seed from this text, so that learners cannot know
+    /// the seeds in advance
+    #[arg(long, value_name = "TEXT")]
     salt: Option<String>,
 
-    /// Run at most this many seeds of each scenario that a solution should pass
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..), requires = "verify")]
+    /// Run at most this many seeds of each scenario that a solution should pass. Marks state this
+    /// limit, and a learner's progress records only scenarios that passed on all their seeds
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: Option<u64>,
 
     /// Use the exercises in this folder instead of the built-in ones
@@ -91,10 +103,14 @@ pub(super) fn learn(
     args: &Learn,
     color: Color,
 ) -> anyhow::Result<u8> {
+    args.refuse_unused()?;
     let course = Course::open(assets, args.course.as_deref())?;
     let named = args.exercise.as_deref().map(|name| course.find(name)).transpose()?;
     let (jobs, salt) = (threads(args.jobs), args.salt.as_deref());
     let judge = Judge { catalogue, jobs, salt, most: args.seeds.unwrap_or(u64::MAX) };
+    if let (Some(program), Some(exercise)) = (&args.program, named) {
+        return isolated::print(&judge, exercise, program);
+    }
     if args.verify {
         return verify::verify(&course, named, &judge, args, color);
     }
@@ -115,6 +131,10 @@ pub(super) fn learn(
                            command in its folder";
             course.find(within.as_deref().context(missing)?)?
         }
+        None if args.seeds.is_some() || args.jobs.is_some() => anyhow::bail!(
+            "--seeds and --jobs have no effect on the list of exercises: name an exercise, as in \
+             `sim learn lock`"
+        ),
         None => return list(&course, &folder, args, color),
     };
     let command = args.command(&exercise.name);
@@ -124,6 +144,21 @@ pub(super) fn learn(
 }
 
 impl Learn {
+    /// Refuses an option that would have no effect. Clap's `requires` cannot: it is waived if the required option
+    /// conflicts with one that is present.
+    fn refuse_unused(&self) -> anyhow::Result<()> {
+        let is_marking = !self.marked.is_empty();
+        let is_teaching = is_marking || self.verify || self.program.is_some();
+        for (option, is_unused, needs) in [
+            ("--format", self.format.is_some() && !is_marking, "--mark"),
+            ("--budget", self.budget.is_some() && !is_marking, "--mark"),
+            ("--salt", self.salt.is_some() && !is_teaching, "--mark or --verify"),
+        ] {
+            anyhow::ensure!(!is_unused, "{option} has no effect without {needs}: remove {option}");
+        }
+        Ok(())
+    }
+
     /// The line that begins or resumes an exercise of this course.
     fn command(&self, exercise: &str) -> String {
         Invocation::of_this_process().learn(exercise, self.course.as_deref())
@@ -140,10 +175,14 @@ fn list(
     let (mut rows, mut next) = (Vec::new(), None);
     for exercise in course.exercises() {
         let all = exercise.scenarios().count();
-        let passed = Progress::read(&folder(&exercise.name))?.map(|it| it.count(exercise));
+        let folder = folder(&exercise.name);
+        let progress = Progress::read(&folder)?;
+        let is_outdated = progress.as_ref().is_some_and(|it| it.is_outdated(&folder));
+        let passed = progress.filter(|_| !is_outdated).map(|it| it.count(exercise));
         let state = match passed {
             Some(passed) if passed == all => Cell::styled("done", GOOD),
             Some(passed) => Cell::from(format!("{passed} of {all}")),
+            None if is_outdated => Cell::from(String::from("edited")),
             None => Cell::from(String::new()),
         };
         next = next.or_else(|| (passed != Some(all)).then_some(&exercise.name));

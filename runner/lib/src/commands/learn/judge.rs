@@ -26,6 +26,8 @@ pub(super) struct Judge<'a> {
 pub(super) enum Verdict {
     /// This many runs passed, and the scenario has no more.
     Passed(u64),
+    /// This many runs passed, and `--seeds` left out the others.
+    PassedSome(u64),
     Failed(Failure),
     /// The caller ended the sweep before a run failed.
     Ended,
@@ -88,6 +90,9 @@ impl Judge<'_> {
             return Ok(Verdict::Ended);
         }
         Ok(match Ending::of(&summary, None, false) {
+            Ending { word: Word::Passed, .. } if plan.seeds != seeds => {
+                Verdict::PassedSome(summary.ran)
+            }
             Ending { word: Word::Passed, .. } => Verdict::Passed(summary.ran),
             Ending { word, why, .. } => failed(word.name(), None, why.join("; ")),
         })
@@ -104,10 +109,11 @@ impl Judge<'_> {
         let mut passed = 0;
         for (name, source) in exercise.sources() {
             let judge = if all_seeds(name) { Self { most: u64::MAX, ..*self } } else { *self };
-            if let Verdict::Failed(failure) = judge.sweep((name, source), program, |_| true)? {
-                return Ok((passed, Some(failure)));
+            match judge.sweep((name, source), program, |_| true)? {
+                Verdict::Passed(_) | Verdict::PassedSome(_) => passed += 1,
+                Verdict::Failed(failure) => return Ok((passed, Some(failure))),
+                Verdict::Ended => anyhow::bail!("the scenario {name} did not run all its seeds"),
             }
-            passed += 1;
         }
         Ok((passed, None))
     }

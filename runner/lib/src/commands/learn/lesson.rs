@@ -23,6 +23,7 @@ use sim_search::progress::Spinner;
 use sim_text::durations::spent;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, hex, many, wrapped};
+use sim_view::report::Word;
 use sim_view::terminal::{BAD, Color, GOOD, Out};
 
 /// How often the solution is read, to see whether it was saved.
@@ -46,6 +47,8 @@ pub(super) struct Lesson<'a> {
 /// The result of judging one save.
 enum Round {
     Done,
+    /// No run failed, but `--seeds` left some out.
+    Incomplete,
     DoesNotBuild,
     Failed(Failure, PathBuf),
     /// The solution was saved again meanwhile.
@@ -98,17 +101,18 @@ impl<'a> Lesson<'a> {
             let round = self.round()?;
             match &round {
                 Round::Done => return Ok(0),
+                Round::Incomplete => return Ok(Word::Inconclusive.exit_code()),
                 Round::Outdated => continue,
                 Round::DoesNotBuild => {}
                 Round::Failed(failure, program) => {
                     self.show_smallest(failure, program)?;
-                    let passed = self.progress()?.count(self.exercise);
-                    let all = self.exercise.scenarios().count();
                     let how = match enters {
                         Some(_) => "Press Enter for a hint.".into(),
                         None => format!("For a hint:\n  {} --hint", self.command),
                     };
-                    self.out.print([format!("\n{passed} of {all} scenarios passed. {how}")])?;
+                    let score = self.score()?;
+                    self.say(&format!("\n{score}"))?;
+                    self.out.print([how])?;
                 }
             }
             if is_once {
@@ -127,11 +131,25 @@ impl<'a> Lesson<'a> {
         }
     }
 
+    /// The number of scenarios that the present solution has passed, in words.
+    fn score(&self) -> anyhow::Result<String> {
+        let (progress, all) = (self.progress()?, self.exercise.scenarios().count());
+        let score = format!("{} of {all} scenarios passed.", progress.count(self.exercise));
+        Ok(match progress.count_earlier(self.exercise) {
+            0 => score,
+            earlier => format!(
+                "{score} An earlier version of your solution passed {earlier} more, which will be \
+                 rerun after the others pass."
+            ),
+        })
+    }
+
     /// Judges the solution, and gives the next hint on its failure; returns the exit code.
     pub(super) fn hint_alone(&mut self) -> anyhow::Result<u8> {
         loop {
             match self.round()? {
                 Round::Done => return Ok(0),
+                Round::Incomplete => return Ok(Word::Inconclusive.exit_code()),
                 Round::DoesNotBuild => return Ok(1),
                 Round::Outdated => {}
                 Round::Failed(failure, program) => {
@@ -147,15 +165,17 @@ impl<'a> Lesson<'a> {
         let solution = self.workshop.solution();
         self.judged =
             fs::read(&solution).with_context(|| format!("cannot read {}", shown(&solution)))?;
+        let mut progress = self.progress()?;
+        progress.take_up(self.workshop.language, &self.judged);
         let program = match self.workshop.build()? {
             Ok(program) => program,
             Err(errors) => {
+                progress.write(&self.workshop.folder)?;
                 let verdict = format!("{BAD}FAILED{BAD:#}  {} does not build", shown(&solution));
                 self.out.print([errors, String::new(), verdict])?;
                 return Ok(Round::DoesNotBuild);
             }
         };
-        let mut progress = self.progress()?;
         let width = self.exercise.scenarios().map(|(name, _)| name.len()).max().unwrap_or(0);
         for name in progress.begin(self.exercise, hex(content(&fs::read(&program)?))) {
             let (clock, spinner) = (Stopwatch::start(), Spinner::new(false, ""));
@@ -167,8 +187,10 @@ impl<'a> Lesson<'a> {
             spinner.over();
             match verdict? {
                 Verdict::Ended => return Ok(Round::Outdated),
-                Verdict::Passed(runs) => {
-                    progress.pass(name);
+                verdict @ (Verdict::Passed(runs) | Verdict::PassedSome(runs)) => {
+                    if matches!(verdict, Verdict::Passed(_)) {
+                        progress.pass(name);
+                    }
                     progress.write(&self.workshop.folder)?;
                     let (runs, time) = (many(runs, "run"), spent(clock.elapsed()));
                     writeln!(self.out, "{GOOD}passed{GOOD:#}  {name:width$}  {runs} in {time}")?;
@@ -187,6 +209,13 @@ impl<'a> Lesson<'a> {
             }
         }
         progress.write(&self.workshop.folder)?;
+        if progress.open(self.exercise).next().is_some() {
+            self.say(
+                "INCONCLUSIVE: no run failed, but --seeds left some out; run again without --seeds \
+                 to complete the exercise",
+            )?;
+            return Ok(Round::Incomplete);
+        }
         writeln!(self.out, "{GOOD}DONE{GOOD:#}: {} passes all scenarios", shown(&solution))?;
         self.out.flush()?;
         Ok(Round::Done)
@@ -301,7 +330,7 @@ impl<'a> Lesson<'a> {
 }
 
 /// Another command of this program. In a process of its own, a search can be ended at once.
-fn sim(command: &str) -> anyhow::Result<Command> {
+pub(super) fn sim(command: &str) -> anyhow::Result<Command> {
     let mut sim =
         Command::new(std::env::current_exe().context("cannot find the path of this executable")?);
     sim.arg(command).stdin(Stdio::null());
@@ -322,6 +351,6 @@ fn enters() -> mpsc::Receiver<()> {
 }
 
 #[expect(clippy::disallowed_methods, reason = "a learner saves in real time")]
-fn pause() {
+pub(super) fn pause() {
     thread::sleep(LOOK);
 }

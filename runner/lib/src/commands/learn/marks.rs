@@ -12,6 +12,7 @@ use serde::Serialize;
 
 use super::Learn;
 use super::course::{Course, Exercise};
+use super::isolated::{self, Tested};
 use super::judge::{Failure, Judge};
 use super::language::Language;
 use super::progress::Progress;
@@ -40,8 +41,11 @@ struct Mark {
     passed: usize,
     of: usize,
     failed: Option<Failure>,
-    /// Why no scenario ran.
+    /// Why the solution has no mark.
     error: Option<String>,
+    /// The most seeds of a scenario that ran, if `--seeds` limited them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seeds: Option<u64>,
 }
 
 /// Prints the marks. A wrong or missing solution is a mark like any other, and no reason for another exit code than 0.
@@ -53,31 +57,50 @@ pub(super) fn mark(
     color: Color,
 ) -> anyhow::Result<u8> {
     let (mut out, mut scratch) = (Out::new(color), Scratch::new()?);
-    if args.format == Format::Csv {
-        writeln!(out, "folder,exercise,language,passed,of,failed,error")?;
+    let format = args.format.unwrap_or(Format::Json);
+    if format == Format::Csv {
+        let seeds = if args.seeds.is_some() { ",seeds" } else { "" };
+        writeln!(out, "folder,exercise,language,passed,of,failed,error{seeds}")?;
     }
     for folder in &args.marked {
-        let mut mark = Mark { folder: shown(folder), ..Mark::default() };
+        let mut mark = Mark { folder: shown(folder), seeds: args.seeds, ..Mark::default() };
         match mark.find(course, named, args.language, folder) {
             Ok((exercise, language, solution)) => {
                 match scratch.build(exercise, language, &solution)? {
-                    Ok(program) => {
-                        (mark.passed, mark.failed) =
-                            judge.first_failure(exercise, &program, |_| true)?
-                    }
+                    Ok(program) => match isolated::test(exercise, &program, args)? {
+                        Ok(Tested { passed, failed }) => {
+                            (mark.passed, mark.failed) = (passed, failed)
+                        }
+                        Err(why) => {
+                            check_exercise(exercise, language, judge, &mut scratch)?;
+                            mark.error = Some(why);
+                        }
+                    },
                     // The words of a compiler differ between machines.
                     Err(_) => mark.error = Some(format!("{} does not build", language.solution())),
                 }
             }
             Err(error) => mark.error = Some(format!("{error:#}")),
         }
-        match args.format {
+        match format {
             Format::Json => writeln!(out, "{}", serde_json::to_string(&mark)?)?,
             Format::Csv => out.write_all(&mark.row()?)?,
         }
         out.flush()?;
     }
     Ok(0)
+}
+
+/// Fails if the scenarios of an exercise do not even accept its reference solution: then no learner is to blame.
+fn check_exercise(
+    exercise: &Exercise,
+    language: Language,
+    judge: &Judge<'_>,
+    scratch: &mut Scratch,
+) -> anyhow::Result<()> {
+    let reference = scratch.build(exercise, language, exercise.reference(language)?.as_bytes())?;
+    let reference = reference.map_err(anyhow::Error::msg)?;
+    exercise.sources().try_for_each(|(_, source)| judge.prepare(source, &reference).map(drop))
 }
 
 impl Mark {
@@ -101,6 +124,8 @@ impl Mark {
             self.language.context("there is no solution.rs, solution.go or solution.py")?;
         exercise.reference(language)?;
         let (name, mut solution) = (language.solution(), Vec::new());
+        // Opening a named pipe would wait forever.
+        ensure!(folder.join(&name).is_file(), "there is no file {name}");
         File::open(folder.join(&name))
             .and_then(|file| file.take(LARGEST + 1).read_to_end(&mut solution))
             .with_context(|| format!("cannot read {name}"))?;
@@ -115,15 +140,11 @@ impl Mark {
         let (folder, failed) =
             (format!("{here}{}", self.folder), self.failed.as_ref().map(|it| &it.scenario));
         let error = self.error.as_ref().map(|error| format!("not checked: {error}"));
-        writer.serialize((
-            folder,
-            &self.exercise,
-            self.language,
-            self.passed,
-            self.of,
-            failed,
-            error,
-        ))?;
+        let cells = (folder, &self.exercise, self.language, self.passed, self.of, failed, error);
+        match self.seeds {
+            Some(seeds) => writer.serialize((cells, seeds))?,
+            None => writer.serialize(cells)?,
+        }
         Ok(writer.into_inner()?)
     }
 }

@@ -10,8 +10,11 @@ use serde::{Deserialize, Serialize};
 
 use super::course::Exercise;
 use super::judge::Failure;
+use super::language::Language;
+use sim_core::hash::content;
 use sim_text::files;
 use sim_text::paths::shown;
+use sim_text::words::hex;
 
 const FILE: &str = ".sim-learn.json";
 const SCHEMA: u32 = 1;
@@ -22,6 +25,9 @@ pub(super) struct Progress {
     pub(super) exercise: String,
     /// The hash of the program that was judged last.
     pub(super) program: String,
+    /// The language and the hash of the solution that it was built from. Earlier releases did not record them.
+    #[serde(default)]
+    solution: Option<(Language, String)>,
     /// The scenarios that have not failed since they passed, each with the hash of the program that passed.
     passed: BTreeMap<String, String>,
     /// The last failure, and the number of hints that were given on it.
@@ -33,7 +39,7 @@ impl Progress {
     pub(super) fn new(exercise: &Exercise) -> Self {
         let (program, passed) = Default::default();
         let exercise = exercise.name.clone();
-        Self { schema: SCHEMA, exercise, program, passed, failure: None, hints: 0 }
+        Self { schema: SCHEMA, exercise, program, solution: None, passed, failure: None, hints: 0 }
     }
 
     /// The progress in a folder; `None` if that is not the folder of an exercise.
@@ -98,12 +104,27 @@ impl Progress {
         next
     }
 
-    /// The number of passed scenarios. It is that of all only if one program has passed them all.
+    /// The number of scenarios that the present program has passed.
     pub(super) fn count(&self, exercise: &Exercise) -> usize {
-        let programs = || exercise.scenarios().map(|(name, _)| self.passed.get(name));
-        if programs().all(|program| program.is_some()) {
-            return programs().filter(|program| *program == Some(&self.program)).count();
-        }
-        programs().flatten().count()
+        exercise.scenarios().count() - self.open(exercise).count()
+    }
+
+    /// The number of scenarios that only an earlier program has passed.
+    pub(super) fn count_earlier(&self, exercise: &Exercise) -> usize {
+        self.open(exercise).filter(|name| self.passed.contains_key(*name)).count()
+    }
+
+    /// Records the solution that is being tested. Until [`begin`](Self::begin), there is no program and so no pass.
+    pub(super) fn take_up(&mut self, language: Language, solution: &[u8]) {
+        self.solution = Some((language, hex(content(solution))));
+        self.program.clear();
+    }
+
+    /// Whether the solution in a folder has changed since it was tested.
+    pub(super) fn is_outdated(&self, folder: &Path) -> bool {
+        self.solution.as_ref().is_some_and(|(language, hash)| {
+            let now = fs::read(folder.join(language.solution()));
+            !now.is_ok_and(|now| hex(content(&now[..])) == *hash)
+        })
     }
 }

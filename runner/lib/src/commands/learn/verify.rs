@@ -43,7 +43,11 @@ pub(super) fn verify(
     anyhow::ensure!(solutions > 0, "no exercise has a reference solution in this language");
     let solutions = many(solutions, "solution");
     match wrong {
-        0 => writeln!(out, "{GOOD}PASSED{GOOD:#}: {solutions} behaved as declared")?,
+        0 => {
+            let limit =
+                args.seeds.map(|seeds| format!(" with --seeds {seeds}")).unwrap_or_default();
+            writeln!(out, "{GOOD}PASSED{GOOD:#}: {solutions} behaved as declared{limit}")?;
+        }
         _ => {
             writeln!(out, "{BAD}FAILED{BAD:#}: {wrong} of {solutions} did not behave as declared")?
         }

@@ -1,0 +1,96 @@
+//! Tests a solution for `--mark` in a process of its own.
+//!
+//! The limits on a program bound each node, but not the nodes of all threads together, nor real time. In its own process,
+//! a solution that exhausts the machine's memory or takes too long costs no other solution its mark.
+
+use std::fs::File;
+use std::io::{self, Read as _, Seek as _, Write as _};
+use std::path::Path;
+use std::process::{Child, Command, ExitStatus};
+
+use serde::{Deserialize, Serialize};
+use sim_core::Duration;
+
+use super::Learn;
+use super::course::Exercise;
+use super::judge::{Failure, Judge};
+use super::lesson::{pause, sim};
+use sim_record::run::stopwatch::Stopwatch;
+use sim_text::words::clipped;
+
+/// The real time that testing one solution may take, unless `--budget` is given.
+const BUDGET: Duration = Duration::from_secs(3_600);
+
+/// The result of testing a solution.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Tested {
+    /// The number of scenarios before the first that fails.
+    pub(super) passed: usize,
+    pub(super) failed: Option<Failure>,
+}
+
+/// Tests a program; or says why that gave no result.
+///
+/// # Errors
+/// If the process cannot be started, which is not the fault of the solution.
+pub(super) fn test(
+    exercise: &Exercise,
+    program: &Path,
+    args: &Learn,
+) -> anyhow::Result<Result<Tested, String>> {
+    // Files, because a process that fills a pipe would wait until its budget is over.
+    let (mut out, mut errors) = (tempfile::tempfile()?, tempfile::tempfile()?);
+    let mut command = command(exercise, program, args)?;
+    let child = command.stdout(out.try_clone()?).stderr(errors.try_clone()?).spawn()?;
+    let budget = args.budget.unwrap_or(BUDGET);
+    let Some(status) = wait(child, budget)? else {
+        return Ok(Err(format!("testing the solution took more than {budget}; raise --budget")));
+    };
+    if status.success() {
+        return Ok(Ok(serde_json::from_str(&contents(&mut out)?)?));
+    }
+    // The program is in a temporary folder, whose name differs each time.
+    let errors = contents(&mut errors)?.replace(&*program.to_string_lossy(), "the solution");
+    let errors = clipped(&errors.split_whitespace().collect::<Vec<_>>().join(" "), 500);
+    Ok(Err(format!("the solution could not be tested ({status}): {errors}")))
+}
+
+/// The other side of [`test`]: tests a program in this process, and prints the result.
+pub(super) fn print(judge: &Judge<'_>, exercise: &Exercise, program: &Path) -> anyhow::Result<u8> {
+    let (passed, failed) = judge.first_failure(exercise, program, |_| false)?;
+    writeln!(io::stdout(), "{}", serde_json::to_string(&Tested { passed, failed })?)?;
+    Ok(0)
+}
+
+fn command(exercise: &Exercise, program: &Path, args: &Learn) -> anyhow::Result<Command> {
+    let mut command = sim("learn")?;
+    command.arg("--color=never").arg("--program").arg(program);
+    command.args(args.salt.as_ref().map(|salt| format!("--salt={salt}")));
+    command.args(args.seeds.map(|seeds| format!("--seeds={seeds}")));
+    command.args(args.jobs.map(|jobs| format!("--jobs={jobs}")));
+    if let Some(course) = &args.course {
+        command.arg("--course").arg(Path::new(".").join(course));
+    }
+    command.arg("--").arg(&exercise.name);
+    Ok(command)
+}
+
+/// Waits for a process to end; `None` if it was killed because the time was over.
+fn wait(mut child: Child, time: Duration) -> io::Result<Option<ExitStatus>> {
+    let clock = Stopwatch::start();
+    while clock.elapsed() < time {
+        pause();
+        if let Some(status) = child.try_wait()? {
+            return Ok(Some(status));
+        }
+    }
+    child.kill()?;
+    child.wait().map(|_| None)
+}
+
+fn contents(file: &mut File) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    file.rewind()?;
+    file.read_to_end(&mut bytes)?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
