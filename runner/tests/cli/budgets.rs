@@ -20,7 +20,7 @@ fn a_sweep_whose_first_seed_does_not_finish_is_inconclusive() {
     let said = place.sim(&["run", "endless.yaml", "--budget=1ms", "--jobs=2"]).ends_with(3);
     let words = said.words();
     assert!(words.contains("INCONCLUSIVE: the first seed did not finish"), "{said:#?}");
-    assert!(words.contains("--budget stopped seeds 17 and "), "{said:#?}");
+    assert!(words.contains("stopped by --budget: seeds 17 and "), "{said:#?}");
     // The second thread starts eight seeds later.
     assert!(words.contains("seed 25 violated script, but the budget was over"), "{said:#?}");
 }
@@ -31,7 +31,7 @@ fn each_scenario_of_a_folder_has_time_for_one_seed() {
     place.write("some/a.yaml", ENDLESS);
     place.write("some/b.yaml", RAFT);
     let said = place.sim(&["run", "some", "--budget=1ns", "--jobs=1"]).ends_with(3);
-    assert!(said.words().contains("--budget stopped seed 17 unfinished"), "{said:#?}");
+    assert!(said.words().contains("stopped by --budget: seed 17"), "{said:#?}");
     assert_eq!(said.last_line(), "INCONCLUSIVE: 1 of 2 scenarios inconclusive", "{said:#?}");
 }
 
@@ -43,7 +43,6 @@ fn a_grid_names_the_cell_whose_seed_was_stopped() {
         &format!("{ENDLESS}matrix: {{ run.for: [800000h, 5s] }}\nmeasure: [latency]"),
     );
     let said = place.sim(&["run", "grid.yaml", "--seed=17", "--budget=1ms"]).ends_with(3);
-    let verdict =
-        "INCONCLUSIVE: 1 of 2 cells inconclusive; --budget stopped seed 17 (800000h) unfinished";
+    let verdict = "INCONCLUSIVE: 1 of 2 cells inconclusive; stopped by --budget: seed 17 (800000h)";
     assert!(said.words().ends_with(verdict), "{said:#?}");
 }

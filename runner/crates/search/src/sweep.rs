@@ -138,13 +138,12 @@ pub fn within(
 ) -> (Summary, Unfinished) {
     let work = Work::new(plan, budget.left().is_some());
     let mut summary = add_up(scenario, &work, |summary, news| {
-        let is_interrupted = matches!(news, SweepEvent::Overdue(_));
         on_event(summary, news);
-        if is_interrupted || !budget.ends_after(summary.ran) {
-            return ControlFlow::Continue(());
+        if budget.ends_after(summary.ran) {
+            // The threads end, and the seeds that they have finished are still counted.
+            work.is_out_of_time.store(true, Ordering::Relaxed);
         }
-        work.is_out_of_time.store(true, Ordering::Relaxed);
-        ControlFlow::Break(())
+        ControlFlow::Continue(())
     });
     if !work.is_out_of_time.load(Ordering::Relaxed) {
         return (summary, Unfinished::default());
@@ -320,15 +319,14 @@ impl<'a> Work<'a> {
             let mut now = self.clock.elapsed();
             let mut sent = now;
             for seed in seeds {
-                if !self.goes_on() {
-                    let _ = send.send(Done { first, outcomes, complete: false });
-                    break 'blocks;
-                }
                 running.since.store(now.as_nanos(), Ordering::Relaxed);
                 running.seed.store(seed, Ordering::Relaxed);
                 let outcome = self.run_seed(&mut *worker, seed, &mut pace);
                 running.seed.store(Running::NONE, Ordering::Relaxed);
-                let Some(outcome) = outcome else { break 'blocks };
+                let Some(outcome) = outcome else {
+                    let _ = send.send(Done { first, outcomes, complete: false });
+                    break 'blocks;
+                };
                 outcomes.push(outcome);
                 // Outcomes of long runs do not wait for the rest of the block.
                 now = self.clock.elapsed();
@@ -345,8 +343,11 @@ impl<'a> Work<'a> {
         std::mem::forget(stops_others);
     }
 
-    /// Runs a seed; `None` if the budget stopped it.
+    /// Runs a seed; `None` if the sweep has ended, or the budget stops the seed.
     fn run_seed(&self, worker: &mut dyn Worker, seed: u64, pace: &mut Pace) -> Option<Outcome> {
+        if !self.goes_on() {
+            return None;
+        }
         if !self.has_budget {
             return Some(worker.run(seed));
         }
@@ -366,7 +367,8 @@ impl<'a> Work<'a> {
     }
 
     fn goes_on(&self) -> bool {
-        !self.plan.stop.load(Ordering::Relaxed) && !self.over.load(Ordering::Relaxed)
+        let ends = [self.plan.stop, &self.over, &self.is_out_of_time];
+        !ends.iter().any(|flag| flag.load(Ordering::Relaxed))
     }
 
     /// The running seeds, the longest first.

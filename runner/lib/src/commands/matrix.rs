@@ -167,7 +167,7 @@ impl<'a> Grid<'a> {
         let endings: Vec<&Ending> = rows.iter().map(|row| &row.ending).collect();
         let mut ending = Ending::together(&endings, matrix.cells.len(), "cell");
         if !stopped.is_empty() {
-            ending.why.push(format!("--budget stopped {} unfinished", listed(stopped)));
+            ending.why.push(format!("stopped by --budget: {}", listed(stopped)));
         }
         let path = paths::shown(&source.path);
         let verdict = human::verdict(&ending).join("\n");

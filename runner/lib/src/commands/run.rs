@@ -219,7 +219,7 @@ impl Sweeper<'_> {
         let json = serde_json::to_string_pretty(&Sweep::new(&report).here(&report, &session))?;
         let brief = human::brief(&report, &session);
         let seeds = match unfinished.stopped() {
-            Some(stopped) => format!("{}, stopped {stopped}", human::seeds_of(summary)),
+            Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
             None => human::seeds_of(summary),
         };
         Ok(ScenarioReport {
@@ -269,7 +269,7 @@ pub(super) fn left_behind(overdue: &[UnderWay]) -> Option<String> {
 
 /// The seeds that the budget stopped, in words.
 pub(super) fn stopped(unfinished: &Unfinished) -> Option<String> {
-    unfinished.stopped().map(|seeds| format!("--budget stopped {seeds} unfinished"))
+    unfinished.stopped().map(|seeds| format!("stopped by --budget: {seeds}"))
 }
 
 /// Makes a sweep inconclusive if the budget left it without a seed, or kept a violation from being counted.
