@@ -8,7 +8,10 @@ static int field(const char *line, const char *name, char *value, size_t room) {
     const char *at = strstr(line, name);
     if (!at) return 0;
     at += strlen(name);
-    size_t length = strcspn(at, ",}");
+    size_t length = 0;
+    if (*at == '"') // A string may contain commas, braces and escaped quotes.
+        for (length = 1; at[length] && at[length] != '"'; length++) length += at[length] == '\\' && at[length + 1];
+    length += strcspn(at + length, ",}");
     if (length >= room) return 0;
     memcpy(value, at, length);
     value[length] = 0;
