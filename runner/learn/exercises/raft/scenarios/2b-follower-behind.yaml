@@ -7,6 +7,8 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
 config: { state: { never_falls: [term], agreement: [vote, committed], converged: [commit_index] } }
 clients: { count: 3, think: 20ms..100ms, keys: 1, timeout: 300ms, from: 1400ms, until: 1700ms, mix: { read: 1, overwrite: 1 } }
+script:
+  - { at: 3700ms, through: n0, do: read 0 }
 faults:
   - { partition: follower | rest, at: 1500ms, until: 1650ms }
 run: { for: 4800ms, seeds: 0..20 }

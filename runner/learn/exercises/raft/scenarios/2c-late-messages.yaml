@@ -7,6 +7,8 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
 config: { state: { never_falls: [term], agreement: [vote, committed], converged: [commit_index] } }
 clients: { count: 3, think: 1ms..50ms, keys: 1, timeout: 300ms, from: 1200ms, until: 2s, mix: { read: 1, overwrite: 1 } }
+script:
+  - { at: 4200ms, through: n0, do: read 0 }
 faults:
   - { link: "n0 -> n1,n2", latency: 1ms..15ms, reorder: 40%, at: 1200ms, until: 2100ms }
   - { link: "n1 -> n0,n2", latency: 1ms..15ms, reorder: 40%, at: 1200ms, until: 2100ms }

@@ -10,6 +10,7 @@ config: { state: { never_falls: [term], agreement: [vote, committed], converged:
 clients: { count: 3, think: 50ms..300ms, keys: 1, timeout: 300ms, from: 1s, until: 2500ms, mix: { read: 1, overwrite: 1 } }
 script:
   - { at: 4600ms, through: n0, do: write 1 1, expect: ok }
+  - { at: 4900ms, through: n0, do: read 0 }
 faults:
   - { partition: leader | rest, at: 1300ms, until: 2600ms }
 run: { for: 6s, seeds: 0..20 }

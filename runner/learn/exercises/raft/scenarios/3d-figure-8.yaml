@@ -12,14 +12,15 @@ script:
   - { at: 1100ms, through: n0, do: write 0 1 }
   - { at: 1900ms, through: n2, do: write 0 2 }
   - { at: 6500ms, through: n2, do: write 0 3, expect: ok }
+  - { at: 6700ms, through: n2, do: read 0 }
 faults:
   - { clock_stops: n1, at: 0ms, until: 4400ms }
   - { clock_stops: n2, at: 0ms, until: 1s }
   - { partition: "n0 | n1,n2", at: 1s, until: 1800ms }
   - { partition: "n0 | n1 | n2", at: 1800ms, until: 2200ms }
   - { partition: "n0,n1 | n2", at: 2200ms, until: 3600ms }
-  - { partition: "n0 | n1,n2", at: 3600ms, until: 6800ms }
-run: { for: 6800ms, seeds: 0..20 }
+  - { partition: "n0 | n1,n2", at: 3600ms, until: 6900ms }
+run: { for: 6900ms, seeds: 0..20 }
 limits: { events: 20_000 }
 expect:
   always: [well_formed, one_leader_per_term, never_falls, agreement, linearizable]

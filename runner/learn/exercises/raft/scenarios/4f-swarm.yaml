@@ -9,6 +9,7 @@ config: { state: { never_falls: [term], agreement: [vote, committed], converged:
 clients: { count: 3, think: 50ms..400ms, keys: 1, timeout: 300ms, from: 300ms, until: 5s, mix: { read: 1, overwrite: 1 } }
 script:
   - { at: 7100ms, through: n0, do: write 1 1, expect: ok }
+  - { at: 7200ms, through: n0, do: read 0 }
 swarm:
   keep_each: 80%
   network: { latency: 5ms..40ms, loss: 0%..20% }
