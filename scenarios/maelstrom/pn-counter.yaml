@@ -4,24 +4,24 @@ about: >
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }
   - { name: lin-tso, config: { service: lin-tso }, spared: true }
 config: { workload: pn-counter }
 network: { latency: 1ms..10ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, mix: { add: 25%, subtract: 25%, count: 50% } }
+clients: { count: 3, think: 20ms..200ms, timeout: 5s, until: 5s, mix: { add: 25%, subtract: 25%, count: 50% } }
 script:
-  - { at: 9s, through: n0, do: count finally, expect: ok }
-  - { at: 9s, through: n1, do: count finally, expect: ok }
-  - { at: 9s, through: n2, do: count finally, expect: ok }
+  - { at: 15s, through: n0, do: count finally, expect: ok }
+  - { at: 15s, through: n1, do: count finally, expect: ok }
+  - { at: 15s, through: n2, do: count finally, expect: ok }
 swarm:
   keep_each: 70%
   network: { latency: 1ms..100ms }
   faults:
     partition: { every: 500ms..3s, lasting: 100ms..2s, shape: [halves, one_alone, random] }
-run: { chaos: 5s, calm: 5s, seeds: 0..100 }
+run: { chaos: 5s, calm: 15s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, right_sum] }

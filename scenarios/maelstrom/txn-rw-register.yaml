@@ -4,8 +4,8 @@ about: >
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }

@@ -14,6 +14,7 @@ mod interactive;
 mod learns;
 mod lists;
 mod measures;
+mod migrations;
 mod names;
 mod own;
 mod pages;

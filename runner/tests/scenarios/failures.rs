@@ -258,7 +258,7 @@ fn a_damaged_file_is_refused_and_says_why() {
     let (_folder, path) = doctored(&file, |value| value["schema"] = 99.into());
     let (code, said) = replay(&path);
     assert_eq!(code, 2, "{said}");
-    assert!(said.contains("it has schema 99, but this build reads only 1 to 3"), "{said}");
+    assert!(said.contains("it has schema 99, but this build reads only 1 to 4"), "{said}");
 }
 
 /// Schema 1 has only a seed and a fingerprint: the replay is the same run, or reports that it differs.

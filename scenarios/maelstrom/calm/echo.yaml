@@ -1,9 +1,14 @@
 about: Runs Maelstrom's echo workload without faults.
 protocol: maelstrom
-nodes: [n0]
+nodes:
+  - n0
+  - { name: lin-kv, config: { service: lin-kv }, spared: true }
+  - { name: seq-kv, config: { service: seq-kv }, spared: true }
+  - { name: lww-kv, config: { service: lww-kv }, spared: true }
+  - { name: lin-tso, config: { service: lin-tso }, spared: true }
 config: { workload: echo }
 network: { latency: 1ms..10ms }
-clients: { count: 1, think: 20ms..200ms, until: 5s, mix: { echo: 1 } }
+clients: { count: 1, think: 20ms..200ms, timeout: 5s, until: 5s, mix: { echo: 1 } }
 run: { for: 10s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, echoes] }

@@ -2,19 +2,19 @@ about: Runs Maelstrom's g-counter workload without faults.
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }
   - { name: lin-tso, config: { service: lin-tso }, spared: true }
 config: { workload: g-counter }
 network: { latency: 1ms..10ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, mix: { add: 50%, count: 50% } }
+clients: { count: 3, think: 20ms..200ms, timeout: 5s, until: 5s, mix: { add: 50%, count: 50% } }
 script:
-  - { at: 9s, through: n0, do: count finally, expect: ok }
-  - { at: 9s, through: n1, do: count finally, expect: ok }
-  - { at: 9s, through: n2, do: count finally, expect: ok }
-run: { for: 10s, seeds: 0..100 }
+  - { at: 15s, through: n0, do: count finally, expect: ok }
+  - { at: 15s, through: n1, do: count finally, expect: ok }
+  - { at: 15s, through: n2, do: count finally, expect: ok }
+run: { for: 20s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, right_sum] }

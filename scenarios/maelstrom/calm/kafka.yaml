@@ -2,17 +2,20 @@ about: Runs Maelstrom's kafka workload without faults.
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }
   - { name: lin-tso, config: { service: lin-tso }, spared: true }
 config: { workload: kafka }
 network: { latency: 1ms..10ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 3, mix: { send: 50%, poll: 35%, commit: 10%, assign: 5% } }
+clients: { count: 3, think: 20ms..200ms, timeout: 5s, until: 5s, keys: 3, mix: { send: 50%, poll: 35%, commit: 10%, assign: 5% } }
 script:
-  - { at: 8s, through: n0, do: drain 3, expect: ok }
-run: { for: 10s, seeds: 0..100 }
+  - { at: 15s, through: n0, do: drain 3, expect: ok }
+  # Every kind of request must succeed once, and faults may have hit the few random ones.
+  - { at: 15s, through: n0, do: commit }
+  - { at: 15s, through: n0, do: assign 3 }
+run: { for: 20s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, logs_keep_order] }

@@ -2,8 +2,8 @@ about: Runs Maelstrom's lin-kv workload without faults.
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }
@@ -11,6 +11,13 @@ nodes:
 config: { workload: lin-kv }
 network: { latency: 1ms..10ms }
 clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 3, mix: { read: 40%, write: 30%, cas: 30% } }
+# Every kind of request must succeed once, and a random `cas` rarely expects the right value.
+script:
+  - { at: 6s, through: n0, do: write 3 1 }
+  - { at: 6s, through: n0, do: read 3 }
+  - { at: 6s, through: n0, do: cas 3 1 1 }
+  - { at: 6s, through: n0, do: cas 3 1 1 }
+  - { at: 6s, through: n0, do: cas 3 1 1 }
 run: { for: 10s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, linearizable] }

@@ -2,15 +2,15 @@ about: Runs Maelstrom's txn-list-append workload without faults.
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }
   - { name: lin-tso, config: { service: lin-tso }, spared: true }
 config: { workload: txn-list-append }
 network: { latency: 1ms..10ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 5, mix: { append: 1 } }
+clients: { count: 3, think: 20ms..200ms, timeout: 5s, until: 5s, keys: 5, mix: { append: 1 } }
 run: { for: 10s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, strict_serializable] }

@@ -1,20 +1,28 @@
 about: >
   Runs Maelstrom's g-set workload while nodes crash and restart: no acknowledged element may be lost.
 protocol: maelstrom
-nodes: [n0, n1, n2]
+nodes:
+  - n0
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
+  - { name: lin-kv, config: { service: lin-kv }, spared: true }
+  - { name: seq-kv, config: { service: seq-kv }, spared: true }
+  - { name: lww-kv, config: { service: lww-kv }, spared: true }
+  - { name: lin-tso, config: { service: lin-tso }, spared: true }
 config: { workload: g-set }
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
 clients: { count: 3, think: 20ms..200ms, until: 5s, mix: { insert: 50%, elements: 50% } }
 script:
-  - { at: 9s, through: n0, do: elements finally, expect: ok }
-  - { at: 9s, through: n1, do: elements finally, expect: ok }
-  - { at: 9s, through: n2, do: elements finally, expect: ok }
+  - { at: 15s, through: n0, do: elements finally, expect: ok }
+  - { at: 15s, through: n1, do: elements finally, expect: ok }
+  - { at: 15s, through: n2, do: elements finally, expect: ok }
 swarm:
   keep_each: 70%
   network: { latency: 1ms..100ms }
+  # A fault that would only affect the spared services is dropped, so these intervals are short.
   faults:
-    crash: { every: 500ms..3s, lasting: 10ms..1s, at_most: any }
-run: { chaos: 5s, calm: 5s, seeds: 0..100 }
+    crash: { every: 200ms..1400ms, lasting: 10ms..1s, at_most: any }
+run: { chaos: 5s, calm: 15s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, all_elements] }

@@ -3,8 +3,8 @@ about: >
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }
@@ -14,12 +14,15 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
 clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 3, mix: { send: 50%, poll: 35%, commit: 10%, assign: 5% } }
 script:
-  - { at: 8s, through: n0, do: drain 3, expect: ok }
+  - { at: 15s, through: n0, do: drain 3, expect: ok }
+  # Every kind of request must succeed once, and faults may have hit the few random ones.
+  - { at: 15s, through: n0, do: commit }
+  - { at: 15s, through: n0, do: assign 3 }
 swarm:
   keep_each: 70%
   network: { latency: 1ms..100ms }
   faults:
     crash: { every: 500ms..3s, lasting: 10ms..1s, at_most: any }
-run: { chaos: 5s, calm: 5s, seeds: 0..100 }
+run: { chaos: 5s, calm: 15s, seeds: 0..100 }
 measure: [latency, messages_per_request]
 expect: { always: [well_formed, logs_keep_order] }

@@ -3,8 +3,8 @@ about: >
 protocol: maelstrom
 nodes:
   - n0
-  - n1
-  - n2
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
   - { name: lin-kv, config: { service: lin-kv }, spared: true }
   - { name: seq-kv, config: { service: seq-kv }, spared: true }
   - { name: lww-kv, config: { service: lww-kv }, spared: true }
@@ -13,6 +13,13 @@ config: { workload: lin-kv }
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
 clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 3, mix: { read: 40%, write: 30%, cas: 30% } }
+# Every kind of request must succeed once, and a random `cas` rarely expects the right value.
+script:
+  - { at: 6s, through: n0, do: write 3 1 }
+  - { at: 6s, through: n0, do: read 3 }
+  - { at: 6s, through: n0, do: cas 3 1 1 }
+  - { at: 6s, through: n0, do: cas 3 1 1 }
+  - { at: 6s, through: n0, do: cas 3 1 1 }
 swarm:
   keep_each: 70%
   network: { latency: 1ms..100ms }

@@ -1,6 +1,13 @@
 about: Runs Maelstrom's unique-ids workload under one kind of fault at a time.
 protocol: maelstrom
-nodes: [n0, n1, n2]
+nodes:
+  - n0
+  - { name: n1, clock: { skew: +1ms } }
+  - { name: n2, clock: { skew: +2ms } }
+  - { name: lin-kv, config: { service: lin-kv }, spared: true }
+  - { name: seq-kv, config: { service: seq-kv }, spared: true }
+  - { name: lww-kv, config: { service: lww-kv }, spared: true }
+  - { name: lin-tso, config: { service: lin-tso }, spared: true }
 config: { workload: unique-ids }
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
@@ -9,8 +16,16 @@ matrix:
   fault:
     partition: { faults: [{ partition: "n0 | n1,n2", at: 1s, until: 4s }] }
     one-way cut: { faults: [{ cut: "n0 -> n1,n2", at: 1s, until: 4s }] }
-    dropped messages: { faults: [{ link: all, loss: 20%, at: 1s, until: 4s }] }
-    duplicated messages: { faults: [{ link: all, duplicate: 20%, at: 1s, until: 4s }] }
+    dropped messages:
+      faults:
+        - { link: "n0 -> n1,n2", loss: 20%, at: 1s, until: 4s }
+        - { link: "n1 -> n0,n2", loss: 20%, at: 1s, until: 4s }
+        - { link: "n2 -> n0,n1", loss: 20%, at: 1s, until: 4s }
+    duplicated messages:
+      faults:
+        - { link: "n0 -> n1,n2", duplicate: 20%, at: 1s, until: 4s }
+        - { link: "n1 -> n0,n2", duplicate: 20%, at: 1s, until: 4s }
+        - { link: "n2 -> n0,n1", duplicate: 20%, at: 1s, until: 4s }
     reordered messages: { faults: [{ link: all, latency: 1ms..300ms, at: 1s, until: 4s }] }
     pause: { faults: [{ pause: n0, at: 1s, until: 3s }] }
     clock jump: { faults: [{ jump: n0, by: -1s, at: 2s }] }

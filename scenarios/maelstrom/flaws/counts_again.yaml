@@ -1,20 +1,19 @@
-# right_sum does not hold under the flaw counts_again: counter out of bounds: c2#1 read 0, but the
-# counter must have been -1:
-#   c2#1 count finally: 0
+# right_sum does not hold under the flaw counts_again: counter out of bounds: c2#1 read -4, but the
+# counter must have been -3:
+#   c2#1 count finally: -4
 # Shrunk from seed 0 of scenarios/maelstrom/pn-counter.yaml with config.flaw=counts_again:
-#   from 1 fault, 84 requests, 7 nodes, 10.0s, 577 events
-#   to   0 faults, 3 requests, 2 nodes, 1.10ms, 13 events
+#   from 1 fault, 84 requests, 7 nodes, 20.0s, 577 events
+#   to   0 faults, 3 requests, 2 nodes, 2.10s, 16 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/counts_again.yaml --seed 0
-about: >-
-  Violates right_sum: a counter update that is delivered twice is applied twice.
+about: 'Violates right_sum: a counter update that is delivered twice is applied twice.'
 protocol: maelstrom
 nodes: [n0, n1]
 config: { flaw: counts_again, workload: pn-counter }
 network: { latency: 1ms }
 script:
-  - { at: 0s, through: n0, do: add 1 }
+  - { at: 0s, through: n0, do: add -1 }
   - { at: 0s, through: n0, do: add -2 }
-  - { at: 1ms, through: n1, do: count finally }
-run: { for: 1100us, seeds: 0..1 }
+  - { at: 1s, through: n1, do: count finally }
+run: { for: 2100ms, seeds: 0..1 }
 expect: { violated: [right_sum] }

@@ -4,7 +4,7 @@
 #   c2#2 read 1: 1
 # Shrunk from seed 0 of scenarios/maelstrom/lin-kv.yaml with config.flaw=reads_its_own_copy:
 #   from 1 fault, 71 requests, 7 nodes, 10.0s, 274 events
-#   to   0 faults, 3 requests, 2 nodes, 4.10ms, 13 events
+#   to   0 faults, 3 requests, 2 nodes, 7.00ms, 13 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/reads_its_own_copy.yaml --seed 0
 about: >-
@@ -18,5 +18,5 @@ script:
   - { at: 0s, through: n1, do: write 1 1 }
   - { at: 3ms, through: n0, do: write 1 2 }
   - { at: 4ms, through: n1, do: read 1 }
-run: { for: 4100us, seeds: 0..1 }
+run: { for: 7ms, seeds: 0..1 }
 expect: { violated: [linearizable] }

@@ -1,10 +1,10 @@
 # all_delivered does not hold under the flaw tells_once: lost element: c1#1 added 1, but it is
 # missing from c2#1 and from every later read:
 #   c1#1 broadcast 1: ok
-#   c2#1 messages: []
+#   c2#1 messages finally: []
 # Shrunk from seed 0 of scenarios/maelstrom/broadcast.yaml with config.flaw=tells_once:
-#   from 2 faults, 134 requests, 5 nodes, 10.0s, 985 events
-#   to   1 fault, 2 requests, 2 nodes, 110ms, 10 events
+#   from 2 faults, 134 requests, 9 nodes, 20.0s, 955 events
+#   to   1 fault, 2 requests, 2 nodes, 2.10s, 10 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/tells_once.yaml --seed 0
 about: >-
@@ -16,10 +16,10 @@ config: { flaw: tells_once }
 network: { latency: 1ms }
 script:
   - { at: 0s, through: n0, do: broadcast 1 }
-  - { at: 101ms, through: n3, do: messages }
+  - { at: 1s, through: n3, do: messages finally }
 faults:
   - partition: n3 | n0
     at: 0s
-    until: 100ms
-run: { for: 110ms, seeds: 0..1 }
+    until: 1ms
+run: { for: 2100ms, seeds: 0..1 }
 expect: { violated: [all_delivered] }

@@ -10,6 +10,7 @@ use sim_core::subject::{Operations, Scope};
 use sim_core::{Duration, RequestId};
 
 use crate::answer::Answer;
+use crate::wide;
 
 /// The length of a lease on the lock.
 pub(crate) const LEASE: Duration = Duration::from_secs(1);
@@ -62,6 +63,10 @@ pub enum Ask {
     Put(u32, u64),
     /// Proposes a value for a slot; the reply has the value that was chosen.
     Propose(u32, u64),
+    /// `echo` with a string, as Maelstrom sends it.
+    EchoText(String),
+    /// A [`Read`](Self::Read) that counts as refused if the key does not exist, as in saved failures up to schema 3.
+    ReadExisting(u32),
 }
 
 /// Whether a read belongs to the workload, or to those that end it.
@@ -94,9 +99,11 @@ impl Access {
     }
 }
 
-/// The names of the operations, in the order of [`draw`].
+/// The names of the operations, in the order of [`draw`]. Old saved failures have `echo_number` and `read_existing` in
+/// place of the names before them, and draw the same operations only in this order.
 const NAMES: &[&str] = &[
     "echo",
+    "echo_number",
     "generate",
     "broadcast",
     "messages",
@@ -110,6 +117,7 @@ const NAMES: &[&str] = &[
     "commit",
     "assign",
     "read",
+    "read_existing",
     "write",
     "cas",
     "append",
@@ -130,8 +138,7 @@ impl Ask {
         draw,
         parse: |text, _| parse(text),
         parse_told: |text| {
-            let value = serde_json::from_str(text)
-                .map_err(|_| "write the value as JSON: `value [1, 2]`")?;
+            let value = wide::parse(text).map_err(|_| "write the value as JSON: `value [1, 2]`")?;
             Ok(Answer::Value(value))
         },
         reading: crate::readings::reading,
@@ -148,6 +155,7 @@ impl Ask {
                 | Self::Drain(_)
                 | Self::Assign(_)
                 | Self::Read(_)
+                | Self::ReadExisting(_)
                 | Self::Get(..)
         )
     }
@@ -160,7 +168,8 @@ fn draw(kind: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Ask {
         u32::try_from(draw.below(u64::from(scope.keys))).expect("there are fewer keys")
     };
     match NAMES[kind] {
-        "echo" => Ask::Echo(value),
+        "echo" => Ask::EchoText(format!("Please echo {value}")),
+        "echo_number" => Ask::Echo(value),
         "generate" => Ask::Generate,
         "broadcast" => Ask::Broadcast(value),
         "messages" => Ask::Messages(When::Meanwhile),
@@ -174,6 +183,7 @@ fn draw(kind: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Ask {
         "commit" => Ask::Commit,
         "assign" => Ask::Assign(key(draw) + 1),
         "read" => Ask::Read(key(draw)),
+        "read_existing" => Ask::ReadExisting(key(draw)),
         // Few values, so that a comparison can succeed.
         "write" => Ask::Write(key(draw), draw.below(5)),
         "cas" => Ask::Cas(key(draw), draw.below(5), draw.below(5)),
@@ -209,7 +219,12 @@ fn parse(text: &str) -> Result<Ask, String> {
         _ => None,
     };
     let parsed = match &words[..] {
-        ["echo", value] => number(value).map(Ask::Echo),
+        ["echo", first, ..] if first.starts_with('"') => {
+            serde_json::from_str(text.trim_start().trim_start_matches("echo"))
+                .ok()
+                .map(Ask::EchoText)
+        }
+        ["echo" | "echo_number", value] => number(value).map(Ask::Echo),
         ["generate"] => Some(Ask::Generate),
         ["broadcast", value] => number(value).map(Ask::Broadcast),
         ["messages", rest @ ..] => when(rest).map(Ask::Messages),
@@ -223,6 +238,7 @@ fn parse(text: &str) -> Result<Ask, String> {
         ["commit"] => Some(Ask::Commit),
         ["assign", keys] => small(keys).map(Ask::Assign),
         ["read", key] => small(key).map(Ask::Read),
+        ["read_existing", key] => small(key).map(Ask::ReadExisting),
         ["write", key, value] => keyed(Ask::Write, key, value),
         ["cas", key, from, to] => {
             let values = number(from).zip(number(to));
@@ -239,7 +255,8 @@ fn parse(text: &str) -> Result<Ask, String> {
         _ => None,
     };
     parsed.ok_or_else(|| {
-        "write `echo 7`, `generate`, `broadcast 7`, `messages`, `insert 7`, `elements`, `add 3`, \
+        "write `echo \"text\"`, `echo 7`, \
+         `generate`, `broadcast 7`, `messages`, `insert 7`, `elements`, `add 3`, \
          `count`, `send 0 7`, `poll 2`, `drain 2`, `commit`, `assign 2`, `read 0`, `write 0 7`, \
          `cas 0 7 8`, `txn [[\"r\", 0, null], [\"append\", 0, 7]]`, `acquire`, `release`, `get \
          0`, `put 0 7` or `propose 0 7`; the final reads are `messages finally`, `elements \
@@ -266,6 +283,7 @@ impl fmt::Debug for Ask {
         let when = |when: &When| if *when == When::Finally { " finally" } else { "" };
         match self {
             Self::Echo(value) => write!(f, "echo {value}"),
+            Self::EchoText(text) => write!(f, "echo {}", Value::from(text.as_str())),
             Self::Generate => f.write_str("generate"),
             Self::Broadcast(value) => write!(f, "broadcast {value}"),
             Self::Messages(it) => write!(f, "messages{}", when(it)),
@@ -278,7 +296,8 @@ impl fmt::Debug for Ask {
             Self::Drain(keys) => write!(f, "drain {keys}"),
             Self::Commit => f.write_str("commit"),
             Self::Assign(keys) => write!(f, "assign {keys}"),
-            Self::Read(key) => write!(f, "read {key}"),
+            // They are the same request, and traces and exports show it as it is sent.
+            Self::Read(key) | Self::ReadExisting(key) => write!(f, "read {key}"),
             Self::Write(key, value) => write!(f, "write {key} {value}"),
             Self::Cas(key, from, to) => write!(f, "cas {key} {from} {to}"),
             Self::Txn(accesses) => {
@@ -299,6 +318,7 @@ impl From<&Ask> for Value {
     fn from(ask: &Ask) -> Self {
         match ask {
             Ask::Echo(value) => json!({ "type": "echo", "echo": value }),
+            Ask::EchoText(text) => json!({ "type": "echo", "echo": text }),
             Ask::Generate => json!({ "type": "generate" }),
             Ask::Broadcast(value) => json!({ "type": "broadcast", "message": value }),
             Ask::Messages(_) | Ask::Elements(_) | Ask::Count(_) => json!({ "type": "read" }),
@@ -313,7 +333,7 @@ impl From<&Ask> for Value {
                 let keys: Vec<String> = (0..*keys).map(|key| key.to_string()).collect();
                 json!({ "type": "list_committed_offsets", "keys": keys })
             }
-            Ask::Read(key) => json!({ "type": "read", "key": key }),
+            Ask::Read(key) | Ask::ReadExisting(key) => json!({ "type": "read", "key": key }),
             Ask::Write(key, value) => json!({ "type": "write", "key": key, "value": value }),
             Ask::Cas(key, from, to) => json!({ "type": "cas", "key": key, "from": from, "to": to }),
             Ask::Txn(accesses) => {
@@ -338,12 +358,14 @@ mod tests {
     #[test]
     fn every_operation_is_read_as_it_is_printed() {
         let id = RequestId { client: ClientId(2), number: 7 };
-        for kind in 0..NAMES.len() {
+        for kind in (0..NAMES.len()).filter(|kind| NAMES[*kind] != "read_existing") {
             let ask = draw(kind, Scope { keys: 3, nodes: 3 }, id, &mut Key::new(1).draw());
             assert_eq!(parse(&format!("{ask:?}")), Ok(ask));
         }
         assert_eq!(parse("count finally"), Ok(Ask::Count(When::Finally)));
-        for wrong in ["", "read", "read x", "txn [[\"r\", 0, 5]]", "messages later"] {
+        assert_eq!(parse("read_existing 2"), Ok(Ask::ReadExisting(2)));
+        for wrong in ["", "echo \"open", "read", "read x", "txn [[\"r\", 0, 5]]", "messages later"]
+        {
             assert!(parse(wrong).is_err(), "{wrong}");
         }
     }

@@ -1,22 +1,22 @@
 //! The promises of the workloads. Those of Maelstrom's are judged by the checkers of `sim check`.
 
+mod events;
+mod finals;
 mod leases;
 mod siblings;
 mod slots;
-
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
+mod successes;
+mod workloads;
 
 use serde_json::Value;
-use sim_core::RequestId;
 use sim_core::check::{Judge, Judgement};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::subject::{Check, Property};
-use sim_histories::{Consistency, Explanation, Format, Model, Question, Verdict};
+use sim_histories::Consistency;
 
 use crate::Maelstrom;
 use crate::answer::Answer;
-use crate::ask::{Access, Ask, When};
+use crate::ask::Ask;
 use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm, StableLeader};
 
 /// Those of all workloads, of which a scenario names the one of its workload; and those of published states.
@@ -27,44 +27,37 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
         || by(well_formed),
     ),
     Property::of_the_history("echoes", "`echo`: every reply echoes its request", || {
-        workload("echo", |ask| matches!(ask, Ask::Echo(_)))
+        check(workloads::echoes)
     }),
     Property::of_the_history(
         "unique_ids",
         "`unique-ids`: no identifier is generated twice",
-        || workload("unique-ids", |ask| matches!(ask, Ask::Generate)),
+        || check(workloads::unique_ids),
     ),
     Property::of_the_history(
         "all_delivered",
         "`broadcast`: every message eventually reaches every node",
-        || workload("broadcast", |ask| matches!(ask, Ask::Broadcast(_) | Ask::Messages(_))),
+        || check(workloads::all_delivered),
     ),
     Property::of_the_history(
         "all_elements",
         "`g-set`: every element eventually reaches every node",
-        || workload("g-set", |ask| matches!(ask, Ask::Insert(_) | Ask::Elements(_))),
+        || check(workloads::all_elements),
     ),
     Property::of_the_history(
         "right_sum",
         "`g-counter`, `pn-counter`: the counter eventually equals the sum of all additions",
-        || workload("pn-counter", |ask| matches!(ask, Ask::Add(_) | Ask::Count(_))),
+        || check(workloads::right_sum),
     ),
     Property::of_the_history(
         "logs_keep_order",
         "`kafka`: logs never lose, duplicate or reorder messages",
-        || {
-            workload("kafka", |ask| {
-                matches!(ask, Ask::Send(..) | Ask::Poll(_) | Ask::Drain(_) | Ask::Assign(_))
-            })
-        },
+        || check(workloads::logs_keep_order),
     ),
     Property::of_the_history(
         "linearizable",
         "`lin-kv`: every operation takes effect atomically between its request and its reply",
-        || {
-            let is_about = |ask: &Ask| matches!(ask, Ask::Read(_) | Ask::Write(..) | Ask::Cas(..));
-            promise(Some(Model::CasRegister), None, is_about)
-        },
+        || check(workloads::linearizable),
     ),
     Property::of_the_history(
         "strict_serializable",
@@ -100,7 +93,7 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property::of_the_history(
         "no_lost_write",
         "`put`: a value is kept until a client that has read it overwrites it",
-        || by(siblings::no_lost_write),
+        || check(siblings::no_lost_write),
     ),
     Property::of_the_history(
         "no_stale_sibling",
@@ -110,7 +103,7 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property::of_the_history(
         "same_siblings",
         "`get`: all nodes eventually have the same values",
-        || by(siblings::same_siblings),
+        || check(siblings::same_siblings),
     ),
     Property::of_the_history(
         "one_value_chosen",
@@ -158,18 +151,20 @@ type Boxed = Box<dyn Judge<Ask, Answer>>;
 
 /// Judges by a rule that returns the violation.
 fn by(rule: fn(&[Done]) -> Result<(), String>) -> Boxed {
-    let judge =
-        move |history: &[Done]| rule(history).err().map_or(Judgement::Holds, Judgement::Violated);
-    Box::new(By(judge))
+    Box::new(By(move |history: &[Done]| judgement(rule(history))))
 }
 
-/// Judges the operations of one of Maelstrom's workloads.
-fn workload(name: &str, is_about: fn(&Ask) -> bool) -> Boxed {
-    promise(Model::workload(name), None, is_about)
+/// Checks by a function that may also be undecided.
+fn check(property: fn(&[Done]) -> Judgement) -> Boxed {
+    Box::new(By(property))
 }
 
 fn transactions(consistency: Consistency) -> Boxed {
-    promise(None, Some(consistency), |ask| matches!(ask, Ask::Txn(_)))
+    Box::new(By(move |history: &[Done]| workloads::isolated(history, consistency)))
+}
+
+fn judgement(result: Result<(), String>) -> Judgement {
+    result.err().map_or(Judgement::Holds, Judgement::Violated)
 }
 
 /// The value of a reply that is well formed.
@@ -182,7 +177,12 @@ const fn result(done: &Done) -> Option<&Value> {
 
 /// An operation with its outcome: `c1#3 acquire: 7`.
 fn described(done: &Done) -> String {
-    format!("{} {:?}: {}", done.id, done.asked, done.outcome)
+    match (&done.asked, result(done)) {
+        (Ask::Read(_), Some(Value::Null)) => {
+            format!("{} {:?}: the key does not exist", done.id, done.asked)
+        }
+        _ => format!("{} {:?}: {}", done.id, done.asked, done.outcome),
+    }
 }
 
 /// The operations that show a violation, each on a line below its message.
@@ -198,210 +198,11 @@ fn well_formed(history: &[Done]) -> Result<(), String> {
     })
 }
 
-/// Judges some operations as `sim check` does, which chooses the model and the consistency that are not given.
-fn promise(
-    model: Option<Model>,
-    consistency: Option<Consistency>,
-    is_about: fn(&Ask) -> bool,
-) -> Boxed {
-    Box::new(By(move |history: &[Done]| {
-        let mut operations = history.iter().filter(|it| is_about(&it.asked));
-        let Some(first) = operations.next() else {
-            return match history {
-                [] => Judgement::Holds,
-                _ => Judgement::Unknown(
-                    "no client sent a request that belongs to this workload".into(),
-                ),
-            };
-        };
-        let events = Events::of([first].into_iter().chain(operations));
-        let judged = sim_histories::read(events.text.as_bytes(), Some(Format::Jepsen)).and_then(
-            |mut read| {
-                let mut question = match model {
-                    Some(model) => Question::of(&read, model),
-                    None => Question::about(&read)?,
-                };
-                question.consistency = consistency.unwrap_or(question.consistency);
-                read.judge(&question)
-            },
-        );
-        match judged {
-            Ok(Verdict::Holds) => Judgement::Holds,
-            Ok(Verdict::Violated(why)) => Judgement::Violated(events.explained(&why)),
-            Ok(Verdict::Exhausted) => Judgement::Unknown(
-                "the search for a valid order of operations took too long".into(),
-            ),
-            Ok(Verdict::Unknown(why)) => Judgement::Unknown(why),
-            Err(wrong) => Judgement::Violated(format!("the replies fit no history: {wrong:?}")),
-        }
-    }))
-}
-
-/// A history as Jepsen writes it, an event a line, and the operation of each line.
-#[derive(Default)]
-struct Events {
-    text: String,
-    lines: Vec<(RequestId, String)>,
-}
-
-impl Events {
-    fn of<'a>(operations: impl Iterator<Item = &'a Operation<Ask, Answer>>) -> Self {
-        let mut moments = BTreeMap::new();
-        for operation in operations {
-            moments.insert(operation.invoked.order, (operation, false));
-            if let Some(ended) = operation.ended {
-                moments.insert(ended.order, (operation, true));
-            }
-        }
-        let mut events = Self::default();
-        // After an unknown outcome a process of Jepsen does nothing any more. Our client goes on, under another number.
-        let mut processes: BTreeMap<u32, u32> = BTreeMap::new();
-        let mut next = 0;
-        for (operation, is_return) in moments.into_values() {
-            let process = *processes.entry(operation.id.client.0).or_insert_with(|| {
-                next += 1;
-                next
-            });
-            let kind = match (&operation.outcome, is_return) {
-                (_, false) => "invoke",
-                (Outcome::Ok(_), true) => "ok",
-                (Outcome::Refused, true) => "fail",
-                (Outcome::Unknown, true) => {
-                    processes.remove(&operation.id.client.0);
-                    "info"
-                }
-            };
-            let result = match &operation.outcome {
-                Outcome::Ok(Answer::Value(value)) if is_return => Some(value),
-                _ => None,
-            };
-            let (function, value) = words(&operation.asked, result);
-            let last = matches!(
-                operation.asked,
-                Ask::Messages(When::Finally)
-                    | Ask::Elements(When::Finally)
-                    | Ask::Count(When::Finally)
-            );
-            let last = if last { ", :final? true" } else { "" };
-            writeln!(
-                events.text,
-                "{{:process {process}, :type :{kind}, :f :{function}, :value {value}{last}}}"
-            )
-            .expect("a string takes all");
-            events.lines.push((operation.id, described(operation)));
-        }
-        events
-    }
-
-    /// Why a promise is broken, with the operations that show it.
-    fn explained(&self, why: &Explanation) -> String {
-        let reasons: Vec<String> = why.because.iter().map(|reason| self.named(reason)).collect();
-        let mut text = format!("{}: {}", why.anomaly, reasons.join("\n"));
-        for operation in &why.operations {
-            let shown = self.line(operation.line).map_or(&operation.words, |(_, shown)| shown);
-            write!(text, "\n  {shown}").expect("a string takes all");
-        }
-        text
-    }
-
-    /// The operation of a line, counted from one.
-    fn line(&self, number: u64) -> Option<&(RequestId, String)> {
-        self.lines.get(usize::try_from(number).ok()?.checked_sub(1)?)
-    }
-
-    /// A sentence about lines of the history, with the operations in their place.
-    fn named(&self, reason: &str) -> String {
-        let mut parts = reason.split("line ");
-        let mut text = parts.next().unwrap_or_default().to_owned();
-        for part in parts {
-            let digits = part.bytes().take_while(u8::is_ascii_digit).count();
-            match part[..digits].parse().ok().and_then(|number| self.line(number)) {
-                Some((id, _)) => {
-                    write!(text, "{id}{}", &part[digits..]).expect("a string takes all")
-                }
-                None => text.extend(["line ", part]),
-            }
-        }
-        text
-    }
-}
-
-/// The function and the value of an event, in EDN.
-fn words(ask: &Ask, result: Option<&Value>) -> (&'static str, String) {
-    let result_or_nil = || result.map_or_else(|| "nil".into(), edn);
-    let keyed = |key: u32, value: String| format!("[{key} {value}]");
-    match ask {
-        Ask::Echo(value) => ("echo", result.map_or_else(|| value.to_string(), edn)),
-        Ask::Generate => ("generate", result_or_nil()),
-        Ask::Broadcast(value) => ("broadcast", value.to_string()),
-        Ask::Insert(value) => ("add", value.to_string()),
-        Ask::Add(delta) => ("add", delta.to_string()),
-        Ask::Messages(_) | Ask::Elements(_) | Ask::Count(_) => ("read", result_or_nil()),
-        Ask::Send(key, value) => {
-            let value =
-                result.map_or_else(|| value.to_string(), |offset| format!("[{offset} {value}]"));
-            ("send", format!("[[:send \"{key}\" {value}]]"))
-        }
-        Ask::Poll(_) | Ask::Drain(_) => (
-            "poll",
-            result.map_or_else(|| "[[:poll]]".into(), |logs| format!("[[:poll {}]]", edn(logs))),
-        ),
-        Ask::Assign(keys) => {
-            let keys: Vec<String> = (0..*keys).map(|key| format!("\"{key}\"")).collect();
-            ("assign", format!("[{}]", keys.join(" ")))
-        }
-        Ask::Commit => ("commit", "nil".into()),
-        Ask::Read(key) => ("read", keyed(*key, result_or_nil())),
-        Ask::Write(key, value) => ("write", keyed(*key, value.to_string())),
-        Ask::Cas(key, from, to) => ("cas", keyed(*key, format!("[{from} {to}]"))),
-        Ask::Txn(accesses) => ("txn", result.map_or_else(|| transaction(accesses), accessed)),
-        Ask::Acquire | Ask::Release | Ask::Get(..) | Ask::Put(..) | Ask::Propose(..) => {
-            unreachable!("no checker of `sim check` is about {ask:?}")
-        }
-    }
-}
-
-fn transaction(accesses: &[Access]) -> String {
-    let access = |access: &Access| match access {
-        Access::Read(key) => format!("[:r {key} nil]"),
-        Access::Append(key, value) => format!("[:append {key} {value}]"),
-        Access::Write(key, value) => format!("[:w {key} {value}]"),
-    };
-    format!("[{}]", accesses.iter().map(access).collect::<Vec<_>>().join(" "))
-}
-
-/// A transaction as its reply tells it.
-fn accessed(result: &Value) -> String {
-    let accesses = result.as_array().map(Vec::as_slice).unwrap_or_default();
-    let access = |access: &Value| {
-        let name = access[0].as_str().unwrap_or("unknown");
-        format!("[:{name} {} {}]", edn(&access[1]), edn(&access[2]))
-    };
-    format!("[{}]", accesses.iter().map(access).collect::<Vec<_>>().join(" "))
-}
-
-/// JSON as EDN.
-fn edn(value: &Value) -> String {
-    match value {
-        Value::Null => "nil".into(),
-        Value::Array(items) => {
-            format!("[{}]", items.iter().map(edn).collect::<Vec<_>>().join(" "))
-        }
-        Value::Object(entries) => {
-            let entry = |(key, value): (&String, &Value)| {
-                format!("{} {}", Value::from(key.as_str()), edn(value))
-            };
-            format!("{{{}}}", entries.iter().map(entry).collect::<Vec<_>>().join(" "))
-        }
-        other => other.to_string(),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use sim_core::history::Moment;
     use sim_core::id::ClientId;
-    use sim_core::{Duration, Time};
+    use sim_core::{Duration, RequestId, Time};
 
     use super::*;
 

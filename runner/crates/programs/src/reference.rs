@@ -225,7 +225,16 @@ impl Reference {
                 let sum: i64 = fields("delta").iter().filter_map(Value::as_i64).sum();
                 json!({ "value": sum })
             }
-            _ => json!({ "messages": fields("message"), "value": fields("element") }),
+            Some(Workload::Broadcast) => json!({ "messages": fields("message") }),
+            Some(Workload::GSet) => json!({ "value": fields("element") }),
+            // The request is the same for a broadcast and a set, so the items show which of them this is.
+            _ => match (fields("message"), fields("element")) {
+                (messages, elements) if messages.is_empty() == elements.is_empty() => {
+                    json!({ "messages": messages, "value": elements })
+                }
+                (messages, elements) if elements.is_empty() => json!({ "messages": messages }),
+                (_, elements) => json!({ "value": elements }),
+            },
         }
     }
 

@@ -1,10 +1,12 @@
 //! The text of a scenario, and its file.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 
 use serde::de::DeserializeOwned;
+use sim_yaml::Node;
 
 use super::error::{Problem, ScenarioErrors};
 use super::splice::follow;
@@ -118,6 +120,47 @@ impl Source {
             // Errors of the scenario are reported when it is read.
             _ => self,
         }
+    }
+
+    /// The same with another name for an operation of this protocol, in `clients.mix` and in the script.
+    #[doc(hidden)]
+    pub fn with_operation_renamed(self, protocol: &str, from: &str, to: &str) -> Self {
+        // Errors of the scenario are reported when it is read.
+        let Some(tree) = self.tree_for(protocol) else { return self };
+        let mix = follow(&tree, &["clients", "mix"]).into_iter().flat_map(Node::entries);
+        let script = tree.get("script").into_iter().flat_map(Node::items);
+        let operations = mix.map(|(name, _)| name).chain(script.filter_map(|line| line.get("do")));
+        // A set, because an alias has the position of its anchor.
+        let starts: BTreeSet<usize> = operations
+            .filter(|node| node.text().and_then(|it| it.split_whitespace().next()) == Some(from))
+            .filter_map(|node| {
+                Some(node.span.start + self.text.get(node.span.clone())?.find(from)?)
+            })
+            .collect();
+        let mut text = self.text;
+        for start in starts.into_iter().rev() {
+            text.replace_range(start..start + from.len(), to);
+        }
+        Self { text, ..self }
+    }
+
+    /// The same with this operation as `clients.mix`, if clients of this protocol generate requests without a `mix`.
+    #[doc(hidden)]
+    pub fn with_default_mix(self, protocol: &str, operation: &str) -> Self {
+        let lacks_mix = self.tree_for(protocol).is_some_and(|tree| {
+            let has = |key: &str| follow(&tree, &["clients", key]).is_some();
+            (has("rate") || has("think")) && !has("mix")
+        });
+        match overrides::apply(&self.text, &format!("clients.mix={{ {operation}: 1 }}")) {
+            Ok(text) if lacks_mix => Self { text, ..self },
+            _ => self,
+        }
+    }
+
+    /// The parsed text, if it is a scenario of this protocol.
+    fn tree_for(&self, protocol: &str) -> Option<Node> {
+        let tree = yaml::parse(&self.text).ok()?;
+        (tree.get("protocol")?.text()? == protocol).then_some(tree)
     }
 
     /// Reads a file that is no scenario, with the same errors; `what` names it in them.

@@ -4,11 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
+use sim_core::check::Judgement;
 use sim_core::history::Outcome;
 use sim_core::id::ClientId;
 
-use super::{Done, result, shown};
-use crate::ask::{Ask, When};
+use super::finals::{self, IsFinal};
+use super::{Done, judgement, result, shown};
+use crate::ask::Ask;
 
 /// The puts of a history by their keys and values, each with the values that its client had read.
 struct Puts<'a>(BTreeMap<(u32, u64), (&'a Done, Vec<u64>)>);
@@ -19,8 +21,11 @@ fn read(done: &Done) -> Option<(u32, Vec<u64>)> {
     Some((key, result(done)?.as_array()?.iter().filter_map(Value::as_u64).collect()))
 }
 
-const fn is_final(get: &Done) -> bool {
-    matches!(get.asked, Ask::Get(_, When::Finally))
+/// Checks a rule that depends on which gets are final.
+fn in_the_end(history: &[Done], rule: fn(&[Done], IsFinal<'_>) -> Result<(), String>) -> Judgement {
+    let is_about = |done: &&Done| matches!(done.asked, Ask::Get(..) | Ask::Put(..));
+    let operations: Vec<&Done> = history.iter().filter(is_about).collect();
+    finals::check(&operations, "get 0 finally", |is_final| judgement(rule(history, is_final)))
 }
 
 impl<'a> Puts<'a> {
@@ -54,7 +59,15 @@ impl<'a> Puts<'a> {
 
 /// A get returns each acknowledged put of its own client, and a final get those of all clients, unless it returns a
 /// value that supersedes the put.
-pub(super) fn no_lost_write(history: &[Done]) -> Result<(), String> {
+pub(super) fn no_lost_write(history: &[Done]) -> Judgement {
+    if history.iter().any(|done| finals::is_declared(&done.asked)) {
+        in_the_end(history, returns_puts)
+    } else {
+        judgement(returns_puts(history, &|_| false))
+    }
+}
+
+fn returns_puts(history: &[Done], is_final: IsFinal<'_>) -> Result<(), String> {
     let puts = Puts::of(history);
     // The acknowledged puts of each key; and of each client, those that no get of it has covered yet.
     let mut all: BTreeMap<u32, Vec<(&Done, u64)>> = BTreeMap::new();
@@ -111,7 +124,11 @@ pub(super) fn no_stale_sibling(history: &[Done]) -> Result<(), String> {
 }
 
 /// The final gets of a key return the same values.
-pub(super) fn same_siblings(history: &[Done]) -> Result<(), String> {
+pub(super) fn same_siblings(history: &[Done]) -> Judgement {
+    in_the_end(history, gets_agree)
+}
+
+fn gets_agree(history: &[Done], is_final: IsFinal<'_>) -> Result<(), String> {
     let mut first = BTreeMap::new();
     for get in history.iter().filter(|done| is_final(done)) {
         let Some((key, values)) = read(get) else { continue };
@@ -134,6 +151,14 @@ mod tests {
     use super::super::tests::{history, verdict};
     use super::*;
 
+    fn outcome(judgement: Judgement) -> String {
+        match judgement {
+            Judgement::Holds => verdict(Ok(())),
+            Judgement::Violated(why) => verdict(Err(why)),
+            Judgement::Unknown(_) => "unknown".into(),
+        }
+    }
+
     /// 8 supersedes 7, and 9 supersedes 8; 5 is concurrent to all of them.
     fn after_four_puts(get: &str) -> Vec<Done> {
         history(&format!(
@@ -144,10 +169,11 @@ mod tests {
 
     #[test]
     fn a_put_stays_until_a_client_that_read_it_puts_another() {
-        let judged = |get| verdict(no_lost_write(&after_four_puts(get)));
+        let judged = |get| outcome(no_lost_write(&after_four_puts(get)));
         assert_eq!(judged("4 20 21 get 0 finally => [5,9]"), "holds");
-        assert_eq!(judged("4 20 21 get 0 finally => [5]"), "lost write");
-        assert_eq!(judged("4 20 21 get 0 finally => [5,8]"), "lost write");
+        assert_eq!(judged("4 2000 2001 get 0 finally => [5]"), "lost write");
+        assert_eq!(judged("4 20 21 get 0 finally => [5]"), "unknown", "it is too early");
+        assert_eq!(judged("4 2000 2001 get 0 finally => [5,8]"), "lost write");
         assert_eq!(judged("4 20 21 get 0 => []"), "holds", "another replica may be behind");
         assert_eq!(judged("3 20 21 get 0 => [9]"), "lost write", "its own put");
     }
@@ -163,11 +189,14 @@ mod tests {
 
     #[test]
     fn replicas_end_with_the_same_siblings_in_any_order() {
-        let judged = |lines| verdict(same_siblings(&history(lines)));
+        let judged = |lines| outcome(same_siblings(&history(lines)));
         assert_eq!(judged("1 0 1 get 0 finally => [5,9]; 2 2 3 get 0 finally => [9,5]"), "holds");
         assert_eq!(
             judged("1 0 1 get 0 finally => [5,9]; 2 2 3 get 0 finally => [9]"),
             "replicas differ"
         );
+        let early =
+            "1 0 1 get 0 finally => []; 1 2 3 put 0 9 => null; 2 2000 2001 get 0 finally => [9]";
+        assert_eq!(judged(early), "unknown");
     }
 }

@@ -4,6 +4,7 @@ mod limits;
 mod messages;
 mod published;
 mod runtimes;
+mod workloads;
 
 use std::fmt::Write as _;
 

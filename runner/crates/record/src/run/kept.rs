@@ -3,7 +3,8 @@
 //!
 //! Schema 1 had a seed and a fingerprint, and worked with one build only. Schema 2 adds the run itself: the world that
 //! the seed drew as a scenario, every decision, and every event. Since schema 3, requests of an open load do not wait
-//! for their client; the runs of earlier files are repeated as they were.
+//! for their client. Since schema 4, two operations of Maelstrom's workloads behave differently. The runs of earlier
+//! files are repeated as they were.
 
 use std::fs;
 use std::path::Path;
@@ -18,7 +19,7 @@ use sim_scenario::Source;
 use sim_text::paths::shown;
 
 /// The version of the file format.
-pub const SCHEMA: u32 = 3;
+pub const SCHEMA: u32 = 4;
 
 /// The content of the file.
 #[derive(Serialize, Deserialize)]
@@ -96,7 +97,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
         Some(Some(1)) => {
             let file: FirstFile = serde_json::from_value(value)?;
             Ok(Kept {
-                source: Source::new(path, file.text).queued(),
+                source: migrated(Source::new(path, file.text), 1),
                 seed: file.violation.seed()?,
                 property: None,
                 message: file.violation.message,
@@ -105,11 +106,10 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
                 run: None,
             })
         }
-        Some(Some(schema @ (2 | 3))) => {
+        Some(Some(schema @ 2..=4)) => {
             let file: File = serde_json::from_value(value)?;
             let source = |lines: &[String]| {
-                let source = Source::new(path, format!("{}\n", lines.join("\n")));
-                if schema < 3 { source.queued() } else { source }
+                migrated(Source::new(path, format!("{}\n", lines.join("\n"))), schema)
             };
             Ok(Kept {
                 source: source(&file.text),
@@ -131,6 +131,20 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
     }
 }
 
+/// The scenario of an earlier schema, with the defaults that it was recorded with written out.
+fn migrated(mut source: Source, schema: u64) -> Source {
+    if schema < 3 {
+        source = source.queued();
+    }
+    if schema < 4 {
+        source = source
+            .with_default_mix("maelstrom", "echo")
+            .with_operation_renamed("maelstrom", "echo", "echo_number")
+            .with_operation_renamed("maelstrom", "read", "read_existing");
+    }
+    source
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -141,15 +155,32 @@ mod tests {
     }
 
     #[test]
+    fn operations_of_earlier_schemas_keep_their_meaning() {
+        let migrated = |text: &str, schema| migrated(Source::new("x.json", text), schema).text;
+        let old = "about: read\nprotocol: maelstrom\nclients: { count: 1, think: 1s, mix: { read: 2, 'echo': 1 } }\n\
+                   script: [{ do: &same read 0 }, { do: *same }, { do: \"echo 7\" }, { do: write 0 1 }]\n";
+        let new = old
+            .replace("read: 2", "read_existing: 2")
+            .replace("read 0", "read_existing 0")
+            .replace("echo", "echo_number");
+        assert_eq!(migrated(old, 3), new);
+        assert_eq!(migrated(old, 4), old);
+        let other = old.replace("maelstrom", "raft");
+        assert_eq!(migrated(&other, 3), other);
+        let unmixed = migrated("protocol: maelstrom\nclients: { count: 1, rate: 5/s }\n", 3);
+        assert!(unmixed.contains("mix: { echo_number: 1 }"), "{unmixed}");
+    }
+
+    #[test]
     fn what_is_no_kept_failure_says_why() {
         assert!(refused("protocol: raft").starts_with("it is not JSON"));
         assert_eq!(refused("{}"), "it has no `schema`");
         assert_eq!(refused(r#"{ "schema": "x" }"#), "its `schema` is not a number");
-        let newer = "it has schema 99, but this build reads only 1 to 3: use a newer build";
+        let newer = "it has schema 99, but this build reads only 1 to 4: use a newer build";
         assert_eq!(refused(r#"{ "schema": 99 }"#), newer);
         let summary = refused(r#"{ "schema": 1, "properties": [] }"#);
         assert!(summary.contains("failures/"), "{summary}");
-        for schema in [1, 2, 3] {
+        for schema in [1, 2, 3, 4] {
             let missing = refused(&format!(r#"{{ "schema": {schema} }}"#));
             assert!(missing.contains("missing field"), "{missing}");
         }

@@ -1,0 +1,358 @@
+//! The properties of Maelstrom's workloads, which use the checkers of `sim check`.
+
+use serde_json::Value;
+use sim_core::check::Judgement;
+use sim_core::history::Outcome;
+use sim_histories::{Consistency, Explanation, Format, Model, Question, Settings, Verdict, Wrong};
+
+use super::events::{Events, NOTHING};
+use super::finals::{self, IsFinal};
+use super::{Done, result, successes};
+use crate::answer::Answer;
+use crate::ask::{Access, Ask};
+
+/// The anomalies that only a final read can prove.
+const AT_THE_END: [&str; 4] =
+    ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
+
+pub(super) fn echoes(history: &[Done]) -> Judgement {
+    let is_about = |ask: &Ask| matches!(ask, Ask::Echo(_) | Ask::EchoText(_));
+    checked(history, is_about, |operations| always(operations, workload("echo")))
+}
+
+pub(super) fn unique_ids(history: &[Done]) -> Judgement {
+    let is_about = |ask: &Ask| matches!(ask, Ask::Generate);
+    checked(history, is_about, |operations| always(operations, workload("unique-ids")))
+}
+
+pub(super) fn all_delivered(history: &[Done]) -> Judgement {
+    let is_about = |ask: &Ask| matches!(ask, Ask::Broadcast(_) | Ask::Messages(_));
+    checked(history, is_about, |operations| in_the_end(operations, "broadcast", "messages finally"))
+}
+
+pub(super) fn all_elements(history: &[Done]) -> Judgement {
+    let is_about = |ask: &Ask| matches!(ask, Ask::Insert(_) | Ask::Elements(_));
+    checked(history, is_about, |operations| in_the_end(operations, "g-set", "elements finally"))
+}
+
+pub(super) fn right_sum(history: &[Done]) -> Judgement {
+    let is_about = |ask: &Ask| matches!(ask, Ask::Add(_) | Ask::Count(_));
+    checked(history, is_about, |operations| in_the_end(operations, "pn-counter", "count finally"))
+}
+
+pub(super) fn logs_keep_order(history: &[Done]) -> Judgement {
+    let is_about = |ask: &Ask| {
+        matches!(ask, Ask::Send(..) | Ask::Poll(_) | Ask::Drain(_) | Ask::Assign(_) | Ask::Commit)
+    };
+    checked(history, is_about, |operations| {
+        // A commit has to succeed, but its effect only shows in later polls.
+        let others: Vec<&Done> =
+            operations.iter().copied().filter(|done| done.asked != Ask::Commit).collect();
+        let keys = others.iter().filter_map(|done| match done.asked {
+            Ask::Send(key, _) => Some(u64::from(key) + 1),
+            _ => None,
+        });
+        in_the_end(&others, "kafka", &format!("drain {}", keys.max().unwrap_or(1)))
+    })
+}
+
+/// A run without `cas` is not Maelstrom's workload but that of the exercises. Their registers start at 0, and their
+/// scripts send writes that are never meant to be acknowledged.
+pub(super) fn linearizable(history: &[Done]) -> Judgement {
+    let is_read = |ask: &Ask| matches!(ask, Ask::Read(_) | Ask::ReadExisting(_));
+    let is_about = |ask: &Ask| is_read(ask) || matches!(ask, Ask::Write(..) | Ask::Cas(..));
+    let has_cas = history.iter().any(|done| matches!(done.asked, Ask::Cas(..)));
+    let was_read = |value: Value| {
+        history.iter().any(|done| is_read(&done.asked) && result(done) == Some(&value))
+    };
+    let initial = if was_read(Value::Null) {
+        NOTHING
+    } else if !has_cas && was_read(0.into()) {
+        "0"
+    } else {
+        "nil"
+    };
+    let store = Store { model: Model::CasRegister, consistency: None, initial: Some(initial) };
+    let check = |operations: &[&Done]| always(operations, store);
+    if has_cas { checked(history, is_about, check) } else { selected(history, is_about, check) }
+}
+
+pub(super) fn isolated(history: &[Done], consistency: Consistency) -> Judgement {
+    // The requests decide the model, because a wrong reply may have any accesses.
+    let has = |is_it: fn(&Access) -> bool| {
+        history.iter().any(|done| matches!(&done.asked, Ask::Txn(all) if all.iter().any(is_it)))
+    };
+    let has_registers =
+        has(|it| matches!(it, Access::Write(..))) && !has(|it| matches!(it, Access::Append(..)));
+    let store = Store {
+        model: if has_registers { Model::RwRegister } else { Model::ListAppend },
+        consistency: Some(consistency),
+        initial: has_registers.then_some("nil"),
+    };
+    checked(history, |ask| matches!(ask, Ask::Txn(_)), |operations| always(operations, store))
+}
+
+/// What a history is checked against.
+#[derive(Clone, Copy)]
+struct Store {
+    model: Model,
+    /// By default, the usual one for the model.
+    consistency: Option<Consistency>,
+    /// The initial value of registers, in EDN. Without it, the checker would guess.
+    initial: Option<&'static str>,
+}
+
+fn workload(name: &str) -> Store {
+    let model = Model::workload(name).expect("`sim check` has Maelstrom's workloads");
+    Store { model, consistency: None, initial: None }
+}
+
+/// Like [`selected`], but every kind of request must have succeeded as well.
+fn checked(
+    history: &[Done],
+    is_about: impl Fn(&Ask) -> bool,
+    check: impl Fn(&[&Done]) -> Judgement,
+) -> Judgement {
+    selected(history, is_about, |operations| match check(operations) {
+        violated @ Judgement::Violated(_) => violated,
+        other => successes::missing(operations).map_or(other, Judgement::Unknown),
+    })
+}
+
+/// Checks the operations that belong to a workload.
+fn selected(
+    history: &[Done],
+    is_about: impl Fn(&Ask) -> bool,
+    check: impl Fn(&[&Done]) -> Judgement,
+) -> Judgement {
+    let operations: Vec<&Done> = history.iter().filter(|done| is_about(&done.asked)).collect();
+    if history.is_empty() {
+        return Judgement::Holds;
+    }
+    if operations.is_empty() {
+        return Judgement::Unknown("no client sent a request that belongs to this workload".into());
+    }
+    let malformed =
+        operations.iter().find(|done| matches!(done.outcome, Outcome::Ok(Answer::Malformed(_))));
+    match (check(&operations), malformed) {
+        (Judgement::Holds | Judgement::Unknown(_), Some(done)) => Judgement::Unknown(format!(
+            "the reply to {} is malformed; add `well_formed` to `expect.always` to see why",
+            done.id
+        )),
+        (judgement, _) => judgement,
+    }
+}
+
+/// Checks a guarantee that needs no final reads.
+fn always(operations: &[&Done], store: Store) -> Judgement {
+    run(operations, store, &|_| false, &|_| true)
+}
+
+/// Checks a workload that has final reads, such as `example`.
+fn in_the_end(operations: &[&Done], name: &str, example: &str) -> Judgement {
+    finals::check(operations, example, |is_final| {
+        let has_final = operations.iter().any(|done| is_final(done));
+        let is_proven =
+            |why: &Explanation| has_final || !AT_THE_END.contains(&why.anomaly.as_str());
+        run(operations, workload(name), is_final, &is_proven)
+    })
+}
+
+/// Runs the checker, and reports the first anomaly that `is_proven` accepts.
+fn run(
+    operations: &[&Done],
+    store: Store,
+    is_final: IsFinal<'_>,
+    is_proven: &dyn Fn(&Explanation) -> bool,
+) -> Judgement {
+    if operations.is_empty() {
+        return Judgement::Unknown("no request could be checked".into());
+    }
+    let events = Events::of(operations, is_final);
+    let check = || -> Result<_, Wrong> {
+        let mut history = sim_histories::read(events.text.as_bytes(), Some(Format::Jepsen))?;
+        let mut question = Question::of(&history, store.model);
+        question.consistency = store.consistency.unwrap_or(question.consistency);
+        question.initial = store.initial.map(String::from);
+        let mut settings = Settings::from(question);
+        settings.lists_anomalies = store.model.is_eventual();
+        history.check(&settings, &|| true)
+    };
+    let checked = match check() {
+        Ok(checked) => checked,
+        Err(wrong) => return Judgement::Violated(format!("the replies fit no history: {wrong:?}")),
+    };
+    match checked.verdict {
+        Verdict::Holds => Judgement::Holds,
+        Verdict::Violated(first) => {
+            match [&first].into_iter().chain(&checked.anomalies).find(|why| is_proven(why)) {
+                Some(why) => Judgement::Violated(events.explained(why)),
+                None => Judgement::Unknown("no final read succeeded".into()),
+            }
+        }
+        Verdict::Exhausted => {
+            Judgement::Unknown("the search for a valid order of operations took too long".into())
+        }
+        Verdict::Unknown(why) => Judgement::Unknown(events.named(&why)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tests::history;
+    use super::*;
+
+    /// Asserts how the judgement of each history begins.
+    fn assert_all(property: fn(&[Done]) -> Judgement, cases: &[(&str, &str)]) {
+        for (lines, expected) in cases {
+            let found = match property(&history(lines)) {
+                Judgement::Holds => "holds".to_owned(),
+                Judgement::Violated(why) => format!("violated: {why}"),
+                Judgement::Unknown(why) => format!("unknown: {why}"),
+            };
+            assert!(found.starts_with(expected), "{lines}\n{found}");
+        }
+    }
+
+    #[test]
+    fn a_missing_key_is_a_read_of_nothing() {
+        assert_all(
+            linearizable,
+            &[
+                ("1 0 1 read 0 => null; 1 2 3 write 0 7 => null; 1 4 5 read 0 => 7", "holds"),
+                ("1 0 5 write 0 7 => null; 2 1 2 read 0 => null", "holds"),
+                ("1 0 1 write 0 7 => null; 1 2 3 read 0 => null", "violated"),
+                ("1 0 1 write 0 0 => null; 1 2 3 read 0 => null", "violated"),
+            ],
+        );
+    }
+
+    #[test]
+    fn registers_start_empty_or_without_cas_at_zero() {
+        assert_all(
+            linearizable,
+            &[
+                ("1 0 1 read 0 => 0; 1 2 3 write 0 7 => null", "holds"),
+                ("1 0 1 read 0 => 0; 1 2 3 cas 0 0 7 => null", "violated"),
+                ("1 0 1 read 0 => 0; 1 2 3 read 1 => null", "violated"),
+                ("1 0 1 read 0 => 3", "violated"),
+                ("1 0 1 write 0 7 => null", "unknown"),
+            ],
+        );
+    }
+
+    #[test]
+    fn every_kind_of_request_must_succeed_if_it_can() {
+        let with_cas = |from: u64, last: &str| {
+            format!(
+                "1 0 1 write 0 7 => null; 1 2 3 read 0 => 7; 1 4 5 cas 0 {from} 7 => refused; \
+                 1 6 7 cas 0 {from} 7 => unknown; 1 8 9 cas 0 {from} 7 => {last}"
+            )
+        };
+        assert_all(
+            linearizable,
+            &[
+                (&with_cas(7, "refused"), "unknown: no `cas` request succeeded"),
+                (&with_cas(7, "null"), "holds"),
+                (&with_cas(1, "refused"), "holds"),
+            ],
+        );
+        let commits = "1 0 1 send 0 7 => 0; 1 2 3 commit => refused; 1 4 5 commit => refused; \
+                       1 6 7 commit => refused; 2 2000 2001 drain 1 => {\"0\":[[0,7]]}";
+        assert_all(
+            logs_keep_order,
+            &[
+                (commits, "unknown: no `commit_offsets` request succeeded"),
+                (&commits.replacen("refused", "null", 1), "holds"),
+            ],
+        );
+    }
+
+    #[test]
+    fn a_transaction_is_compared_with_its_request() {
+        let reply =
+            |txn: &str| format!(r#"1 0 1 txn [["w",0,7],["r",0,null],["r",1,null]] => {txn}"#);
+        let mismatch = "violated: reply does not match request";
+        assert_all(
+            |history| isolated(history, Consistency::ReadCommitted),
+            &[
+                (&reply(r#"[["w",0,7],["r",0,7],["r",1,null]]"#), "holds"),
+                (&reply("[]"), mismatch),
+                (&reply(r#"[["r",0,null],["r",1,null],["w",0,7]]"#), mismatch),
+                (&reply(r#"[["w",0,8],["r",0,8],["r",1,null]]"#), mismatch),
+                (&reply(r#"[["w",0,7],["r",0,7],["r",1,0]]"#), "violated: garbage read"),
+            ],
+        );
+    }
+
+    #[test]
+    fn an_echo_is_compared_as_a_whole() {
+        assert_all(
+            echoes,
+            &[
+                (r#"1 0 1 echo "a b" => "a b"; 1 2 3 echo 7 => 7"#, "holds"),
+                (r#"1 0 1 echo "7" => 7"#, "violated: wrong echo"),
+                (r#"1 0 1 echo "a" => {"echo":"a"}"#, "violated: wrong echo"),
+            ],
+        );
+    }
+
+    #[test]
+    fn a_read_is_final_only_after_all_writes_and_a_pause() {
+        let (early, hasty) = ("unknown: the final read", "unknown: the last reads are out of date");
+        assert_all(
+            right_sum,
+            &[
+                ("1 0 1 add 2 => null; 2 1001 1002 count finally => 2", "holds"),
+                ("1 0 1 add 2 => null; 2 1001 1002 count finally => 0", "violated"),
+                ("1 0 1 add 2 => null; 2 1000 1002 count finally => 0", hasty),
+                ("1 0 1 add 2 => null; 2 5 6 count finally => 2", "holds"),
+                ("1 0 1 count finally => 0; 1 2 3 add 2 => null", early),
+                (
+                    "1 0 9 add 2 => null; 2 5 6 count finally => 0; 1 2000 2001 count finally => 2",
+                    early,
+                ),
+                (
+                    "1 0 1 add 2 => null; 2 5 6 count finally => 0; 1 2000 2001 count finally => 2",
+                    hasty,
+                ),
+                ("1 0 1 add 2 => null; 2 5000 5001 count => 0", hasty),
+                (
+                    "1 0 1 add 2 => null; 2 5000 5001 count finally => refused",
+                    "unknown: no final read",
+                ),
+            ],
+        );
+        assert_all(
+            all_delivered,
+            &[
+                ("1 0 1 broadcast 7 => null; 2 2000 2001 messages finally => []", "violated: lost"),
+                ("1 0 1 broadcast 7 => null; 2 100 101 messages finally => []", hasty),
+                ("1 0 1 broadcast 7 => null; 2 2000 2001 messages => []", hasty),
+                ("1 0 1 broadcast 7 => null; 2 2 3 messages => [7]", "holds"),
+                (
+                    "1 0 1 messages finally => [8]; 1 2 3 broadcast 7 => null",
+                    "violated: unexpected",
+                ),
+            ],
+        );
+        assert_all(
+            logs_keep_order,
+            &[
+                ("1 0 1 send 1 7 => 0; 2 2000 2001 drain 2 => {}", "violated: unseen message"),
+                ("1 0 1 send 1 7 => 0; 2 2000 2001 drain 1 => {}", hasty),
+                ("1 0 1 drain 2 => {}; 2 2 3 send 1 7 => 0", "unknown: no final read"),
+            ],
+        );
+    }
+
+    #[test]
+    fn a_malformed_reply_is_neither_a_result_nor_a_pass() {
+        let mut history = history("1 0 1 generate => 1; 1 2 3 generate => 2; 1 4 5 generate => 3");
+        assert_eq!(unique_ids(&history), Judgement::Holds);
+        for done in &mut history[1..] {
+            done.outcome = Outcome::Ok(Answer::Malformed(String::new()));
+        }
+        assert!(matches!(unique_ids(&history), Judgement::Unknown(why) if why.contains("c2#2")));
+    }
+}

@@ -1,0 +1,32 @@
+//! Saved failures of schema 3, whose runs depend on defaults that have changed since. The last build with that schema
+//! wrote the files in `tests/schema_3`, so they cannot be regenerated.
+
+use std::fs;
+use std::path::Path;
+
+use super::place::{Place, Said};
+
+/// Replays a saved failure as if it had this schema.
+fn replay(name: &str, schema: u32) -> Said {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/schema_3").join(name);
+    let saved = fs::read_to_string(file).expect("the saved failure exists");
+    let place = Place::new();
+    place.write(name, &saved.replace("\"schema\": 3", &format!("\"schema\": {schema}")));
+    place.sim(&["replay", name])
+}
+
+#[test]
+fn echo_still_sends_numbers() {
+    let old = replay("echoes_the_last.json", 3).ends_with(1).words();
+    assert!(old.contains("in reply to 1000001"), "{old}");
+    let new = replay("echoes_the_last.json", 4).words();
+    assert!(new.contains("in reply to \"Please echo 1000001\""), "{new}");
+}
+
+#[test]
+fn a_read_of_a_missing_key_is_still_refused() {
+    let old = replay("reads_its_own_copy.json", 3).ends_with(1).words();
+    assert!(old.contains("VIOLATED: linearizable"), "{old}");
+    let new = replay("reads_its_own_copy.json", 4).ends_with(3).words();
+    assert!(new.contains("NOT THE SAME RUN"), "{new}");
+}
