@@ -20,6 +20,7 @@ use crate::reference::Reference;
 use crate::service::{Kind, Service};
 use crate::setup::{self, Setup};
 use crate::wasi::{Deed, Log, System, clipped};
+use crate::wide;
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq)]
@@ -51,21 +52,21 @@ impl Message {
 
     /// The object that it is.
     pub(crate) fn value(&self) -> Value {
-        serde_json::from_str(&self.body).unwrap_or_default()
+        wide::parse(&self.body).unwrap_or_default()
     }
 }
 
 /// Its type, and its other fields.
 impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Ok(Value::Object(mut fields)) = serde_json::from_str(&self.body) else {
+        let Ok(Value::Object(mut fields)) = wide::parse(&self.body) else {
             return f.write_str(&self.body);
         };
         if let Some(Value::String(kind)) = fields.remove("type") {
             write!(f, "{kind}")?;
         }
         for (name, value) in &fields {
-            write!(f, " {name} {value}")?;
+            write!(f, " {name} {}", wide::print(value))?;
         }
         self.source.iter().try_for_each(|source| write!(f, " (src {source})"))
     }
@@ -189,7 +190,7 @@ impl Protocol for Node {
             let choose = |of: usize| usize::try_from(cx.choose(of as u64)).expect("below a usize");
             let mut reply = service.serve(&source, &request, choose);
             reply["in_reply_to"] = request["msg_id"].clone();
-            let (me, reply) = (self.name(), reply.to_string());
+            let (me, reply) = (self.name(), wide::print(&reply));
             return self.say(cx, &envelope(me, &source, &reply));
         }
         self.hear(cx, [(source, message.body().into())]);
@@ -321,6 +322,14 @@ impl Node {
                 clipped(line)
             ))
         });
+        let exists = |name: &str| {
+            self.node(name).is_some() || client(name).is_some() || name == setup::CLIENT
+        };
+        if said.dest != SIM
+            && let Err(why) = crate::envelope::check(line, exists)
+        {
+            violate(format!("{me} sent an invalid message; {}: {}", clipped(&why), clipped(line)));
+        }
         let body = said.body.get();
         if let Some(node) = self.node(&said.dest) {
             let is_other = |source: &String| {

@@ -226,3 +226,37 @@ expect: { always: [right_sum] }";
     let why = "undecided: the final read c1#1 `count finally` began before c1#2 `add 2` had ended";
     assert_verdict(&run(&Source::new("test.yaml", scenario)), why);
 }
+
+#[test]
+fn the_envelope_names_an_existing_sender_and_nothing_else() {
+    let sends = |field: &str, value: Value| {
+        let mut message = reply(1, json!({ "type": "generate_ok", "id": 1 }));
+        message[field] = value;
+        verdict(&sweep(
+            &[player(&[vec![init_ok()], vec![message]])],
+            &script(&["generate"], "unique_ids"),
+        ))
+    };
+    assert_eq!(sends("src", json!("n0")), "held");
+    assert_eq!(sends("id", json!(7)), "held");
+    for (field, value, why) in [
+        ("src", Value::Null, "`src` is null"),
+        ("src", json!(""), "`src` is \"\""),
+        ("msg_id", json!(1), "the field `msg_id` belongs inside `body`"),
+    ] {
+        let found = sends(field, value);
+        assert!(found.starts_with("no_panic: ") && found.contains(why), "{found}");
+    }
+}
+
+#[test]
+fn a_service_keeps_integers_beyond_64_bits() {
+    let wide = "36893488147419103233";
+    let value = "a".repeat(wide.len() - 2);
+    let write = to("lin-kv", json!({ "type": "write", "key": 0, "value": value, "msg_id": 1 }));
+    let read = to("lin-kv", json!({ "type": "read", "key": 0, "msg_id": 2 }));
+    let program = player(&[vec![init_ok(), write], vec![read], vec![to("x", json!("$"))]]);
+    let program = patched(&program, &format!("\"{value}\""), wide);
+    let shown = verdict(&shipped("calm/echo", Some(&program), &["clients.from=1s"]));
+    assert!(shown.contains(&format!("\"value\":{wide}")), "{shown}");
+}
