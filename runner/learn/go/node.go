@@ -185,8 +185,7 @@ func read(inputs chan<- envelope) {
 	}
 }
 
-// explain prints a one-line summary of a panic, because sim shows the last line of the
-// log.
+// explain prints a one-line summary of a panic, which sim quotes in its report.
 func explain() {
 	why := recover()
 	for depth := 0; ; depth++ {

@@ -152,7 +152,7 @@ class _Input:
 
 
 def _explain(kind, error, trace):
-    """Prints a one-line summary of an exception, because `sim` shows the last line of the log."""
+    """Prints a one-line summary of an exception, which `sim` quotes in its report."""
     place = ""
     while trace:
         if trace.tb_frame.f_code.co_filename.endswith("solution.py"):

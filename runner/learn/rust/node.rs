@@ -226,7 +226,7 @@ fn parse<T: DeserializeOwned>(body: &RawValue) -> T {
 }
 
 fn main() {
-    // `sim` shows the last line of the log.
+    // One line, which `sim` quotes in its report.
     std::panic::set_hook(Box::new(|panic| {
         eprintln!("{}", panic.to_string().replace('\n', " "))
     }));

@@ -26,37 +26,37 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
         "every reply has the format that its request requires",
         || by(well_formed),
     ),
-    Property::of_the_history("echoes", "`echo`: every reply echoes its request", || {
+    Property::of_the_history("echoes", "every reply echoes its request (`echo` workload)", || {
         check(workloads::echoes)
     }),
     Property::of_the_history(
         "unique_ids",
-        "`unique-ids`: no identifier is generated twice",
+        "no identifier is generated twice (`unique-ids` workload)",
         || check(workloads::unique_ids),
     ),
     Property::of_the_history(
         "all_delivered",
-        "`broadcast`: every message eventually reaches every node",
+        "every message eventually reaches every node (`broadcast` workload)",
         || check(workloads::all_delivered),
     ),
     Property::of_the_history(
         "all_elements",
-        "`g-set`: every element eventually reaches every node",
+        "every element eventually reaches every node (`g-set` workload)",
         || check(workloads::all_elements),
     ),
     Property::of_the_history(
         "right_sum",
-        "`g-counter`, `pn-counter`: the counter eventually equals the sum of all additions",
+        "the counter eventually equals the sum of all additions (`g-counter` and `pn-counter` workloads)",
         || check(workloads::right_sum),
     ),
     Property::of_the_history(
         "logs_keep_order",
-        "`kafka`: logs never lose, duplicate or reorder messages",
+        "logs never lose, duplicate or reorder messages (`kafka` workload)",
         || check(workloads::logs_keep_order),
     ),
     Property::of_the_history(
         "linearizable",
-        "`lin-kv`: every operation takes effect atomically between its request and its reply",
+        "every operation takes effect atomically between its request and its reply (`lin-kv` workload)",
         || check(workloads::linearizable),
     ),
     Property::of_the_history(
@@ -77,37 +77,37 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     }),
     Property::of_the_history(
         "one_holder",
-        "`acquire`: no two clients hold the lock at the same time",
+        "no two clients hold the lock at the same time (for `acquire` requests)",
         || by(leases::one_holder),
     ),
     Property::of_the_history(
         "tokens_rise",
-        "`acquire`: every grant has a higher token than all earlier grants",
+        "every grant has a higher token than all earlier grants (for `acquire` requests)",
         || by(leases::tokens_rise),
     ),
     Property::of_the_history(
         "refused_only_if_held",
-        "`acquire`: the lock is refused only while another client holds it",
+        "the lock is refused only while another client holds it (for `acquire` requests)",
         || by(leases::refused_only_if_held),
     ),
     Property::of_the_history(
         "no_lost_write",
-        "`put`: a value is kept until a client that has read it overwrites it",
+        "a value is kept until a client that has read it overwrites it (for `put` requests)",
         || check(siblings::no_lost_write),
     ),
     Property::of_the_history(
         "no_stale_sibling",
-        "`get`: no value is returned together with one that supersedes it",
+        "no value is returned together with one that supersedes it (for `get` requests)",
         || by(siblings::no_stale_sibling),
     ),
     Property::of_the_history(
         "same_siblings",
-        "`get`: all nodes eventually have the same values",
+        "all nodes eventually have the same values (for `get` requests)",
         || check(siblings::same_siblings),
     ),
     Property::of_the_history(
         "one_value_chosen",
-        "`propose`: all replies for a slot return the same proposed value",
+        "all replies for a slot return the same proposed value (for `propose` requests)",
         || by(slots::one_value_chosen),
     ),
     Property {

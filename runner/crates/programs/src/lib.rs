@@ -7,6 +7,7 @@
 //! - `published`: the messages of a program to the node `sim`; `invariants`: the properties of its state.
 //! - `reference`: solutions of the workloads, for nodes without a program, with `store`, `rules` and the flaws of `flaw`.
 //! - `ask`, `answer` and `client`: the requests of the workloads; `judge`: their promises.
+//! - `limits`: what a program may use; `readings`: its operations in the form of an export.
 //! - `envelope`: the fields around a message; `wide`: JSON with integers beyond 64 bits.
 //!
 //! Nothing real reaches the program: a run is a function of the program, the scenario and the seed.

@@ -27,7 +27,7 @@ pub(crate) fn reading(_: RequestId, ask: &Ask, answer: Option<&Answer>) -> Optio
 fn invocation(ask: &Ask) -> Option<(&'static str, Json)> {
     let request = Json::from(ask);
     Some(match ask {
-        Ask::Echo(_) => ("echo", request["echo"].clone()),
+        Ask::Echo(_) | Ask::EchoText(_) => ("echo", request["echo"].clone()),
         Ask::Generate => ("generate", Json::Null),
         Ask::Broadcast(message) => ("broadcast", json!(message)),
         Ask::Insert(element) => ("add", json!(element)),
@@ -38,7 +38,7 @@ fn invocation(ask: &Ask) -> Option<(&'static str, Json)> {
         Ask::Send(_, message) => ("send", json!([["send", request["key"], message]])),
         Ask::Poll(_) | Ask::Drain(_) => ("poll", json!([["poll"]])),
         Ask::Assign(_) => ("assign", request["keys"].clone()),
-        Ask::Read(key) => ("read", json!([key, null])),
+        Ask::Read(key) | Ask::ReadExisting(key) => ("read", json!([key, null])),
         Ask::Write(key, value) => ("write", json!([key, value])),
         Ask::Cas(key, from, to) => ("cas", json!([key, [from, to]])),
         Ask::Txn(_) => ("txn", request["txn"].clone()),

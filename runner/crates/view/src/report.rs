@@ -204,7 +204,8 @@ impl Ending {
         ending
     }
 
-    const fn new(word: Word, why: Vec<String>) -> Self {
+    /// A verdict without caveats.
+    pub const fn new(word: Word, why: Vec<String>) -> Self {
         Self { word, why, caveats: Vec::new() }
     }
 

@@ -279,11 +279,11 @@ pub(super) fn doubt_unfinished(ending: &mut Ending, summary: &Summary, unfinishe
             "the first seed did not finish within the budget and a further {}, so raise --budget",
             Budget::GRACE
         );
-        *ending = Ending { word: Word::Inconclusive, why: vec![why] };
+        *ending = Ending::new(Word::Inconclusive, vec![why]);
     }
     for (seed, property) in unfinished.uncounted() {
         if ending.word == Word::Passed {
-            *ending = Ending { word: Word::Inconclusive, why: Vec::new() };
+            *ending = Ending::new(Word::Inconclusive, Vec::new());
         }
         ending.why.push(format!(
             "seed {seed} violated {property}, but the budget was over before it was counted, so \
