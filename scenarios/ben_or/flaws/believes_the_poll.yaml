@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/believes_the_poll.yaml --seed 0
 about: >-
-  Violates agreement: a node decides a value as soon as a majority reports it, although other nodes
-  may not see that majority.
+  Reproduces a known bug: a node decides a value as soon as a majority reports it, although other
+  nodes may not see that majority. This violates the `agreement` property.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: believes_the_poll }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/coin_ignored.yaml --seed 0
 about: >-
-  Violates decides: the result of the coin toss is ignored, and every node always picks 1.
+  Reproduces a known bug: the result of the coin toss is ignored, and every node always picks 1.
+  This violates the `decides` property.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: coin_ignored }

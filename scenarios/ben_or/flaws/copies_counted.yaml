@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/copies_counted.yaml --seed 0
 about: >-
-  Violates one_vote: a duplicated message is counted twice, as if two nodes had sent it.
+  Reproduces a known bug: a duplicated message is counted twice, as if two nodes had sent it. This
+  violates the `one_vote` property.
 protocol: ben_or
 nodes: [A, B, C, D, E]
 config: { flaw: copies_counted }

@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/decides_by_one_vote.yaml --seed 0
 about: >-
-  Violates agreement: a node decides on a single vote, although other nodes may not receive that
-  vote.
+  Reproduces a known bug: a node decides on a single vote, although other nodes may not receive that
+  vote. This violates the `agreement` property.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: decides_by_one_vote }

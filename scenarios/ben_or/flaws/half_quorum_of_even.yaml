@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Violates one_vote: two reports out of four count as a majority, which lets both values win the
-  same round.
+  Reproduces a known bug: two reports out of four count as a majority, which lets both values win
+  the same round. This violates the `one_vote` property.
 protocol: ben_or
 nodes: [A, B, C, D]
 config: { flaw: half_quorum_of_even }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/late_ones_counted.yaml --seed 0
 about: >-
-  Violates one_vote: a delayed message from an earlier phase is counted in the current phase.
+  Reproduces a known bug: a delayed message from an earlier phase is counted in the current phase.
+  This violates the `one_vote` property.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: late_ones_counted }

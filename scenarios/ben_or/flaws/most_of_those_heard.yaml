@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/most_of_those_heard.yaml --seed 0
 about: >-
-  Violates one_vote: a node counts a majority of the reports that it has received as a majority of
-  all nodes.
+  Reproduces a known bug: a node counts a majority of the reports that it has received as a majority
+  of all nodes. This violates the `one_vote` property.
 protocol: ben_or
 nodes: [A, B, C, D]
 config: { flaw: most_of_those_heard }

@@ -5,7 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/speaks_unasked.yaml --seed 0
 about: >-
-  Violates validity: a node without a proposal reports 1, even if no client proposed 1.
+  Reproduces a known bug: a node that has no proposal reports the value 1, even if no client
+  proposed it. This violates the `validity` property.
 protocol: ben_or
 nodes: [A]
 config: { flaw: speaks_unasked }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/ben_or/flaws/waits_for_all.yaml --seed 0
 about: >-
-  Violates decides: each phase waits for all nodes, so a single crash prevents any decision.
+  Reproduces a known bug: each phase waits for all nodes, so a single crash prevents any decision.
+  This violates the `decides` property.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: waits_for_all }

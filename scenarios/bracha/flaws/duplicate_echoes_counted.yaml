@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/duplicate_echoes_counted.yaml --seed 0
 about: >-
-  Violates one_ready_value: a second echo from the same node is counted as if it came from another
-  node.
+  Reproduces a known bug: a second echo from the same node is counted as if it came from another
+  node. This violates the `one_ready_value` property.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: duplicate_echoes_counted }

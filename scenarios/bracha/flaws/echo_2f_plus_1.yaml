@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/echo_2f_plus_1.yaml --seed 0
 about: >-
-  Violates one_ready_value: the echo quorum is always 2f + 1, which lets two values reach a quorum
-  in a six-node cluster.
+  Reproduces a known bug: the echo quorum is always 2f + 1, which lets two values reach a quorum in
+  a six-node cluster. This violates the `one_ready_value` property.
 protocol: bracha
 nodes: [A, B, C, D, E]
 config: { flaw: echo_2f_plus_1 }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/echo_by_majority.yaml --seed 0
 about: >-
-  Violates one_ready_value: echoes from half of the nodes count as a quorum, so two quorums may have
-  only Byzantine nodes in common.
+  Reproduces a known bug: echoes from half of the nodes count as a quorum, so two quorums may have
+  only Byzantine nodes in common. This violates the `one_ready_value` property.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: echo_by_majority }

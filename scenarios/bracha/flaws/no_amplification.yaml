@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/no_amplification.yaml --seed 0
 about: >-
-  Violates totality: receiving `Ready` from f + 1 nodes does not make a node send its own, so some
-  honest nodes may never deliver.
+  Reproduces a known bug: receiving `Ready` from f + 1 nodes does not make a node send its own, so
+  some honest nodes may never deliver. This violates the `totality` property.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: no_amplification }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/bracha/flaws/sender_not_checked.yaml --seed 0
 about: >-
-  Violates integrity: a node accepts an initial value for a broadcast without verifying who sent it.
+  Reproduces a known bug: a node accepts an initial value for a broadcast without verifying who sent
+  it. This violates the `integrity` property.
 protocol: bracha
 nodes: [A, B, C, D]
 config: { flaw: sender_not_checked }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/overwrites_relays.yaml --seed 0
 about: >-
-  Violates loyal_commander_obeyed: a general keeps only the last message from each sender, even if
-  earlier ones were relayed along different paths.
+  Reproduces a known bug: a general keeps only the last message from each sender, even if earlier
+  ones were relayed along different paths. This violates the `loyal_commander_obeyed` property.
 protocol: byzantine_generals
 nodes: [A, B, C, D, E]
 config: { flaw: overwrites_relays, traitors: 2 }

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/sender_not_checked.yaml --seed 0
 about: >-
-  Violates loyal_commander_obeyed: a general accepts a relayed order without verifying who sent it.
+  Reproduces a known bug: a general accepts a relayed order without verifying who sent it. This
+  violates the `loyal_commander_obeyed` property.
 protocol: byzantine_generals
 nodes: [A, B, C, D]
 config: { flaw: sender_not_checked }

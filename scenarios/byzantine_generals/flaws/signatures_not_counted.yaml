@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/signatures_not_counted.yaml --seed 0
 about: >-
-  Violates same_order: an order that carries only the commander's signature is still accepted in the
-  last round.
+  Reproduces a known bug: an order that carries only the commander's signature is still accepted in
+  the last round. This violates the `same_order` property.
 protocol: byzantine_generals
 nodes: [A, B, C]
 config: { flaw: signatures_not_counted, messages: signed }

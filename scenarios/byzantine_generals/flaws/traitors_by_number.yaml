@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/byzantine_generals/flaws/traitors_by_number.yaml --seed 0
 about: >-
-  Violates same_order: the number of traitors to tolerate is computed from the number of generals,
-  which yields zero for three generals.
+  Reproduces a known bug: the number of traitors to tolerate is computed from the number of
+  generals, which yields zero for three generals. This violates the `same_order` property.
 protocol: byzantine_generals
 nodes: [A, B, C]
 config: { flaw: traitors_by_number, messages: signed }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/caches_uncommitted.yaml --seed 0
 about: >-
-  Violates served_is_committed: the coordinator updates its own copy before the write reaches the
-  database.
+  Reproduces a known bug: the coordinator updates its own copy before the write reaches the
+  database. This violates the `served_is_committed` property.
 protocol: cache
 nodes: [database, A]
 config: { flaw: caches_uncommitted }

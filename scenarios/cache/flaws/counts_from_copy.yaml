@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/counts_from_copy.yaml --seed 0
 about: >-
-  Violates served_in_time: the TTL is counted from when a copy reaches the cache, not from when it
-  was read from the database.
+  Reproduces a known bug: the TTL is counted from when a copy reaches the cache, not from when it
+  was read from the database. This violates the `served_in_time` property.
 protocol: cache
 nodes: [database, A]
 config: { flaw: counts_from_copy, ttl: 100ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/counts_versions_itself.yaml --seed 0
 about: >-
-  Violates invalidation_is_final: the coordinator derives the version of a write from its own copy,
-  so two writes can get the same version.
+  Reproduces a known bug: the coordinator derives the version of a write from its own copy, so two
+  writes can get the same version. This violates the `invalidation_is_final` property.
 protocol: cache
 nodes: [database, A, B]
 config: { flaw: counts_versions_itself }

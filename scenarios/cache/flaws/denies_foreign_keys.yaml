@@ -9,7 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/denies_foreign_keys.yaml --seed 6
 about: >-
-  Violates linearizable: a node that is not a replica of a key replies that the key does not exist.
+  Reproduces a known bug: a node that is not a replica of a key replies that the key does not exist.
+  This violates the `linearizable` property.
 protocol: cache
 nodes: [database, A, B, C, D, E]
 config: { flaw: denies_foreign_keys }

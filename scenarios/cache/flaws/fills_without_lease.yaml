@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/fills_without_lease.yaml --seed 0
 about: >-
-  Violates invalidation_is_final: cache fills are accepted without a lease, so a delayed fill can
-  restore an overwritten value.
+  Reproduces a known bug: cache fills are accepted without a lease, so a delayed fill can restore an
+  overwritten value. This violates the `invalidation_is_final` property.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: fills_without_lease }

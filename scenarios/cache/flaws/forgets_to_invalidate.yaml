@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/forgets_to_invalidate.yaml --seed 0
 about: >-
-  Violates linearizable: a write updates the database but does not invalidate the replicas, which
-  keep the old value.
+  Reproduces a known bug: a write updates the database but does not invalidate the replicas, which
+  keep the old value. This violates the `linearizable` property.
 protocol: cache
 nodes: [database, A, B]
 config: { flaw: forgets_to_invalidate }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/hashes_no_key.yaml --seed 0
 about: >-
-  Violates on_its_replicas: all keys hash to the same position on the ring, so the same few nodes
-  hold everything.
+  Reproduces a known bug: all keys hash to the same position on the ring, so the same few nodes hold
+  everything. This violates the `on_its_replicas` property.
 protocol: cache
 nodes: [database, A, B, C, E]
 config: { flaw: hashes_no_key }

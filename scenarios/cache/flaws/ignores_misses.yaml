@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/ignores_misses.yaml --seed 0
 about: >-
-  Violates linearizable: a read returns the newest cached copy, even if another replica has
-  invalidated it.
+  Reproduces a known bug: a read returns the newest cached copy, even if another replica has
+  invalidated it. This violates the `linearizable` property.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: ignores_misses }

@@ -8,7 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/invalidates_later.yaml --seed 0
 about: >-
-  Violates linearizable: a write is acknowledged before the replicas are invalidated.
+  Reproduces a known bug: a write is acknowledged before the replicas are invalidated. This violates
+  the `linearizable` property.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: invalidates_later }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/keeps_entries_on_disk.yaml --seed 0
 about: >-
-  Violates invalidation_is_final: a restarted cache node serves its old entries, although it missed
-  invalidations while it was down.
+  Reproduces a known bug: a restarted cache node serves its old entries, although it missed
+  invalidations while it was down. This violates the `invalidation_is_final` property.
 protocol: cache
 nodes: [database, A, B]
 config: { flaw: keeps_entries_on_disk }

@@ -7,7 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/cache/flaws/needs_every_replica.yaml --seed 0
 about: >-
-  Violates reply: requests wait for every replica, so one dead replica makes its keys unavailable.
+  Reproduces a known bug: requests wait for every replica, so one dead replica makes its keys
+  unavailable. This violates the `reply` property.
 protocol: cache
 nodes: [database, node1, node2, node3]
 config: { flaw: needs_every_replica }

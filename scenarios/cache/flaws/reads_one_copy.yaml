@@ -8,7 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/reads_one_copy.yaml --seed 0
 about: >-
-  Violates linearizable: a strongly consistent read consults only one replica.
+  Reproduces a known bug: a strongly consistent read consults only one replica. This violates the
+  `linearizable` property.
 protocol: cache
 nodes: [database, A, B, C]
 config: { flaw: reads_one_copy }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/renews_on_read.yaml --seed 0
 about: >-
-  Violates served_in_time: every read resets the TTL, so a popular entry is served forever.
+  Reproduces a known bug: every read resets the TTL, so a popular entry is served forever. This
+  violates the `served_in_time` property.
 protocol: cache
 nodes: [database, A]
 config: { flaw: renews_on_read, ttl: 100ms }

@@ -1,13 +1,13 @@
-# leases_are_new does not hold under the flaw repeats_leases: A reset its lease counter to Lease(0)
-# in a restart, although the counter had already reached Lease(1).
+# leases_are_new does not hold under the flaw repeats_leases: A reset its lease counter to 0 when it
+# restarted, although the counter had already reached 1.
 # From scenarios/cache/swarm.yaml with config.flaw=repeats_leases:
 #   from 24 faults, 10 requests, 5 nodes, 2.14s, 364 events
 #   to   1 fault, 1 request, 2 nodes, 30.0ms, 9 events
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/repeats_leases.yaml --seed 0
 about: >-
-  Violates leases_are_new: after a restart, a node reuses lease numbers and mistakes an old cache
-  fill for a new one.
+  Reproduces a known bug: after a restart, a node reuses lease numbers and mistakes an old cache
+  fill for a new one. This violates the `leases_are_new` property.
 protocol: cache
 nodes: [D, A]
 config: { flaw: repeats_leases }

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/replies_before_filling.yaml --seed 0
 about: >-
-  Violates linearizable: a read returns a new value while a majority of the replicas still hold the
-  old one.
+  Reproduces a known bug: a read returns a new value while a majority of the replicas still hold the
+  old one. This violates the `linearizable` property.
 protocol: cache
 nodes: [database, A, B, D, E]
 config: { flaw: replies_before_filling }

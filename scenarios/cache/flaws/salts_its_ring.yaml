@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/cache/flaws/salts_its_ring.yaml --seed 0
 about: >-
-  Violates on_its_replicas: each process uses a different hash seed, so nodes disagree about where a
-  key is stored.
+  Reproduces a known bug: each process uses a different hash seed, so nodes disagree about where a
+  key is stored. This violates the `on_its_replicas` property.
 protocol: cache
 nodes: [database, A, B, C, D]
 config: { flaw: salts_its_ring }

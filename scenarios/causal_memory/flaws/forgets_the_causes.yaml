@@ -1,5 +1,5 @@
 # same_copies does not hold under the flaw forgets_the_causes: not satisfied within 1s of the last
-# fault: B has {x: 2 (1/B)}; C has {x: 1 (1/A), 2 (1/B)}.
+# fault: B stores {x: 2 (1/B)}; C stores {x: 1 (1/A), 2 (1/B)}.
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/comment.yaml with
 # config.flaw=forgets_the_causes and script=[{at: 0s, through: A, do: put x 1}, {at: 100ms, through:
 # B, do: get x}, {at: 200ms, through: B, do: put x 2}] and faults=[{crash: A, at: 2s, until:
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/forgets_the_causes.yaml --seed 12
 about: >-
-  Violates same_copies: writes are ordered only per key, so a reader can see a write without the
-  writes to other keys that it depends on.
+  Reproduces a known bug: writes are ordered only per key, so a reader can see a write without the
+  writes to other keys that it depends on. This violates the `same_copies` property.
 protocol: causal_memory
 nodes: [A, B, C]
 config: { flaw: forgets_the_causes }

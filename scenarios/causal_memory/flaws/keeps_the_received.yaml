@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/keeps_the_received.yaml --seed 0
 about: >-
-  Violates seen_is_replaced: an overwritten value is not removed if it was originally written at
-  another node.
+  Reproduces a known bug: an overwritten value is not removed if it was originally written at
+  another node. This violates the `seen_is_replaced` property.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: keeps_the_received }

@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/keeps_the_seen.yaml --seed 0
 about: >-
-  Violates seen_is_replaced: a write does not replace the concurrent values that its client has
-  read, so conflicts accumulate.
+  Reproduces a known bug: a write does not replace the concurrent values that its client has read,
+  so conflicts accumulate. This violates the `seen_is_replaced` property.
 protocol: causal_memory
 nodes: [B]
 config: { flaw: keeps_the_seen }

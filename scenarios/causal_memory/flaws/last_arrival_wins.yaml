@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/last_arrival_wins.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: each node keeps whichever of two concurrent writes arrived last,
-  so replicas diverge.
+  Reproduces a known bug: each node keeps whichever of two concurrent writes arrived last, so
+  replicas diverge. This violates the `nothing_unseen_is_lost` property.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: last_arrival_wins }

@@ -1,5 +1,5 @@
 # causes_first does not hold under the flaw orders_each_node: C made a write visible before its
-# dependencies: the write was y = 2 (1/B) after 1/A, but C had applied only [].
+# dependencies: the write was `y = 2 (1/B) after 1/A`, but C had applied only the writes [].
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/comment.yaml with
 # config.flaw=orders_each_node:
 #   from 0 faults, 3 requests, 3 nodes, 1.20s, 23 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/orders_each_node.yaml --seed 5
 about: >-
-  Violates causes_first: writes are ordered only per origin node, so a write can become visible
-  before its dependencies from other nodes.
+  Reproduces a known bug: writes are ordered only per origin node, so a write can become visible
+  before its dependencies from other nodes. This violates the `causes_first` property.
 protocol: causal_memory
 nodes: [A, B, C]
 config: { flaw: orders_each_node }

@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/replaces_its_past.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: a write replaces every value in its client's causal past,
-  including values of this key that the client never read.
+  Reproduces a known bug: a write replaces every value in its client's causal past, including values
+  of this key that the client never read. This violates the `nothing_unseen_is_lost` property.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: replaces_its_past }

@@ -9,7 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/retires_at_once.yaml --seed 0
 about: >-
-  Violates handed_over: a node retires immediately, even if it holds the only copy of some writes.
+  Reproduces a known bug: a node retires immediately, even if it holds the only copy of some writes.
+  This violates the `handed_over` property.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: retires_at_once }

@@ -1,5 +1,5 @@
 # causes_first does not hold under the flaw serves_behind: B made a write visible before its
-# dependencies: the write was x = 3 (1/B) after 1/A, but B had applied only [].
+# dependencies: the write was `x = 3 (1/B) after 1/A`, but B had applied only the writes [].
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/moving.yaml with
 # config.flaw=serves_behind and nodes=[A, B] and clients={count: 1, timeout: 100ms, retry: 50ms} and
 # network={latency: 1ms} and disk={fsync: 1ms} and faults=[{partition: A | B, at: 0s}, {crash: A,
@@ -10,8 +10,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/serves_behind.yaml --seed 0
 about: >-
-  Violates causes_first: when a client switches nodes, the new node serves it without waiting for
-  the writes that the client has already seen.
+  Reproduces a known bug: when a client switches nodes, the new node serves it without waiting for
+  the writes that the client has already seen. This violates the `causes_first` property.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: serves_behind }

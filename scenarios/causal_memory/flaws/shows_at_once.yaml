@@ -1,5 +1,5 @@
 # causes_first does not hold under the flaw shows_at_once: B made a write visible before its
-# dependencies: the write was y = 2 (2/A) after 1/A, but B had applied only [].
+# dependencies: the write was `y = 2 (2/A) after 1/A`, but B had applied only the writes [].
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/two_keys.yaml with
 # config.flaw=shows_at_once:
 #   from 0 faults, 2 requests, 2 nodes, 1 decision, 1.10s, 14 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/shows_at_once.yaml --seed 0
 about: >-
-  Violates causes_first: a node applies each write on arrival, and discards earlier writes that
-  arrive late as stale.
+  Reproduces a known bug: a node applies each write on arrival, and discards earlier writes that
+  arrive late as stale. This violates the `causes_first` property.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: shows_at_once, anti_entropy: 5s }

@@ -1,5 +1,5 @@
-# reply_fits does not hold under the flaw shows_the_smallest: A replied 1 to c1#1 put z 2, but the
-# node holds 1 (1/A), 2 (2/A).
+# reply_fits does not hold under the flaw shows_the_smallest: A replied `1` to request c1#1 (`put z
+# 2`), but the node holds 1 (1/A), 2 (2/A).
 # Shrunk from seed 0 of scenarios/causal_memory/last_writer.yaml with
 # config.flaw=shows_the_smallest:
 #   from 0 faults, 12 requests, 3 nodes, 168ms, 63 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_memory/flaws/shows_the_smallest.yaml --seed 0
 about: >-
-  Violates reply_fits: a node resolves concurrent writes to the smallest value instead of the last
-  writer's value.
+  Reproduces a known bug: a node resolves concurrent writes to the smallest value instead of the
+  last writer's value. This violates the `reply_fits` property.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: shows_the_smallest, resolve: last_writer }

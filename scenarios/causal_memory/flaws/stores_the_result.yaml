@@ -10,8 +10,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/stores_the_result.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: a node that resolves a conflict for a reply also stores the
-  result, under the ID of one of the conflicting writes.
+  Reproduces a known bug: a node that resolves a conflict for a reply also stores the result, under
+  the ID of one of the conflicting writes. This violates the `nothing_unseen_is_lost` property.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: stores_the_result }

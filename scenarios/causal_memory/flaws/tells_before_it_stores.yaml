@@ -1,5 +1,5 @@
 # answered_is_kept does not hold under the flaw tells_before_it_stores: A lost writes in a crash:
-# its replies reflected [1/A], but it recovered only [].
+# its replies reflected the writes [1/A], but it recovered only [].
 # Shrunk (stopped early) from seed 0 of scenarios/causal_memory/moving.yaml with
 # config.flaw=tells_before_it_stores and nodes=[A] and clients=~ and network={latency: 10ms} and
 # disk={fsync: 1ms} and faults=[{crash: A, at: 1ms, until: 2ms}] and script=[{at: 0s, through: A,
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a node sends a write before it is durable, loses it in a crash, and
-  reuses its ID for the next write.
+  Reproduces a known bug: a node sends a write before it is durable, loses it in a crash, and reuses
+  its ID for the next write. This violates the `answered_is_kept` property.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: tells_before_it_stores }

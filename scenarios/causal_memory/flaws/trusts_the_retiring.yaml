@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_memory/flaws/trusts_the_retiring.yaml --seed 0
 about: >-
-  Violates handed_over: two nodes retire at the same time, each relying on the other to keep its
-  writes.
+  Reproduces a known bug: two nodes retire at the same time, each relying on the other to keep its
+  writes. This violates the `handed_over` property.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: trusts_the_retiring }

@@ -8,8 +8,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_memory/flaws/writes_again.yaml --seed 0
 about: >-
-  Violates written_once: a retried write is executed again, and restores a value that had been
-  overwritten.
+  Reproduces a known bug: a retried write is executed again, and restores a value that had been
+  overwritten. This violates the `written_once` property.
 protocol: causal_memory
 nodes: [A]
 config: { flaw: writes_again }

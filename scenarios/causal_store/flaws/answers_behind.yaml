@@ -1,13 +1,13 @@
-# shows_what_was_seen does not hold under the flaw answers_behind: c2#2 get y returned a stale
-# result (nothing): it reflected the writes [], but the client had already seen [1/B].
+# shows_what_was_seen does not hold under the flaw answers_behind: request c2#2 (`get y`) returned
+# the stale result `nothing`: it reflected the writes [], but the client had already seen [1/B].
 # Shrunk from seed 2 of scenarios/causal_store/offline.yaml with config.flaw=answers_behind:
 #   from 4 faults, 167 requests, 3 nodes, 12.0s, 1,291 events
 #   to   2 faults, 2 requests, 2 nodes, 300ms, 14 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/answers_behind.yaml --seed 0
 about: >-
-  Violates shows_what_was_seen: a client that switches to another node may not see its own writes
-  there.
+  Reproduces a known bug: a client that switches to another node may not see its own writes there.
+  This violates the `shows_what_was_seen` property.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: answers_behind }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/brings_back.yaml --seed 0
 about: >-
-  Violates overwritten_stays_away: an overwritten value is restored if another node still has it.
+  Reproduces a known bug: an overwritten value is restored if another node still has it. This
+  violates the `overwritten_stays_away` property.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: brings_back }

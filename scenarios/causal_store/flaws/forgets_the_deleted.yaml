@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/forgets_the_deleted.yaml --seed 0
 about: >-
-  Violates overwritten_stays_away: a node keeps no record of deleted keys, so a stale replica brings
-  their values back.
+  Reproduces a known bug: a node keeps no record of deleted keys, so a stale replica brings their
+  values back. This violates the `overwritten_stays_away` property.
 protocol: causal_store
 nodes: [A]
 config: { flaw: forgets_the_deleted }

@@ -1,13 +1,13 @@
 # same_copies does not hold under the flaw hashes_the_keys: not satisfied within 2500ms of the last
-# fault: A has {k3: nothing after 1/B}; B has {k3: nothing after 2/B}.
+# fault: A stores {k3: nothing after 1/B}; B stores {k3: nothing after 2/B}.
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=hashes_the_keys:
 #   from 4 faults, 157 requests, 3 nodes, 10.0s, 1,056 events
 #   to   1 fault, 2 requests, 2 nodes, 2.60s, 67 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/hashes_the_keys.yaml --seed 0
 about: >-
-  Violates same_copies: the Merkle tree hashes only the keys, so anti-entropy misses keys whose
-  values differ.
+  Reproduces a known bug: the Merkle tree hashes only the keys, so anti-entropy misses keys whose
+  values differ. This violates the `same_copies` property.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: hashes_the_keys }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/more_wins.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: when two replicas of a key differ, the replica that has seen
-  fewer writes is discarded instead of merged.
+  Reproduces a known bug: when two replicas of a key differ, the replica that has seen fewer writes
+  is discarded instead of merged. This violates the `nothing_unseen_is_lost` property.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: more_wins }

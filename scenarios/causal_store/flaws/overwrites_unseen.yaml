@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/overwrites_unseen.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: a write replaces all stored values of its key, including those
-  that its client had not seen.
+  Reproduces a known bug: a write replaces all stored values of its key, including those that its
+  client had not seen. This violates the `nothing_unseen_is_lost` property.
 protocol: causal_store
 nodes: [A]
 config: { flaw: overwrites_unseen }

@@ -1,13 +1,13 @@
 # answered_is_kept does not hold under the flaw tells_before_it_stores: A lost acknowledged writes
-# to k3 in a crash (it had acknowledged 1/A).
+# to k3 in a crash (it had acknowledged versions up to 1/A).
 # Shrunk from seed 0 of scenarios/causal_store/offline.yaml with config.flaw=tells_before_it_stores:
 #   from 4 faults, 95 requests, 3 nodes, 5.20s, 544 events
 #   to   1 fault, 1 request, 1 node, 2.00ms, 6 events
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a node sends a write before it is durable, loses it in a crash, and
-  reuses its ID for the next write.
+  Reproduces a known bug: a node sends a write before it is durable, loses it in a crash, and reuses
+  its ID for the next write. This violates the `answered_is_kept` property.
 protocol: causal_store
 nodes: [A]
 config: { flaw: tells_before_it_stores }

@@ -1,5 +1,5 @@
 # same_copies does not hold under the flaw tree_not_fed: not satisfied within 3s of the last fault:
-# A has {x: 1 (1/A)}; B has {}.
+# A stores {x: 1 (1/A)}; B stores {}.
 # Shrunk (stopped early) from seed 0 of scenarios/causal_store/offline.yaml with
 # config.flaw=tree_not_fed and nodes=[A, B] and clients=~ and network={latency: 10ms} and
 # disk={fsync: 1ms} and faults=[{partition: A | B, at: 0s, until: 100ms}] and script=[{at: 0s,
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/causal_store/flaws/tree_not_fed.yaml --seed 0
 about: >-
-  Violates same_copies: client writes are not added to the Merkle tree, so anti-entropy does not
-  find them.
+  Reproduces a known bug: client writes are not added to the Merkle tree, so anti-entropy does not
+  find them. This violates the `same_copies` property.
 protocol: causal_store
 nodes: [A, B]
 config: { flaw: tree_not_fed }

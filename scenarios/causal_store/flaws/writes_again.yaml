@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/causal_store/flaws/writes_again.yaml --seed 0
 about: >-
-  Violates written_once: a retried write is executed again, and restores a value that had been
-  overwritten.
+  Reproduces a known bug: a retried write is executed again, and restores a value that had been
+  overwritten. This violates the `written_once` property.
 protocol: causal_store
 nodes: [A]
 config: { flaw: writes_again }

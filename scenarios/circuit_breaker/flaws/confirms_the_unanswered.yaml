@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/confirms_the_unanswered.yaml --seed 0
 about: >-
-  Violates outcome_is_true: after its last attempt, a caller confirms the payment even though the
-  service has not answered.
+  Reproduces a known bug: after its last attempt, a caller confirms the payment even though the
+  service has not answered. This violates the `outcome_is_true` property.
 protocol: circuit_breaker
 nodes: [Service, Caller]
 config: { flaw: confirms_the_unanswered, attempts: 1 }

@@ -1,5 +1,5 @@
-# opens_for_a_reason does not hold under the flaw counts_own_errors: Caller opened its circuit at a
-# failure count of 0, but the threshold is 1.
+# opens_for_a_reason does not hold under the flaw counts_own_errors: Caller opened its circuit when
+# the count of consecutive failures was 0, but the threshold is 1.
 # Shrunk from seed 4 of scenarios/circuit_breaker/invalid_requests.yaml with
 # config.flaw=counts_own_errors:
 #   from 1 fault, 2 requests, 2 nodes, 181ms, 10 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/counts_own_errors.yaml --seed 0
 about: >-
-  Violates opens_for_a_reason: a caller's own errors count as failures, so invalid requests open the
-  circuit to a healthy service.
+  Reproduces a known bug: a caller's own errors count as failures, so invalid requests open the
+  circuit to a healthy service. This violates the `opens_for_a_reason` property.
 protocol: circuit_breaker
 nodes: [Service, Caller]
 config: { flaw: counts_own_errors, failures: 1 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/counts_stragglers.yaml --seed 0
 about: >-
-  Violates closes_when_answered: a late answer to an earlier call closes the circuit, although no
-  probe has succeeded.
+  Reproduces a known bug: a late answer to an earlier call closes the circuit, although no probe has
+  succeeded. This violates the `closes_when_answered` property.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: counts_stragglers, failures: 1 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/floods_half_open.yaml --seed 0
 about: >-
-  Violates left_alone: when the cool-down ends, all waiting calls are sent at once instead of a
-  single probe.
+  Reproduces a known bug: when the cool-down ends, all waiting calls are sent at once instead of a
+  single probe. This violates the `left_alone` property.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: floods_half_open, failures: 1, rest: 200ms }

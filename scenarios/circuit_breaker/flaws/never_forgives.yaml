@@ -1,13 +1,13 @@
-# opens_for_a_reason does not hold under the flaw never_forgives: Shop opened its circuit at a
-# failure count of 1, but the threshold is 3.
+# opens_for_a_reason does not hold under the flaw never_forgives: Shop opened its circuit when the
+# count of consecutive failures was 1, but the threshold is 3.
 # Shrunk from seed 0 of scenarios/circuit_breaker/lossy.yaml with config.flaw=never_forgives:
 #   from 0 faults, 22 requests, 4 nodes, 867ms, 198 events
 #   to   0 faults, 2 requests, 2 nodes, 4 decisions, 420ms, 25 events
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/never_forgives.yaml --seed 0
 about: >-
-  Violates opens_for_a_reason: a successful call does not reset the failure count, so occasional
-  failures eventually open the circuit.
+  Reproduces a known bug: a successful call does not reset the failure count, so occasional failures
+  eventually open the circuit. This violates the `opens_for_a_reason` property.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: never_forgives }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/never_pauses.yaml --seed 0
 about: >-
-  Violates backs_off: a failed call is retried immediately, which puts even more load on an
-  overloaded service.
+  Reproduces a known bug: a failed call is retried immediately, which puts even more load on an
+  overloaded service. This violates the `backs_off` property.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: never_pauses }

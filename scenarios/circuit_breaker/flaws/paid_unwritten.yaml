@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/paid_unwritten.yaml --seed 0
 about: >-
-  Violates paid_once: a payment is confirmed without being written to disk, so the service may
-  repeat it after a crash.
+  Reproduces a known bug: a payment is confirmed without being written to disk, so the service may
+  repeat it after a crash. This violates the `paid_once` property.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: paid_unwritten }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/pays_again.yaml --seed 0
 about: >-
-  Violates paid_once: if a reply is lost and the call is retried, the service makes the payment
-  twice.
+  Reproduces a known bug: if a reply is lost and the call is retried, the service makes the payment
+  twice. This violates the `paid_once` property.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: pays_again }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/rests_by_wall_clock.yaml --seed 0
 about: >-
-  Violates left_alone: the cool-down is measured with the wall clock, so it ends early when that
-  clock jumps forward.
+  Reproduces a known bug: the cool-down is measured with the wall clock, so it ends early when that
+  clock jumps forward. This violates the `left_alone` property.
 protocol: circuit_breaker
 nodes: [Bank, Shop]
 config: { flaw: rests_by_wall_clock }

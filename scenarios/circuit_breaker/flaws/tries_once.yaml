@@ -1,12 +1,13 @@
-# recovers does not hold under the flaw tries_once: not satisfied within 5785205899ns of the last
-# fault: Cafe is waiting for an answer before it calls again.
+# recovers does not hold under the flaw tries_once: not satisfied within 5785ms of the last fault:
+# Cafe is waiting for an answer before it calls again.
 # Shrunk from seed 0 of scenarios/circuit_breaker/pauses.yaml with config.flaw=tries_once:
 #   from 10 faults, 779 requests, 4 nodes, 13.0s, 2,780 events
 #   to   1 fault, 2 requests, 2 nodes, 3 decisions, 6.90s, 31 events
 # It fails on every seed.
 #   sim replay scenarios/circuit_breaker/flaws/tries_once.yaml --seed 0
 about: >-
-  Violates recovers: if the probe call is lost, the caller never calls the service again.
+  Reproduces a known bug: if the probe call is lost, the caller never calls the service again. This
+  violates the `recovers` property.
 protocol: circuit_breaker
 nodes: [Bank, Cafe]
 config: { flaw: tries_once, failures: 1 }

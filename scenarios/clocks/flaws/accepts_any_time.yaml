@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/accepts_any_time.yaml --seed 0
 about: >-
-  Violates hybrid_near_wall: any timestamp is accepted, so one wall clock that is far ahead drags
-  every hybrid clock forward.
+  Reproduces a known bug: any timestamp is accepted, so one wall clock that is far ahead drags every
+  hybrid clock forward. This violates the `hybrid_near_wall` property.
 protocol: clocks
 nodes:
   - name: A

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/counter_never_reset.yaml --seed 0
 about: >-
-  Violates hybrid_is_latest_reading: the hybrid counter is not reset when the wall clock advances,
-  so it grows until it overflows.
+  Reproduces a known bug: the hybrid counter is not reset when the wall clock advances, so it grows
+  until it overflows. This violates the `hybrid_is_latest_reading` property.
 protocol: clocks
 nodes: [A]
 config: { flaw: counter_never_reset }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/keeps_senders_counter.yaml --seed 0
 about: >-
-  Violates hybrid_order: the hybrid counter continues from the sender's counter, even when the
-  receiver's time is later.
+  Reproduces a known bug: the hybrid counter continues from the sender's counter, even when the
+  receiver's time is later. This violates the `hybrid_order` property.
 protocol: clocks
 nodes:
   - name: A

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/orders_by_wall_clock.yaml --seed 0
 about: >-
-  Violates lamport_order: events are ordered by wall-clock time, which can put an effect before its
-  cause.
+  Reproduces a known bug: events are ordered by wall-clock time, which can put an effect before its
+  cause. This violates the `lamport_order` property.
 protocol: clocks
 nodes:
   - name: A

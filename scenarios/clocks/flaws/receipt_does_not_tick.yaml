@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/receipt_does_not_tick.yaml --seed 0
 about: >-
-  Violates lamport_order: receiving a message does not advance the Lamport clock, so the send and
-  receive events can have the same timestamp.
+  Reproduces a known bug: receiving a message does not advance the Lamport clock, so the send and
+  receive events can have the same timestamp. This violates the `lamport_order` property.
 protocol: clocks
 nodes: [A, B]
 config: { flaw: receipt_does_not_tick }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/restarts_from_wall_clock.yaml --seed 0
 about: >-
-  Violates hybrid_order: after a crash, the hybrid clock is reset to the wall clock, which can move
-  it backwards.
+  Reproduces a known bug: after a crash, the hybrid clock is reset to the wall clock, which can move
+  it backwards. This violates the `hybrid_order` property.
 protocol: clocks
 nodes: [A]
 config: { flaw: restarts_from_wall_clock }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/stops_at_shorter_vector.yaml --seed 0
 about: >-
-  Violates vector_order: merging two vector clocks truncates the longer one, which drops the entries
-  of nodes that joined later.
+  Reproduces a known bug: merging two vector clocks truncates the longer one, which drops the
+  entries of nodes that joined later. This violates the `vector_order` property.
 protocol: clocks
 nodes: [A, B]
 config: { flaw: stops_at_shorter_vector }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/tells_before_it_writes.yaml --seed 0
 about: >-
-  Violates lamport_order: a message is sent before its event is on disk, so after a crash another
-  event reuses its timestamp.
+  Reproduces a known bug: a message is sent before its event is on disk, so after a crash another
+  event reuses its timestamp. This violates the `lamport_order` property.
 protocol: clocks
 nodes: [A]
 config: { flaw: tells_before_it_writes }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/clocks/flaws/tells_the_live_clock.yaml --seed 0
 about: >-
-  Violates final_stamps: a retried request returns the current time instead of the timestamp of its
-  event.
+  Reproduces a known bug: a retried request returns the current time instead of the timestamp of its
+  event. This violates the `final_stamps` property.
 protocol: clocks
 nodes: [A]
 config: { flaw: tells_the_live_clock }

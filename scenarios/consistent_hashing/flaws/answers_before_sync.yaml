@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/answers_before_sync.yaml --seed 0
 about: >-
-  Violates changes_are_kept: a change to the ring is acknowledged before it is durable.
+  Reproduces a known bug: a change to the ring is acknowledged before it is durable. This violates
+  the `changes_are_kept` property.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: answers_before_sync, keys: 10 }

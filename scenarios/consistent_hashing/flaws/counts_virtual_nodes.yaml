@@ -1,5 +1,5 @@
-# replicas_differ does not hold under the flaw counts_virtual_nodes: key_2 is on server1, server1,
-# but should be on 2 distinct servers.
+# replicas_differ does not hold under the flaw counts_virtual_nodes: the replicas of key_2 are on
+# [server1, server1], but should be on 2 distinct servers.
 # Shrunk (stopped early) from seed 6 of scenarios/consistent_hashing/churn.yaml with
 # config.flaw=counts_virtual_nodes:
 #   from 0 faults, 3 requests, 1 node, 58.3ms, 11 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/consistent_hashing/flaws/counts_virtual_nodes.yaml --seed 23
 about: >-
-  Violates replicas_differ: a key is replicated on the next virtual nodes on the ring, even if two
-  of them belong to the same server.
+  Reproduces a known bug: a key is replicated on the next virtual nodes on the ring, even if two of
+  them belong to the same server. This violates the `replicas_differ` property.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: counts_virtual_nodes }

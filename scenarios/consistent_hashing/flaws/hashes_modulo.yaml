@@ -7,8 +7,8 @@
 # Some choices are random: other seeds may pass.
 #   sim replay scenarios/consistent_hashing/flaws/hashes_modulo.yaml --seed 8
 about: >-
-  Violates moves_little: keys are placed by hash modulo the number of virtual nodes, so any change
-  moves most keys.
+  Reproduces a known bug: keys are placed by hash modulo the number of virtual nodes, so any change
+  moves most keys. This violates the `moves_little` property.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: hashes_modulo, virtual_nodes: 1, replicas: 1 }

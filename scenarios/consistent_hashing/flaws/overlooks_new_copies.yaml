@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/overlooks_new_copies.yaml --seed 0
 about: >-
-  Violates counts_the_affected: the count of affected keys omits keys that gain a replica without
-  losing one.
+  Reproduces a known bug: the count of affected keys omits keys that gain a replica without losing
+  one. This violates the `counts_the_affected` property.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: overlooks_new_copies, keys: 10 }

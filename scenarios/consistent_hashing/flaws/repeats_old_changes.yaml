@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/consistent_hashing/flaws/repeats_old_changes.yaml --seed 0
 about: >-
-  Violates changes_once: a delayed duplicate of an earlier request to change the ring is executed
-  again.
+  Reproduces a known bug: a delayed duplicate of an earlier request to change the ring is executed
+  again. This violates the `changes_once` property.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: repeats_old_changes, keys: 10 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/acknowledges_before_sync.yaml --seed 0
 about: >-
-  Violates nothing_is_forgotten: a delta is acknowledged before it is durable, so a crash loses it
-  and it is never resent.
+  Reproduces a known bug: a delta is acknowledged before it is durable, so a crash loses it and it
+  is never resent. This violates the `nothing_is_forgotten` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: acknowledges_before_sync }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/adds_up_tallies.yaml --seed 0
 about: >-
-  Violates counts_what_it_knows: a merge adds counts instead of taking their maximum, so anything
-  sent twice is counted twice.
+  Reproduces a known bug: a merge adds counts instead of taking their maximum, so anything sent
+  twice is counted twice. This violates the `counts_what_it_knows` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: adds_up_tallies, anti_entropy: 50ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/answers_before_sync.yaml --seed 0
 about: >-
-  Violates nothing_is_forgotten: an update is acknowledged before it is durable, so a crash can lose
-  it.
+  Reproduces a known bug: an update is acknowledged before it is durable, so a crash can lose it.
+  This violates the `nothing_is_forgotten` property.
 protocol: crdt
 nodes: [A]
 config: { flaw: answers_before_sync }

@@ -5,7 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/counts_retries.yaml --seed 0
 about: >-
-  Violates counted_once: a request whose reply was lost is applied again when the client retries it.
+  Reproduces a known bug: a request whose reply was lost is applied again when the client retries
+  it. This violates the `counted_once` property.
 protocol: crdt
 nodes: [A]
 config: { flaw: counts_retries }

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/counts_sent_as_received.yaml --seed 0
 about: >-
-  Violates same_state: a delta that is lost in transit is never resent.
+  Reproduces a known bug: a delta that is lost in transit is never resent. This violates the
+  `same_state` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: counts_sent_as_received, anti_entropy: 100ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/decrements_in_place.yaml --seed 0
 about: >-
-  Violates counts_what_it_knows: a decrement lowers the replica's own count, so other replicas keep
-  the higher count when they merge.
+  Reproduces a known bug: a decrement lowers the replica's own count, so other replicas keep the
+  higher count when they merge. This violates the `counts_what_it_knows` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: decrements_in_place, anti_entropy: 50ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/ignores_adding_again.yaml --seed 0
 about: >-
-  Violates additions_win: adding an element that is already present does nothing, so a concurrent
-  removal wins.
+  Reproduces a known bug: adding an element that is already present does nothing, so a concurrent
+  removal wins. This violates the `additions_win` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: ignores_adding_again }

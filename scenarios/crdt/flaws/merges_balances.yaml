@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/merges_balances.yaml --seed 0
 about: >-
-  Violates counts_what_it_knows: merging two counters keeps the higher net value for each replica,
-  so decrements do not propagate.
+  Reproduces a known bug: merging two counters keeps the higher net value for each replica, so
+  decrements do not propagate. This violates the `counts_what_it_knows` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: merges_balances, anti_entropy: 50ms }

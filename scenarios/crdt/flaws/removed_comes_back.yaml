@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/removed_comes_back.yaml --seed 0
 about: >-
-  Violates additions_win: a removed element is restored by a replica that has not received the
-  removal.
+  Reproduces a known bug: a removed element is restored by a replica that has not received the
+  removal. This violates the `additions_win` property.
 protocol: crdt
 nodes: [A, B, C]
 config: { flaw: removed_comes_back, anti_entropy: 50ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/shares_an_identity.yaml --seed 0
 about: >-
-  Violates one_update_per_dot: two replicas use the same counter entry, so concurrent increments of
-  4 and 3 yield 4 instead of 7.
+  Reproduces a known bug: two replicas use the same counter entry, so concurrent increments of 4 and
+  3 yield 4 instead of 7. This violates the `one_update_per_dot` property.
 protocol: crdt
 nodes: [node1, node2]
 config: { flaw: shares_an_identity }

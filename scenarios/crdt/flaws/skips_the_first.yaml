@@ -1,12 +1,13 @@
-# reply_fits does not hold under the flaw skips_the_first: A replied  to c1#2 members, but the
-# replica holds z(1/A); of ..1/A.
+# reply_fits does not hold under the flaw skips_the_first: A replied with an empty result to request
+# c1#2 (`members`), but the replica's state is `z(1/A); of ..1/A`.
 # Shrunk from seed 12 of scenarios/crdt/swarm.yaml with config.flaw=skips_the_first:
 #   from 23 faults, 7 requests, 5 nodes, 225ms, 42 events
 #   to   0 faults, 2 requests, 1 node, 0ns, 6 events
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/skips_the_first.yaml --seed 0
 about: >-
-  Violates reply_fits: listing the members of a set omits the first element.
+  Reproduces a known bug: listing the members of a set omits the first element. This violates the
+  `reply_fits` property.
 protocol: crdt
 nodes: [A]
 config: { flaw: skips_the_first }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/stamps_by_clock.yaml --seed 0
 about: >-
-  Violates writes_take_effect: a write on a node with a slow clock loses to the value that it was
-  meant to replace.
+  Reproduces a known bug: a write on a node with a slow clock loses to the value that it was meant
+  to replace. This violates the `writes_take_effect` property.
 protocol: crdt
 nodes:
   - A

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/tells_only_the_latest.yaml --seed 0
 about: >-
-  Violates same_state: a restarted replica sends only its new changes, so its earlier changes never
-  propagate.
+  Reproduces a known bug: a restarted replica sends only its new changes, so its earlier changes
+  never propagate. This violates the `same_state` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: tells_only_the_latest }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/crdt/flaws/tie_by_arrival.yaml --seed 0
 about: >-
-  Violates last_write_wins: when two writes have the same timestamp, each replica keeps the one that
-  it received first.
+  Reproduces a known bug: when two writes have the same timestamp, each replica keeps the one that
+  it received first. This violates the `last_write_wins` property.
 protocol: crdt
 nodes: [A, B]
 config: { flaw: tie_by_arrival }

@@ -9,7 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/acknowledges_before_sync.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: a replica acknowledges a write that is not on its disk yet.
+  Reproduces a known bug: a replica acknowledges a write that is not on its disk yet. This violates
+  the `acknowledged_is_held` property.
 protocol: dynamo
 nodes: [A]
 config: { flaw: acknowledges_before_sync }

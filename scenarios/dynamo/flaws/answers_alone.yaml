@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/answers_alone.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: a coordinator acknowledges a quorum write that only it has stored,
-  and serves reads from its own copy.
+  Reproduces a known bug: a coordinator acknowledges a quorum write that only it has stored, and
+  serves reads from its own copy. This violates the `acknowledged_is_held` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: answers_alone }

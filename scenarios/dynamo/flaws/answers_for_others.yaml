@@ -1,12 +1,13 @@
-# up_to_date does not hold under the flaw answers_for_others: c1#2 read k3 = nothing, although an
-# earlier quorum operation had already observed 1 (1/B).
+# up_to_date does not hold under the flaw answers_for_others: c1#2 read `nothing` from key k3,
+# although an earlier quorum operation had already observed `1 (1/B)`.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=answers_for_others:
 #   from 2 faults, 127 requests, 5 nodes, 12.0s, 4,525 events
 #   to   0 faults, 2 requests, 4 nodes, 3.20ms, 22 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/answers_for_others.yaml --seed 0
 about: >-
-  Violates up_to_date: a node that is not a replica of a key replies that the key has no value.
+  Reproduces a known bug: a node that is not a replica of a key replies that the key has no value.
+  This violates the `up_to_date` property.
 protocol: dynamo
 nodes: [A, B, C, D]
 config: { flaw: answers_for_others }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/asks_the_next_only.yaml --seed 0
 about: >-
-  Violates reply: only the first fallback nodes are tried, so a request gets no reply if they are
-  down too.
+  Reproduces a known bug: only the first fallback nodes are tried, so a request gets no reply if
+  they are down too. This violates the `reply` property.
 protocol: dynamo
 nodes: [A, B, C, D, E]
 config: { flaw: asks_the_next_only, sloppy: true }

@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/counts_from_one.yaml --seed 0
 about: >-
-  Violates one_version_per_write: after handing over a key, a node restarts its version counter for
-  that key and reuses versions.
+  Reproduces a known bug: after handing over a key, a node restarts its version counter for that key
+  and reuses versions. This violates the `one_version_per_write` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: counts_from_one, replicas: 1 }

@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/counts_substitutes.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: fallback nodes count towards the write quorum, although later reads
-  do not query them.
+  Reproduces a known bug: fallback nodes count towards the write quorum, although later reads do not
+  query them. This violates the `acknowledged_is_held` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: counts_substitutes, replicas: 1 }

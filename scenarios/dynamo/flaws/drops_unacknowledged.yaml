@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/drops_unacknowledged.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: a hinted write is deleted as soon as it is handed off, without
-  waiting for an acknowledgement.
+  Reproduces a known bug: a hinted write is deleted as soon as it is handed off, without waiting for
+  an acknowledgement. This violates the `acknowledged_is_held` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: drops_unacknowledged, replicas: 1 }

@@ -1,5 +1,5 @@
-# up_to_date does not hold under the flaw fetches_from_one: c2#1 read x = nothing, although an
-# earlier quorum operation had already observed 1 (1/C).
+# up_to_date does not hold under the flaw fetches_from_one: c2#1 read `nothing` from key x, although
+# an earlier quorum operation had already observed `1 (1/C)`.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/one_source.yaml with network={latency:
 # 1ms, links: {A -> B: {latency: 1s}, C -> B: {latency: 1s}, A -> D: {loss: 100%}, C -> D: {loss:
 # 100%}}} and config={} and faults=~ and script=[{at: 100ms, through: C, do: put x 1}, {at: 110ms,
@@ -10,8 +10,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/fetches_from_one.yaml --seed 0
 about: >-
-  Violates up_to_date: a new replica fetches its keys from a single old replica, which may have
-  missed some writes.
+  Reproduces a known bug: a new replica fetches its keys from a single old replica, which may have
+  missed some writes. This violates the `up_to_date` property.
 protocol: dynamo
 nodes:
   - name: Keeper

@@ -1,5 +1,5 @@
 # nothing_is_forgotten does not hold under the flaw forgets_the_deleted: A lost writes when it
-# changed its copy of x from nothing to 2 (2/A).
+# changed its copy of x from `nothing` to `2 (2/A)`.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/lossy.yaml with nodes=[A] and
 # network={latency: 1ms} and faults=~ and clients={count: 2} and script=[{at: 0s, by: c1, do: put x
 # 1}, {at: 10ms, by: c1, do: delete x},{at: 20ms, by: c2, do: put x 2}] and run.for=2s and
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/forgets_the_deleted.yaml --seed 0
 about: >-
-  Violates nothing_is_forgotten: a replica keeps no record of deleted keys, so a stale replica
-  brings their values back.
+  Reproduces a known bug: a replica keeps no record of deleted keys, so a stale replica brings their
+  values back. This violates the `nothing_is_forgotten` property.
 protocol: dynamo
 nodes: [A]
 config: { flaw: forgets_the_deleted }

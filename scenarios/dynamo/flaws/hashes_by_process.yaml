@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/hashes_by_process.yaml --seed 0
 about: >-
-  Violates same_ring: each process uses a different hash seed, so nodes disagree about the replicas
-  of a key.
+  Reproduces a known bug: each process uses a different hash seed, so nodes disagree about the
+  replicas of a key. This violates the `same_ring` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: hashes_by_process }

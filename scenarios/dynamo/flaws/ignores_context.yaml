@@ -1,13 +1,13 @@
-# up_to_date does not hold under the flaw ignores_context: c1#3 read k3 = 1 (1/A), 2 (2/A), although
-# an earlier quorum operation had already observed 2 (2/A).
+# up_to_date does not hold under the flaw ignores_context: c1#3 read `1 (1/A), 2 (2/A)` from key k3,
+# although an earlier quorum operation had already observed `2 (2/A)`.
 # Shrunk from seed 0 of scenarios/dynamo/lossy.yaml with config.flaw=ignores_context:
 #   from 2 faults, 125 requests, 5 nodes, 12.0s, 4,909 events
 #   to   0 faults, 3 requests, 1 node, 1ns, 10 events
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/ignores_context.yaml --seed 0
 about: >-
-  Violates up_to_date: writes carry no causal context, so an overwritten value is kept alongside the
-  new one.
+  Reproduces a known bug: writes carry no causal context, so an overwritten value is kept alongside
+  the new one. This violates the `up_to_date` property.
 protocol: dynamo
 nodes: [A]
 config: { flaw: ignores_context }

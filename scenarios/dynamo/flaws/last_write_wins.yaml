@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/last_write_wins.yaml --seed 0
 about: >-
-  Violates nothing_unseen_is_lost: when two writes are concurrent, the one with the lower version is
-  silently discarded.
+  Reproduces a known bug: when two writes are concurrent, the one with the lower version is silently
+  discarded. This violates the `nothing_unseen_is_lost` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: last_write_wins }

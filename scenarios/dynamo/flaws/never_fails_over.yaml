@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/never_fails_over.yaml --seed 0
 about: >-
-  Violates members_are_up: a dead node is never removed from the ring, so its keys are permanently
-  one replica short.
+  Reproduces a known bug: a dead node is never removed from the ring, so its keys are permanently
+  one replica short. This violates the `members_are_up` property.
 protocol: dynamo
 nodes: [A, B, C, D]
 config: { flaw: never_fails_over, failover: 1s }

@@ -1,5 +1,5 @@
-# up_to_date does not hold under the flaw no_read_repair: c3#1 read x = nothing, although an earlier
-# quorum operation had already observed 1 (1/A).
+# up_to_date does not hold under the flaw no_read_repair: c3#1 read `nothing` from key x, although
+# an earlier quorum operation had already observed `1 (1/A)`.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/half_written.yaml with nodes=[A,B,C] and
 # network={latency: 1ms, links: {B -> C: {latency: 50ms}, C -> A: {latency: 50ms}}} and clients=~
 # and script=[{at: 4ms, through: A, do: put x 1}, {at: 10ms, through: B, do: get x},{at: 20ms,
@@ -10,8 +10,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/no_read_repair.yaml --seed 0
 about: >-
-  Violates up_to_date: read repair is disabled, so a value that one read returns can be missing from
-  the next read.
+  Reproduces a known bug: read repair is disabled, so a value that one read returns can be missing
+  from the next read. This violates the `up_to_date` property.
 protocol: dynamo
 nodes: [A, B, C]
 config: { flaw: no_read_repair }

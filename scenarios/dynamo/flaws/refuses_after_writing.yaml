@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/refuses_after_writing.yaml --seed 0
 about: >-
-  Violates refused_has_no_effect: a write that fails to reach a quorum is reported as failed, but
-  some replicas keep it and clients can read it.
+  Reproduces a known bug: a write that fails to reach a quorum is reported as failed, but some
+  replicas keep it and clients can read it. This violates the `refused_has_no_effect` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: refuses_after_writing }

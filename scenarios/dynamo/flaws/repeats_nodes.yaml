@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/repeats_nodes.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: a key's replicas may be virtual nodes of the same physical node,
-  which can put a whole quorum on one disk.
+  Reproduces a known bug: a key's replicas may be virtual nodes of the same physical node, which can
+  put a whole quorum on one disk. This violates the `acknowledged_is_held` property.
 protocol: dynamo
 nodes: [A]
 config: { flaw: repeats_nodes }

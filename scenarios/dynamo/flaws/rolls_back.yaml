@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/rolls_back.yaml --seed 0
 about: >-
-  Violates acknowledged_is_held: a write that fails to reach a quorum is undone by deleting the key,
-  which also destroys the previous value.
+  Reproduces a known bug: a write that fails to reach a quorum is undone by deleting the key, which
+  also destroys the previous value. This violates the `acknowledged_is_held` property.
 protocol: dynamo
 nodes: [A, B]
 config: { flaw: rolls_back }

@@ -1,5 +1,5 @@
-# up_to_date does not hold under the flaw serves_old_rings: c2#1 read x = nothing, although an
-# earlier quorum operation had already observed 1 (1/B).
+# up_to_date does not hold under the flaw serves_old_rings: c2#1 read `nothing` from key x, although
+# an earlier quorum operation had already observed `1 (1/B)`.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/old_ring.yaml with
 # config.flaw=serves_old_rings:
 #   from 3 faults, 4 requests, 5 nodes, 8.00s, 219 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/serves_old_rings.yaml --seed 0
 about: >-
-  Violates up_to_date: replicas serve coordinators that use an old ring, whose quorums may not
-  overlap those of the new ring.
+  Reproduces a known bug: replicas serve coordinators that use an old ring, whose quorums may not
+  overlap those of the new ring. This violates the `up_to_date` property.
 protocol: dynamo
 nodes:
   - name: Keeper

@@ -1,13 +1,13 @@
-# places_by_weight does not hold under the flaw shares_places: server1 has 149 virtual nodes on the
-# ring, but should have 150.
+# places_by_weight does not hold under the flaw shares_places: node server1 has 149 virtual nodes on
+# the ring, but should have 150.
 # Shrunk from seed 1 of scenarios/dynamo/weights.yaml with config.flaw=shares_places:
 #   from 0 faults, 0 requests, 4 nodes, 1.00ms, 5 events
 #   to   0 faults, 0 requests, 1 node, 0ns, 1 event
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/shares_places.yaml --seed 0
 about: >-
-  Violates places_by_weight: ring positions have only 16 bits, and a node that hashes to an occupied
-  position displaces its owner.
+  Reproduces a known bug: ring positions have only 16 bits, and a node that hashes to an occupied
+  position displaces its owner. This violates the `places_by_weight` property.
 protocol: dynamo
 nodes: [server1]
 config: { flaw: shares_places }

@@ -1,5 +1,5 @@
-# up_to_date does not hold under the flaw switches_at_once: c1#3 read x = nothing, although an
-# earlier quorum operation had already observed 1 (1/A).
+# up_to_date does not hold under the flaw switches_at_once: c1#3 read `nothing` from key x, although
+# an earlier quorum operation had already observed `1 (1/A)`.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/joins.yaml with nodes=[A, {name: B,
 # config: {member: false}}] and config={places: 1, replicas: 1} and clients=~ and script=[{at: 0s,
 # through: A, do: put x 1}, {at: 1050ms, through: A, do: add B},{at: 1060ms, through: A, do: get x}]
@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/switches_at_once.yaml --seed 0
 about: >-
-  Violates up_to_date: a new ring takes effect immediately, so new replicas reply before they have
-  received their keys.
+  Reproduces a known bug: a new ring takes effect immediately, so new replicas reply before they
+  have received their keys. This violates the `up_to_date` property.
 protocol: dynamo
 nodes:
   - A

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/dynamo/flaws/versions_without_node.yaml --seed 0
 about: >-
-  Violates one_version_per_write: versions do not include a node ID, so two nodes can give the same
-  version to different writes.
+  Reproduces a known bug: versions do not include a node ID, so two nodes can give the same version
+  to different writes. This violates the `one_version_per_write` property.
 protocol: dynamo
 nodes: [A, B, C, D]
 config: { flaw: versions_without_node }

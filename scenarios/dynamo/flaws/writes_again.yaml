@@ -9,8 +9,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/dynamo/flaws/writes_again.yaml --seed 0
 about: >-
-  Violates one_version_per_write: a retried write is executed again, and restores a value that had
-  been overwritten.
+  Reproduces a known bug: a retried write is executed again, and restores a value that had been
+  overwritten. This violates the `one_version_per_write` property.
 protocol: dynamo
 nodes: [A]
 config: { flaw: writes_again }

@@ -6,7 +6,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/acknowledges_before_sync.yaml --seed 0
 about: >-
-  Violates restorable: a disk acknowledges a shard before it is durable, so a crash can lose it.
+  Reproduces a known bug: a disk acknowledges a shard before it is durable, so a crash can lose it.
+  This violates the `restorable` property.
 protocol: erasure_code
 nodes: [A]
 config: { flaw: acknowledges_before_sync }

@@ -8,8 +8,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Violates linearizable: with equal numbers of data and parity shards, half of the disks count as a
-  write quorum.
+  Reproduces a known bug: with equal numbers of data and parity shards, half of the disks count as a
+  write quorum. This violates the `linearizable` property.
 protocol: erasure_code
 nodes: [A, C]
 config: { flaw: half_quorum_of_even }

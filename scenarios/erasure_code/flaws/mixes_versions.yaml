@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/mixes_versions.yaml --seed 0
 about: >-
-  Violates linearizable: a read combines the newest shard from each disk, even if their versions
-  differ.
+  Reproduces a known bug: a read combines the newest shard from each disk, even if their versions
+  differ. This violates the `linearizable` property.
 protocol: erasure_code
 nodes: [A, B, C]
 config: { flaw: mixes_versions }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/overwrites_in_place.yaml --seed 0
 about: >-
-  Violates restorable: a disk drops its old shard when the new one arrives, before the new version
-  is complete.
+  Reproduces a known bug: a disk drops its old shard when the new one arrives, before the new
+  version is complete. This violates the `restorable` property.
 protocol: erasure_code
 nodes: [A, B, C, D]
 config: { flaw: overwrites_in_place, parity: 1 }

@@ -8,8 +8,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/returns_unfinished.yaml --seed 0
 about: >-
-  Violates linearizable: a read returns a version that is not yet on a write quorum, so the next
-  read can return an older one.
+  Reproduces a known bug: a read returns a version that is not yet on a write quorum, so the next
+  read can return an older one. This violates the `linearizable` property.
 protocol: erasure_code
 nodes: [A, B, C, D]
 config: { flaw: returns_unfinished }

@@ -6,7 +6,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/erasure_code/flaws/waits_for_all.yaml --seed 0
 about: >-
-  Violates reply: a write waits for every disk, so one dead disk blocks all writes.
+  Reproduces a known bug: a write waits for every disk, so one dead disk blocks all writes. This
+  violates the `reply` property.
 protocol: erasure_code
 nodes: [A, B, C]
 config: { flaw: waits_for_all }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/answers_before_it_stores.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a write is acknowledged before it is durable, so a crash can lose it.
+  Reproduces a known bug: a write is acknowledged before it is durable, so a crash can lose it. This
+  violates the `answered_is_kept` property.
 protocol: gossip
 nodes: [A]
 config: { flaw: answers_before_it_stores }

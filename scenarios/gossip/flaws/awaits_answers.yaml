@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/awaits_answers.yaml --seed 0
 about: >-
-  Violates same_copies: each round waits for a reply to the previous one, so a crashed node blocks
-  every node that contacts it.
+  Reproduces a known bug: each round waits for a reply to the previous one, so a crashed node blocks
+  every node that contacts it. This violates the `same_copies` property.
 protocol: gossip
 nodes: [A, B, C]
 config: { flaw: awaits_answers, fanout: 1 }

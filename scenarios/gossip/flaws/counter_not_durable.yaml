@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/counter_not_durable.yaml --seed 0
 about: >-
-  Violates versions_never_regress: a restarted node resets its version counter, so its old value
-  overwrites its new one.
+  Reproduces a known bug: a restarted node resets its version counter, so its old value overwrites
+  its new one. This violates the `versions_never_regress` property.
 protocol: gossip
 nodes: [A]
 config: { flaw: counter_not_durable }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/counter_only.yaml --seed 0
 about: >-
-  Violates same_copies: versions have no node ID to break ties, so replicas may never converge after
-  concurrent writes.
+  Reproduces a known bug: versions have no node ID to break ties, so replicas may never converge
+  after concurrent writes. This violates the `same_copies` property.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: counter_only }

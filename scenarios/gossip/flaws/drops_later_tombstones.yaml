@@ -7,8 +7,8 @@
 # Some choices are random: other seeds may pass.
 #   sim replay scenarios/gossip/flaws/drops_later_tombstones.yaml --seed 0
 about: >-
-  Violates versions_never_regress: when a tombstone expires, the tombstone of a later deletion is
-  dropped instead.
+  Reproduces a known bug: when a tombstone expires, the tombstone of a later deletion is dropped
+  instead. This violates the `versions_never_regress` property.
 protocol: gossip
 nodes: [A, B, C, D, E]
 config: { flaw: drops_later_tombstones, fanout: 1, grace: 2s }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/never_stops.yaml --seed 0
 about: >-
-  Violates rumours_end: a rumour is spread forever, even after every node has received it.
+  Reproduces a known bug: a rumour is spread forever, even after every node has received it. This
+  violates the `rumours_end` property.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: never_stops, spread: rumours }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/no_tombstone.yaml --seed 0
 about: >-
-  Violates versions_never_regress: a deletion leaves no tombstone, so the key comes back from a node
-  that missed the deletion.
+  Reproduces a known bug: a deletion leaves no tombstone, so the key comes back from a node that
+  missed the deletion. This violates the `versions_never_regress` property.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: no_tombstone }

@@ -5,7 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/picks_itself.yaml --seed 0
 about: >-
-  Violates gossips_with_others: a node can pick itself as its gossip peer, which wastes the round.
+  Reproduces a known bug: a node can pick itself as its gossip peer, which wastes the round. This
+  violates the `gossips_with_others` property.
 protocol: gossip
 nodes: [A]
 config: { flaw: picks_itself }

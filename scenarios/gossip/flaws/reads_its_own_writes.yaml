@@ -1,13 +1,13 @@
-# reply_fits does not hold under the flaw reads_its_own_writes: B replied absent to c2#1 get k4, but
-# the node holds 1.
+# reply_fits does not hold under the flaw reads_its_own_writes: B replied `absent` to request c2#1
+# (`get k4`), but the node holds 1.
 # Shrunk from seed 0 of scenarios/gossip/partition.yaml with config.flaw=reads_its_own_writes:
 #   from 1 fault, 13 requests, 3 nodes, 222ms, 91 events
 #   to   0 faults, 2 requests, 2 nodes, 102ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/reads_its_own_writes.yaml --seed 0
 about: >-
-  Violates reply_fits: a node serves only the keys that were written through it, and reports all
-  others as absent.
+  Reproduces a known bug: a node serves only the keys that were written through it, and reports all
+  others as absent. This violates the `reply_fits` property.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: reads_its_own_writes }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/same_partner.yaml --seed 0
 about: >-
-  Violates same_copies: a node gossips with the same peer in every round, so updates never leave
-  that pair.
+  Reproduces a known bug: a node gossips with the same peer in every round, so updates never leave
+  that pair. This violates the `same_copies` property.
 protocol: gossip
 nodes: [A, B, C]
 config: { flaw: same_partner }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/takes_the_latest.yaml --seed 0
 about: >-
-  Violates versions_never_regress: the last message to arrive is treated as the newest, so a delayed
-  message restores an old value.
+  Reproduces a known bug: the last message to arrive is treated as the newest, so a delayed message
+  restores an old value. This violates the `versions_never_regress` property.
 protocol: gossip
 nodes: [A, B]
 config: { flaw: takes_the_latest, round: 50ms }

@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/gossip/flaws/writes_again.yaml --seed 0
 about: >-
-  Violates written_once: a retried write is executed again, overwriting what other clients have
-  written since.
+  Reproduces a known bug: a retried write is executed again, overwriting what other clients have
+  written since. This violates the `written_once` property.
 protocol: gossip
 nodes: [A]
 config: { flaw: writes_again }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/answers_at_once.yaml --seed 0
 about: >-
-  Violates one_at_a_time: the new owner of a key serves it immediately, while the old owner is still
-  serving it.
+  Reproduces a known bug: the new owner of a key serves it immediately, while the old owner is still
+  serving it. This violates the `one_at_a_time` property.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: answers_at_once }

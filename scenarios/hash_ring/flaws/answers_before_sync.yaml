@@ -8,7 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/answers_before_sync.yaml --seed 0
 about: >-
-  Violates linearizable: a write is acknowledged before it is durable, so a crash can lose it.
+  Reproduces a known bug: a write is acknowledged before it is durable, so a crash can lose it. This
+  violates the `linearizable` property.
 protocol: hash_ring
 nodes: [Keeper, A]
 config: { flaw: answers_before_sync }

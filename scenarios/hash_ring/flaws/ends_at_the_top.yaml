@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/ends_at_the_top.yaml --seed 0
 about: >-
-  Violates reply: the ring does not wrap around, so a key after the last position has no owner.
+  Reproduces a known bug: the ring does not wrap around, so a key after the last position has no
+  owner. This violates the `reply` property.
 protocol: hash_ring
 nodes: [Keeper, A]
 config: { flaw: ends_at_the_top }

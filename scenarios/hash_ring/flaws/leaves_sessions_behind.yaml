@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/leaves_sessions_behind.yaml --seed 0
 about: >-
-  Violates linearizable: client sessions are not transferred with their keys, so the new owner
-  executes a retried request a second time.
+  Reproduces a known bug: client sessions are not transferred with their keys, so the new owner
+  executes a retried request a second time. This violates the `linearizable` property.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: leaves_sessions_behind }

@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/next_too_soon.yaml --seed 0
 about: >-
-  Violates one_at_a_time: the ring changes again during a transfer, so keys are lost or end up on
-  two nodes.
+  Reproduces a known bug: the ring changes again during a transfer, so keys are lost or end up on
+  two nodes. This violates the `one_at_a_time` property.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: next_too_soon }

@@ -1,13 +1,13 @@
-# settled does not hold under the flaw parcel_unwritten: not satisfied within 6110151847ns of the
-# last fault: C is still transferring keys to or from {B}.
+# settled does not hold under the flaw parcel_unwritten: not satisfied within 6110ms of the last
+# fault: C is still transferring keys to or from {B}.
 # Shrunk from seed 1 of scenarios/hash_ring/crashes.yaml with config.flaw=parcel_unwritten:
 #   from 19 faults, 146 requests, 5 nodes, 14.0s, 3,289 events
 #   to   1 fault, 1 request, 3 nodes, 6.20s, 14 events
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/parcel_unwritten.yaml --seed 0
 about: >-
-  Violates settled: transferred keys are acknowledged before they are durable, so a crash can lose
-  them.
+  Reproduces a known bug: transferred keys are acknowledged before they are durable, so a crash can
+  lose them. This violates the `settled` property.
 protocol: hash_ring
 nodes: [Keeper, B, C]
 config: { flaw: parcel_unwritten }

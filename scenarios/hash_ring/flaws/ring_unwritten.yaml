@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/ring_unwritten.yaml --seed 0
 about: >-
-  Violates one_at_a_time: the new ring is not written to disk, so after a crash a node serves keys
-  that it no longer owns.
+  Reproduces a known bug: the new ring is not written to disk, so after a crash a node serves keys
+  that it no longer owns. This violates the `one_at_a_time` property.
 protocol: hash_ring
 nodes: [Keeper, A, B, C, D]
 config: { flaw: ring_unwritten }

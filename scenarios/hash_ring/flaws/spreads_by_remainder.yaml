@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/hash_ring/flaws/spreads_by_remainder.yaml --seed 0
 about: >-
-  Violates moves_little: keys are placed by hash modulo the number of nodes, so any change moves
-  nearly all keys.
+  Reproduces a known bug: keys are placed by hash modulo the number of nodes, so any change moves
+  nearly all keys. This violates the `moves_little` property.
 protocol: hash_ring
 nodes:
   - Keeper

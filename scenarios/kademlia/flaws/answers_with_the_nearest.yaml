@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/answers_with_the_nearest.yaml --seed 0
 about: >-
-  Violates returned_was_stored: a node returns the document with the nearest key instead of the
-  requested one.
+  Reproduces a known bug: a node returns the document with the nearest key instead of the requested
+  one. This violates the `returned_was_stored` property.
 protocol: kademlia
 nodes: [A]
 config: { flaw: answers_with_the_nearest }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/counts_the_silent.yaml --seed 0
 about: >-
-  Violates closest_are_asked: a lookup counts unresponsive nodes among the k closest nodes.
+  Reproduces a known bug: a lookup counts unresponsive nodes among the k closest nodes. This
+  violates the `closest_are_asked` property.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: counts_the_silent, k: 1, refresh: 1s }

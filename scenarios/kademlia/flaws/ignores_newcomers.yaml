@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/ignores_newcomers.yaml --seed 0
 about: >-
-  Violates replicated: documents are not copied to a joining node, even if it is now among the nodes
-  closest to them.
+  Reproduces a known bug: documents are not copied to a joining node, even if it is now among the
+  nodes closest to them. This violates the `replicated` property.
 protocol: kademlia
 nodes:
   - A

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/joins_halfway.yaml --seed 0
 about: >-
-  Violates replicated: a joining node contacts its bootstrap node, but does not look up its own
-  identifier.
+  Reproduces a known bug: a joining node contacts its bootstrap node, but does not look up its own
+  identifier. This violates the `replicated` property.
 protocol: kademlia
 nodes:
   - A

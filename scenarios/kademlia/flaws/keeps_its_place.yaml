@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/keeps_its_place.yaml --seed 0
 about: >-
-  Violates buckets_in_order: a contact that is seen again does not move to the end of its bucket.
+  Reproduces a known bug: a contact that is seen again does not move to the end of its bucket. This
+  violates the `buckets_in_order` property.
 protocol: kademlia
 nodes: [A, B, C, D]
 config: { flaw: keeps_its_place }

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/never_republishes.yaml --seed 0
 about: >-
-  Violates replicated: documents are never republished, so they are lost when their original nodes
-  die.
+  Reproduces a known bug: documents are never republished, so they are lost when their original
+  nodes die. This violates the `replicated` property.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: never_republishes, k: 2, republish: 1s }

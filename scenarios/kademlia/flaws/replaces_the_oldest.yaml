@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/replaces_the_oldest.yaml --seed 0
 about: >-
-  Violates live_are_kept: a newly seen node evicts the oldest contact in its bucket, even if that
-  contact is alive.
+  Reproduces a known bug: a newly seen node evicts the oldest contact in its bucket, even if that
+  contact is alive. This violates the `live_are_kept` property.
 protocol: kademlia
 nodes: [A, B, C, D]
 config: { flaw: replaces_the_oldest, k: 1 }

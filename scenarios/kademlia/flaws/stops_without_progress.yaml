@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/stops_without_progress.yaml --seed 0
 about: >-
-  Violates closest_are_asked: a lookup stops at the first reply that contains no closer node.
+  Reproduces a known bug: a lookup stops at the first reply that contains no closer node. This
+  violates the `closest_are_asked` property.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: stops_without_progress }

@@ -1,13 +1,13 @@
-# stored_at_closest does not hold under the flaw stores_at_the_first: B stored document 1 on the
-# nodes {}, but the closest nodes were {A}.
+# stored_at_closest does not hold under the flaw stores_at_the_first: B stored document 1 on the set
+# of nodes {}, but the closest nodes were {A}.
 # Shrunk from seed 1 of scenarios/kademlia/dies.yaml with config.flaw=stores_at_the_first:
 #   from 3 faults, 12 requests, 12 nodes, 1.23s, 719 events
 #   to   0 faults, 1 request, 2 nodes, 4.00ms, 12 events
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/stores_at_the_first.yaml --seed 0
 about: >-
-  Violates stored_at_closest: a document is stored on the first nodes that answered instead of the
-  closest ones.
+  Reproduces a known bug: a document is stored on the first nodes that answered instead of the
+  closest ones. This violates the `stored_at_closest` property.
 protocol: kademlia
 nodes: [A, B]
 config: { flaw: stores_at_the_first, k: 1 }

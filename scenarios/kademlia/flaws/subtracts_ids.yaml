@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/subtracts_ids.yaml --seed 0
 about: >-
-  Violates closest_are_asked: distance is computed as the difference of two identifiers instead of
-  their XOR.
+  Reproduces a known bug: distance is computed as the difference of two identifiers instead of their
+  XOR. This violates the `closest_are_asked` property.
 protocol: kademlia
 nodes: [A, B, C, D]
 config: { flaw: subtracts_ids, k: 1 }

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kademlia/flaws/waits_for_the_silent.yaml --seed 0
 about: >-
-  Violates replicated: a lookup waits for every node that it queried, including those that never
-  answer.
+  Reproduces a known bug: a lookup waits for every node that it queried, including those that never
+  answer. This violates the `replicated` property.
 protocol: kademlia
 nodes: [A, B, C]
 config: { flaw: waits_for_the_silent, k: 2, republish: 1s }

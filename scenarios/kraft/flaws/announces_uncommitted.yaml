@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/announces_uncommitted.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a controller announces changes before they are committed, so an
-  isolated controller can appoint a second leader.
+  Reproduces a known bug: a controller announces changes before they are committed, so an isolated
+  controller can appoint a second leader. This violates the `acknowledged_is_kept` property.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 config: { flaw: announces_uncommitted }

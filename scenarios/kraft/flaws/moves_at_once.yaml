@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/moves_at_once.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a reassignment removes the old replicas before the new ones have
-  copied the records.
+  Reproduces a known bug: a reassignment removes the old replicas before the new ones have copied
+  the records. This violates the `acknowledged_is_kept` property.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D, E, F]
 config: { flaw: moves_at_once }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/stays_eligible.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a replica that is missing committed records remains eligible for
-  election as leader.
+  Reproduces a known bug: a replica that is missing committed records remains eligible for election
+  as leader. This violates the `acknowledged_is_kept` property.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 config: { flaw: stays_eligible }

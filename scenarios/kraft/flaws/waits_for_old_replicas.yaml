@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/kraft/flaws/waits_for_old_replicas.yaml --seed 0
 about: >-
-  Violates in_sync: a reassignment waits for the dead broker that it is meant to replace.
+  Reproduces a known bug: a reassignment waits for the dead broker that it is meant to replace. This
+  violates the `in_sync` property.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C, D]
 config: { flaw: waits_for_old_replicas }

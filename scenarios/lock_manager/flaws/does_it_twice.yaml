@@ -1,5 +1,5 @@
-# serializable does not hold under the flaw does_it_twice: these 2 transactions cannot be isolated
-# from each other (times in ms):
+# serializable does not hold under the flaw does_it_twice: these 2 transactions violate the
+# isolation level (times in ms):
 #   c1#1  0.000..301.000    append z,k3  returned z [], k3 []
 #   c1#2  400.000..410.000  append z,k3  returned z [c1#1 c1#1], k3 [c1#1 c1#…
 # Shrunk from seed 0 of scenarios/lock_manager/sleepers.yaml with config.flaw=does_it_twice:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/does_it_twice.yaml --seed 0
 about: >-
-  Violates serializable: a transaction that a client retries through another worker is executed
-  twice.
+  Reproduces a known bug: a transaction that a client retries through another worker is executed
+  twice. This violates the `serializable` property.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: does_it_twice }

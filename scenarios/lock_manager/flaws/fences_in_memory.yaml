@@ -1,5 +1,5 @@
-# serializable does not hold under the flaw fences_in_memory: these 2 transactions cannot be
-# isolated from each other (times in ms):
+# serializable does not hold under the flaw fences_in_memory: these 2 transactions violate the
+# isolation level (times in ms):
 #   c2#1  0.000..109.000  append y  returned y []
 #   c1#1  0.000..106.000  append y  returned y []
 # Shrunk from seed 8 of scenarios/lock_manager/crashes.yaml with config.flaw=fences_in_memory:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/fences_in_memory.yaml --seed 0
 about: >-
-  Violates serializable: the store keeps fencing tokens only in memory, so it accepts stale writes
-  after a restart.
+  Reproduces a known bug: the store keeps fencing tokens only in memory, so it accepts stale writes
+  after a restart. This violates the `serializable` property.
 protocol: lock_manager
 nodes: [A, B, C, D]
 config: { flaw: fences_in_memory, lease: 100ms }

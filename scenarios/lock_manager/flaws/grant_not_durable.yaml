@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/grant_not_durable.yaml --seed 0
 about: >-
-  Violates tokens_grow: grants are not durable, so the manager reuses fencing tokens after a crash.
+  Reproduces a known bug: grants are not durable, so the manager reuses fencing tokens after a
+  crash. This violates the `tokens_grow` property.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: grant_not_durable }

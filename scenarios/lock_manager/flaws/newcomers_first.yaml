@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/newcomers_first.yaml --seed 0
 about: >-
-  Violates first_come_first_served: the most recent request for a lock is served first, so the
-  oldest may wait forever.
+  Reproduces a known bug: the most recent request for a lock is served first, so the oldest may wait
+  forever. This violates the `first_come_first_served` property.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: newcomers_first }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/no_circle_check.yaml --seed 0
 about: >-
-  Violates no_circle: there is no deadlock detection, so two workers that need each other's locks
-  wait forever.
+  Reproduces a known bug: there is no deadlock detection, so two workers that need each other's
+  locks wait forever. This violates the `no_circle` property.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: no_circle_check }

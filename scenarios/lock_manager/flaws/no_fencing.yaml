@@ -1,5 +1,5 @@
-# serializable does not hold under the flaw no_fencing: these 2 transactions cannot be isolated from
-# each other (times in ms):
+# serializable does not hold under the flaw no_fencing: these 2 transactions violate the isolation
+# level (times in ms):
 #   c2#1  0.000..208.000   append k3,y  returned k3 [], y []
 #   c1#1  20.000..208.000  append z,y   returned z [], y []
 # Shrunk from seed 0 of scenarios/lock_manager/sleepers.yaml with config.flaw=no_fencing:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/no_fencing.yaml --seed 0
 about: >-
-  Violates serializable: the store ignores fencing tokens, so it accepts writes from a worker whose
-  lease has expired.
+  Reproduces a known bug: the store ignores fencing tokens, so it accepts writes from a worker whose
+  lease has expired. This violates the `serializable` property.
 protocol: lock_manager
 nodes: [A, B, C, D]
 config: { flaw: no_fencing }

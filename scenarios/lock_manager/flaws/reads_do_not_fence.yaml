@@ -1,5 +1,5 @@
-# serializable does not hold under the flaw reads_do_not_fence: these 2 transactions cannot be
-# isolated from each other (times in ms):
+# serializable does not hold under the flaw reads_do_not_fence: these 2 transactions violate the
+# isolation level (times in ms):
 #   c1#1  0.000..255.000   append k3,z  returned k3 [], z []
 #   c2#1  20.000..255.000  append k3,z  returned k3 [], z []
 # Shrunk from seed 19 of scenarios/lock_manager/sleepers.yaml with config.flaw=reads_do_not_fence:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/reads_do_not_fence.yaml --seed 0
 about: >-
-  Violates serializable: the store records fencing tokens only on writes, so a former lock holder
-  can still write after the new holder has read.
+  Reproduces a known bug: the store records fencing tokens only on writes, so a former lock holder
+  can still write after the new holder has read. This violates the `serializable` property.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: reads_do_not_fence }

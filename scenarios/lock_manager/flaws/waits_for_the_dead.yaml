@@ -1,13 +1,13 @@
-# unlocked does not hold under the flaw waits_for_the_dead: not satisfied within 3222284949ns of the
-# last fault: c1#1 on C still holds lock y.
+# unlocked does not hold under the flaw waits_for_the_dead: not satisfied within 3222ms of the last
+# fault: c1#1 on C still holds lock y.
 # Shrunk from seed 0 of scenarios/lock_manager/crashes.yaml with config.flaw=waits_for_the_dead:
 #   from 47 faults, 20 requests, 5 nodes, 11.0s, 5,211 events
 #   to   1 fault, 1 request, 3 nodes, 3.30s, 20 events
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/waits_for_the_dead.yaml --seed 0
 about: >-
-  Violates unlocked: the locks of a crashed worker never expire, so no other worker can acquire
-  them.
+  Reproduces a known bug: the locks of a crashed worker never expire, so no other worker can acquire
+  them. This violates the `unlocked` property.
 protocol: lock_manager
 nodes: [A, B, C]
 config: { flaw: waits_for_the_dead }

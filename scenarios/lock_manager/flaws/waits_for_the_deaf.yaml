@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_manager/flaws/waits_for_the_deaf.yaml --seed 0
 about: >-
-  Violates reply: a retried request renews the lease, so a worker that can send but not receive
-  keeps its locks forever.
+  Reproduces a known bug: a retried request renews the lease, so a worker that can send but not
+  receive keeps its locks forever. This violates the `reply` property.
 protocol: lock_manager
 nodes: [A, B, C, D]
 config: { flaw: waits_for_the_deaf }

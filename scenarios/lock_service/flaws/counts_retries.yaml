@@ -1,13 +1,13 @@
-# counted does not hold under the flaw counts_retries: c1#2 release x: the lock's hold count was 1,
-# but should have been at most 0.
+# counted does not hold under the flaw counts_retries: after request c1#2 (`release x`), the lock's
+# hold count was 1, but should have been at most 0.
 # Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/counts_retries.yaml:
 #   from 0 faults, 2 requests, 2 nodes, 3.00s, 84 events
 #   to   0 faults, 2 requests, 2 nodes, 2.10s, 60 events
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/counts_retries.yaml --seed 0
 about: >-
-  Violates counted: a retried request acquires the lock a second time, so a single release does not
-  free it.
+  Reproduces a known bug: a retried request acquires the lock a second time, so a single release
+  does not free it. This violates the `counted` property.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: counts_retries }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_service/flaws/forgets_the_latest.yaml --seed 0
 about: >-
-  Violates unlocked: a new leader does not start lease timers for grants that are still uncommitted,
-  so those locks may never expire.
+  Reproduces a known bug: a new leader does not start lease timers for grants that are still
+  uncommitted, so those locks may never expire. This violates the `unlocked` property.
 protocol: lock_service
 nodes: [A, B, C]
 config: { flaw: forgets_the_latest }

@@ -6,7 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/keeps_dead_waiters.yaml --seed 0
 about: >-
-  Violates wanted: a client that has given up stays in the queue and is later granted the lock.
+  Reproduces a known bug: a client that has given up stays in the queue and is later granted the
+  lock. This violates the `wanted` property.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: keeps_dead_waiters }

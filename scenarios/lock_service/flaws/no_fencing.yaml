@@ -6,8 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/no_fencing.yaml --seed 0
 about: >-
-  Violates newest_token: the store ignores fencing tokens, so it accepts writes from a client whose
-  lease has expired.
+  Reproduces a known bug: the store ignores fencing tokens, so it accepts writes from a client whose
+  lease has expired. This violates the `newest_token` property.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: no_fencing, lease: 100ms }

@@ -1,5 +1,5 @@
-# by_the_rules does not hold under the flaw overlooks_long_cycles: c1#2 Acquire { key: x, within:
-# None } was expected to receive `deadlock`, not to wait.
+# by_the_rules does not hold under the flaw overlooks_long_cycles: request c1#2 (`Acquire { key: x,
+# within: None }`) was expected to receive `deadlock`, not to wait.
 # Shrunk (stopped early) from seed 51 of scenarios/lock_service/busy.yaml with
 # config.flaw=overlooks_long_cycles:
 #   from 0 faults, 16 requests, 4 nodes, 490ms, 335 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_service/flaws/overlooks_long_cycles.yaml --seed 0
 about: >-
-  Violates by_the_rules: deadlock detection finds only cycles of two clients, and misses cycles of
-  three or more.
+  Reproduces a known bug: deadlock detection finds only cycles of two clients, and misses cycles of
+  three or more. This violates the `by_the_rules` property.
 protocol: lock_service
 nodes: [A, B]
 config: { flaw: overlooks_long_cycles }

@@ -6,7 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/prolongs_waiting.yaml --seed 0
 about: >-
-  Violates reply: a retried request restarts the timeout of a waiting client.
+  Reproduces a known bug: a retried request restarts the timeout of a waiting client. This violates
+  the `reply` property.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: prolongs_waiting }

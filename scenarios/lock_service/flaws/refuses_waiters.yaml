@@ -1,13 +1,13 @@
-# by_the_rules does not hold under the flaw refuses_waiters: c3#1 Acquire { key: z, within: None }
-# was expected to wait, not to receive `deadlock`.
+# by_the_rules does not hold under the flaw refuses_waiters: request c3#1 (`Acquire { key: z,
+# within: None }`) was expected to wait, not to receive `deadlock`.
 # Shrunk from seed 83 of scenarios/lock_service/busy.yaml with config.flaw=refuses_waiters:
 #   from 0 faults, 10 requests, 4 nodes, 265ms, 241 events
 #   to   0 faults, 4 requests, 2 nodes, 1 decision, 155ms, 34 events
 # It fails on every seed.
 #   sim replay scenarios/lock_service/flaws/refuses_waiters.yaml --seed 0
 about: >-
-  Violates by_the_rules: a deadlock is reported whenever the holder of the requested lock is itself
-  waiting, even if there is no cycle.
+  Reproduces a known bug: a deadlock is reported whenever the holder of the requested lock is itself
+  waiting, even if there is no cycle. This violates the `by_the_rules` property.
 protocol: lock_service
 nodes: [A, B]
 config: { flaw: refuses_waiters }

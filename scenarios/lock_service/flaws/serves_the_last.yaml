@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/lock_service/flaws/serves_the_last.yaml --seed 0
 about: >-
-  Violates first_come_first_served: a released lock goes to the most recent waiter, so the oldest
-  may wait forever.
+  Reproduces a known bug: a released lock goes to the most recent waiter, so the oldest may wait
+  forever. This violates the `first_come_first_served` property.
 protocol: lock_service
 nodes: [A, B]
 config: { flaw: serves_the_last }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/lock_service/flaws/tokens_restart.yaml --seed 0
 about: >-
-  Violates tokens_grow: a new leader resets the fencing token counter, so the store rejects writes
-  from valid lock holders.
+  Reproduces a known bug: a new leader resets the fencing token counter, so the store rejects writes
+  from valid lock holders. This violates the `tokens_grow` property.
 protocol: lock_service
 nodes: [S, A, B, C]
 config: { flaw: tokens_restart }

@@ -6,7 +6,9 @@
 #   to   0 faults, 3 requests, 2 nodes, 2.10s, 16 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/counts_again.yaml --seed 0
-about: 'Violates right_sum: a counter update that is delivered twice is applied twice.'
+about: >-
+  Reproduces a known bug: a counter update that is delivered twice is applied twice. This violates
+  the `right_sum` property.
 protocol: maelstrom
 nodes: [n0, n1]
 config: { flaw: counts_again, workload: pn-counter }

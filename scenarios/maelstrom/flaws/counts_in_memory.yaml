@@ -8,7 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/counts_in_memory.yaml --seed 0
 about: >-
-  Violates unique_ids: the ID counter is kept only in memory, so IDs are reused after a crash.
+  Reproduces a known bug: the ID counter is kept only in memory, so IDs are reused after a crash.
+  This violates the `unique_ids` property.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: counts_in_memory }

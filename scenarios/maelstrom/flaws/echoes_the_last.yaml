@@ -6,7 +6,9 @@
 #   to   0 faults, 1 request, 1 node, 6ns, 4 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/echoes_the_last.yaml --seed 0
-about: 'Violates echoes: a node echoes the previous request instead of the current one.'
+about: >-
+  Reproduces a known bug: a node echoes the previous request instead of the current one. This
+  violates the `echoes` property.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: echoes_the_last }

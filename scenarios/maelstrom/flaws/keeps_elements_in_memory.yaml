@@ -9,7 +9,8 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/keeps_elements_in_memory.yaml --seed 0
 about: >-
-  Violates all_elements: a node acknowledges adding an element to the set before writing it to disk.
+  Reproduces a known bug: a node acknowledges adding an element to the set before writing it to
+  disk. This violates the `all_elements` property.
 protocol: maelstrom
 nodes: [n1, n2]
 config: { flaw: keeps_elements_in_memory }

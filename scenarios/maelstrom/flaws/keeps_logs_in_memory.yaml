@@ -7,7 +7,9 @@
 #   to   1 fault, 2 requests, 1 node, 2.10s, 9 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/keeps_logs_in_memory.yaml --seed 0
-about: 'Violates logs_keep_order: after a crash, a log reuses the offsets of the messages that it lost.'
+about: >-
+  Reproduces a known bug: after a crash, a log reuses the offsets of the messages that it lost. This
+  violates the `logs_keep_order` property.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: keeps_logs_in_memory }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/leaves_out_a_field.yaml --seed 0
 about: >-
-  Violates well_formed: a reply omits a field that the workload requires.
+  Reproduces a known bug: a reply omits a field that the workload requires. This violates the
+  `well_formed` property.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: leaves_out_a_field }

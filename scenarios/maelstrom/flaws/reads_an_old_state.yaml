@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/reads_an_old_state.yaml --seed 0
 about: >-
-  Violates strict_serializable: a transaction reads a stale state that omits the most recent
-  transaction.
+  Reproduces a known bug: a transaction reads a stale state that omits the most recent transaction.
+  This violates the `strict_serializable` property.
 protocol: maelstrom
 nodes: [n0]
 config: { flaw: reads_an_old_state }

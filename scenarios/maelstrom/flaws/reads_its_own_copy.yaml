@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/reads_its_own_copy.yaml --seed 0
 about: >-
-  Violates linearizable: a node serves reads from its own copy of the last value that it forwarded,
-  which may be stale.
+  Reproduces a known bug: a node serves reads from its own copy of the last value that it forwarded,
+  which may be stale. This violates the `linearizable` property.
 protocol: maelstrom
 nodes: [n0, n1]
 config: { flaw: reads_its_own_copy }

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/tells_once.yaml --seed 0
 about: >-
-  Violates all_delivered: a message is sent to the other nodes only once, and is not resent if it is
-  lost.
+  Reproduces a known bug: a message is sent to the other nodes only once, and is not resent if it is
+  lost. This violates the `all_delivered` property.
 protocol: maelstrom
 nodes: [n0, n3]
 config: { flaw: tells_once }

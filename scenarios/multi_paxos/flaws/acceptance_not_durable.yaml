@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/acceptance_not_durable.yaml --seed 0
 about: >-
-  Violates agreement: a node reports an acceptance before it is durable, so a crash can lose it.
+  Reproduces a known bug: a node reports an acceptance before it is durable, so a crash can lose it.
+  This violates the `agreement` property.
 protocol: multi_paxos
 nodes: [A]
 config: { flaw: acceptance_not_durable, election_timeout: 100ms }

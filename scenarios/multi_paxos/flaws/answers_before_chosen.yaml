@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/answers_before_chosen.yaml --seed 0
 about: >-
-  Violates acknowledged_is_chosen: a leader replies to the client as soon as it proposes, before a
-  majority has accepted.
+  Reproduces a known bug: a leader replies to the client as soon as it proposes, before a majority
+  has accepted. This violates the `acknowledged_is_chosen` property.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: answers_before_chosen, election_timeout: 100ms }

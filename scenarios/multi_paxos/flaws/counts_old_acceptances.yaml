@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/counts_old_acceptances.yaml --seed 0
 about: >-
-  Violates counts_its_own_ballot: a leader counts acceptances from one of its own earlier ballots.
+  Reproduces a known bug: a leader counts acceptances from one of its own earlier ballots. This
+  violates the `counts_its_own_ballot` property.
 protocol: multi_paxos
 nodes: [{ name: A, config: { election_timeout: 200ms } }, B, C, D]
 config: { flaw: counts_old_acceptances, election_timeout: 10s }

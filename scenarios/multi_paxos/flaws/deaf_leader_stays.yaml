@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/deaf_leader_stays.yaml --seed 0
 about: >-
-  Violates reply: a leader that receives no replies does not step down, and its heartbeats prevent
-  an election.
+  Reproduces a known bug: a leader that receives no replies does not step down, and its heartbeats
+  prevent an election. This violates the `reply` property.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: deaf_leader_stays, election_timeout: 100ms }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/first_acceptance_wins.yaml --seed 0
 about: >-
-  Violates agreement: a new leader adopts the first accepted entry that is reported, instead of the
-  one with the highest ballot.
+  Reproduces a known bug: a new leader adopts the first accepted entry that is reported, instead of
+  the one with the highest ballot. This violates the `agreement` property.
 protocol: multi_paxos
 nodes: [A, B, C, D, E]
 config: { flaw: first_acceptance_wins, election_timeout: 100ms }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/gap_skipped.yaml --seed 0
 about: >-
-  Violates one_log: a node skips a slot whose entry it is missing, and applies the later entries.
+  Reproduces a known bug: a node skips a slot whose entry it is missing, and applies the later
+  entries. This violates the `one_log` property.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: gap_skipped, election_timeout: 100ms }

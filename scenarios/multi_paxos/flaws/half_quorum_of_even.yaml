@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Violates acknowledged_is_chosen: exactly half of the nodes count as a majority, so two halves can
-  choose different logs.
+  Reproduces a known bug: exactly half of the nodes count as a majority, so two halves can choose
+  different logs. This violates the `acknowledged_is_chosen` property.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: half_quorum_of_even, election_timeout: 100ms }

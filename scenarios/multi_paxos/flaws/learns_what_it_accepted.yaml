@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/learns_what_it_accepted.yaml --seed 0
 about: >-
-  Violates one_log: when a slot is chosen, a node applies the entry that it accepted in an earlier
-  ballot, which may not be the chosen one.
+  Reproduces a known bug: when a slot is chosen, a node applies the entry that it accepted in an
+  earlier ballot, which may not be the chosen one. This violates the `one_log` property.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: learns_what_it_accepted, election_timeout: 100ms }

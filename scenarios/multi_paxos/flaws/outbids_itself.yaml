@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/outbids_itself.yaml --seed 0
 about: >-
-  Violates reply: a candidate that cannot receive messages keeps starting higher ballots, which
-  deposes every leader.
+  Reproduces a known bug: a candidate that cannot receive messages keeps starting higher ballots,
+  which deposes every leader. This violates the `reply` property.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: outbids_itself, election_timeout: 150ms }

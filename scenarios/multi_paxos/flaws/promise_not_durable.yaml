@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/promise_not_durable.yaml --seed 0
 about: >-
-  Violates promises_are_kept: a node sends its promise before it is durable, so a crash can lose it.
+  Reproduces a known bug: a node sends its promise before it is durable, so a crash can lose it.
+  This violates the `promises_are_kept` property.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: promise_not_durable, election_timeout: 100ms }

@@ -8,7 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/retry_applied_again.yaml --seed 0
 about: >-
-  Violates linearizable: a retried request is applied again.
+  Reproduces a known bug: a retried request is applied again. This violates the `linearizable`
+  property.
 protocol: multi_paxos
 nodes: [A]
 config: { flaw: retry_applied_again, election_timeout: 100ms }

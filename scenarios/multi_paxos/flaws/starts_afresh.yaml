@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/starts_afresh.yaml --seed 0
 about: >-
-  Violates agreement: a new leader ignores the accepted entries that are reported in the promises.
+  Reproduces a known bug: a new leader ignores the accepted entries that are reported in the
+  promises. This violates the `agreement` property.
 protocol: multi_paxos
 nodes: [A, B]
 config: { flaw: starts_afresh, election_timeout: 100ms }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/multi_paxos/flaws/stops_at_gap.yaml --seed 0
 about: >-
-  Violates agreement: a new leader re-proposes accepted entries only up to the first gap in the log.
+  Reproduces a known bug: a new leader re-proposes accepted entries only up to the first gap in the
+  log. This violates the `agreement` property.
 protocol: multi_paxos
 nodes: [A, B, C]
 config: { flaw: stops_at_gap, election_timeout: 200ms }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/aborts_pin_horizon.yaml --seed 0
 about: >-
-  Violates collected: an aborted transaction is treated as open forever, so old versions are never
-  garbage collected.
+  Reproduces a known bug: an aborted transaction is treated as open forever, so old versions are
+  never garbage collected. This violates the `collected` property.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: aborts_pin_horizon }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/mvcc/flaws/asks_the_first_reader.yaml --seed 0
 about: >-
-  Violates open_snapshots_are_kept: garbage collection considers only the first client's snapshot,
-  and drops versions that older snapshots still need.
+  Reproduces a known bug: garbage collection considers only the first client's snapshot, and drops
+  versions that older snapshots still need. This violates the `open_snapshots_are_kept` property.
 protocol: mvcc
 nodes: [A]
 config: { flaw: asks_the_first_reader }

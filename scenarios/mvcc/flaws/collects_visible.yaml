@@ -6,7 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/collects_visible.yaml --seed 0
 about: >-
-  Violates snapshot_reads: garbage collection drops the version that the oldest open snapshot reads.
+  Reproduces a known bug: garbage collection drops the version that the oldest open snapshot reads.
+  This violates the `snapshot_reads` property.
 protocol: mvcc
 nodes: [A]
 config: { flaw: collects_visible, retain: 1 }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/conflicts_with_itself.yaml --seed 0
 about: >-
-  Violates no_false_conflict: if the reply to a successful commit is lost, the retry is refused as a
-  conflict.
+  Reproduces a known bug: if the reply to a successful commit is lost, the retry is refused as a
+  conflict. This violates the `no_false_conflict` property.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: conflicts_with_itself }

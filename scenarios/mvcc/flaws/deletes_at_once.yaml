@@ -6,8 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/deletes_at_once.yaml --seed 0
 about: >-
-  Violates snapshot_reads: a deletion removes all versions of a key, so older snapshots lose its
-  value.
+  Reproduces a known bug: a deletion removes all versions of a key, so older snapshots lose its
+  value. This violates the `snapshot_reads` property.
 protocol: mvcc
 nodes: [A]
 config: { flaw: deletes_at_once, retain: 1 }

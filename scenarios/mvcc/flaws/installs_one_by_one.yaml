@@ -6,8 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/installs_one_by_one.yaml --seed 0
 about: >-
-  Violates snapshot_reads: a replica installs the writes of a transaction one at a time, so readers
-  can see only some of them.
+  Reproduces a known bug: a replica installs the writes of a transaction one at a time, so readers
+  can see only some of them. This violates the `snapshot_reads` property.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: installs_one_by_one }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/keeps_tombstones.yaml --seed 0
 about: >-
-  Violates collected: tombstones are never garbage collected, so a deleted key takes up space
-  forever.
+  Reproduces a known bug: tombstones are never garbage collected, so a deleted key takes up space
+  forever. This violates the `collected` property.
 protocol: mvcc
 nodes: [A]
 config: { flaw: keeps_tombstones }

@@ -6,7 +6,8 @@
 # Some choices are random: it fails on each of 100 seeds.
 #   sim replay scenarios/mvcc/flaws/reads_ahead.yaml --seed 0
 about: >-
-  Violates snapshot_reads: a lagging replica answers from an older snapshot than the one requested.
+  Reproduces a known bug: a lagging replica answers from an older snapshot than the one requested.
+  This violates the `snapshot_reads` property.
 protocol: mvcc
 nodes: [A, B]
 config: { flaw: reads_ahead }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/counts_blocks.yaml --seed 0
 about: >-
-  Violates most_work: a node prefers the longest chain to the chain with the most total work.
+  Reproduces a known bug: a node prefers the longest chain to the chain with the most total work.
+  This violates the `most_work` property.
 protocol: nakamoto
 nodes: [A, B]
 config: { flaw: counts_blocks, retarget: 1 }

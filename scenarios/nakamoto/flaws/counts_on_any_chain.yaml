@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/counts_on_any_chain.yaml --seed 0
 about: >-
-  Violates ships_when_confirmed: confirmations are counted even if the payment's block is on an
-  abandoned chain.
+  Reproduces a known bug: confirmations are counted even if the payment's block is on an abandoned
+  chain. This violates the `ships_when_confirmed` property.
 protocol: nakamoto
 nodes: [A, B, C, D]
 config: { flaw: counts_on_any_chain, confirmations: 2 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/leaves_first_seen.yaml --seed 0
 about: >-
-  Violates first_seen_kept: when two chains have the same total work, a node prefers the one that
-  arrived last.
+  Reproduces a known bug: when two chains have the same total work, a node prefers the one that
+  arrived last. This violates the `first_seen_kept` property.
 protocol: nakamoto
 nodes: [A, B]
 config: { flaw: leaves_first_seen }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/never_asks.yaml --seed 0
 about: >-
-  Violates one_chain: a node that receives an orphan block does not request its missing parent.
+  Reproduces a known bug: a node that receives an orphan block does not request its missing parent.
+  This violates the `one_chain` property.
 protocol: nakamoto
 nodes: [A, B]
 config: { flaw: never_asks }

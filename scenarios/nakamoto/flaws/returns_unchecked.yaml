@@ -5,8 +5,8 @@
 # It fails on every seed.
 #   sim replay scenarios/nakamoto/flaws/returns_unchecked.yaml --seed 0
 about: >-
-  Violates spent_once: payments from abandoned blocks are mined again, even if the new chain already
-  includes them.
+  Reproduces a known bug: payments from abandoned blocks are mined again, even if the new chain
+  already includes them. This violates the `spent_once` property.
 protocol: nakamoto
 nodes: [A, B, C]
 config: { flaw: returns_unchecked }

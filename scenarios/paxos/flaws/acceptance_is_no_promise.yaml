@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/acceptance_is_no_promise.yaml --seed 0
 about: >-
-  Violates promises_kept: accepting a ballot does not count as promising it, so an acceptor may
-  later accept a lower one.
+  Reproduces a known bug: accepting a ballot does not count as promising it, so an acceptor may
+  later accept a lower one. This violates the `promises_kept` property.
 protocol: paxos
 nodes: [A, B, C]
 config: { flaw: acceptance_is_no_promise, patience: 50ms, back_off: 50ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/acceptance_not_durable.yaml --seed 0
 about: >-
-  Violates chosen_stays: accepted values are not written to disk, so an acceptor that restarts
-  forgets a chosen value.
+  Reproduces a known bug: accepted values are not written to disk, so an acceptor that restarts
+  forgets a chosen value. This violates the `chosen_stays` property.
 protocol: paxos
 nodes:
   - name: A

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/accepts_against_promise.yaml --seed 0
 about: >-
-  Violates promises_kept: an acceptor accepts any ballot, regardless of its promise.
+  Reproduces a known bug: an acceptor accepts any ballot, regardless of its promise. This violates
+  the `promises_kept` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: accepts_against_promise, patience: 200ms, back_off: 40ms }

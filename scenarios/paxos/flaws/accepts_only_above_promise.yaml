@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/accepts_only_above_promise.yaml --seed 0
 about: >-
-  Violates learned: an acceptor accepts only ballots higher than the one it promised, so no value is
-  chosen.
+  Reproduces a known bug: an acceptor accepts only ballots higher than the one it promised, so no
+  value is chosen. This violates the `learned` property.
 protocol: paxos
 nodes: [A]
 config: { flaw: accepts_only_above_promise }

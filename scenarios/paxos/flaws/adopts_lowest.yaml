@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/adopts_lowest.yaml --seed 0
 about: >-
-  Violates chosen_stays: given two accepted values, a proposer adopts the one with the lower ballot.
+  Reproduces a known bug: given two accepted values, a proposer adopts the one with the lower
+  ballot. This violates the `chosen_stays` property.
 protocol: paxos
 nodes: [A, B, C]
 config: { flaw: adopts_lowest, roles: [proposer, acceptor], patience: 50ms, back_off: 10ms }

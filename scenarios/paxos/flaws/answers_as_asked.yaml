@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/answers_as_asked.yaml --seed 0
 about: >-
-  Violates answered_is_chosen: a node returns the value that the client proposed, even if a
-  different value was chosen.
+  Reproduces a known bug: a node returns the value that the client proposed, even if a different
+  value was chosen. This violates the `answered_is_chosen` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: answers_as_asked }

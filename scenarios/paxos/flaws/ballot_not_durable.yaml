@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/ballot_not_durable.yaml --seed 0
 about: >-
-  Violates one_value_per_ballot: a proposer that restarts reuses its first ballot with a different
-  value.
+  Reproduces a known bug: a proposer that restarts reuses its first ballot with a different value.
+  This violates the `one_value_per_ballot` property.
 protocol: paxos
 nodes:
   - name: A

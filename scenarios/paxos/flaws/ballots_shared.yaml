@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/ballots_shared.yaml --seed 0
 about: >-
-  Violates agreement: ballots are plain numbers, so acceptors may promise the same ballot to two
-  proposers.
+  Reproduces a known bug: ballots are plain numbers, so acceptors may promise the same ballot to two
+  proposers. This violates the `agreement` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: ballots_shared }

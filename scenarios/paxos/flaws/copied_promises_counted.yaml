@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/copied_promises_counted.yaml --seed 0
 about: >-
-  Violates chosen_stays: a duplicated promise is counted as coming from another acceptor.
+  Reproduces a known bug: a duplicated promise is counted as coming from another acceptor. This
+  violates the `chosen_stays` property.
 protocol: paxos
 nodes:
   - A

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Violates answered_is_chosen: two of four acceptors count as a majority, so two majorities may not
-  overlap.
+  Reproduces a known bug: two of four acceptors count as a majority, so two majorities may not
+  overlap. This violates the `answered_is_chosen` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: half_quorum_of_even }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/ignores_accepted.yaml --seed 0
 about: >-
-  Violates chosen_stays: a proposer proposes its own value even though a different value has already
-  been accepted.
+  Reproduces a known bug: a proposer proposes its own value even though a different value has
+  already been accepted. This violates the `chosen_stays` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: ignores_accepted, patience: 50ms, back_off: 1ms }

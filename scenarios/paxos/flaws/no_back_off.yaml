@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/no_back_off.yaml --seed 0
 about: >-
-  Violates learned: a preempted proposer starts a higher ballot immediately, so proposers duel
-  forever.
+  Reproduces a known bug: a preempted proposer starts a higher ballot immediately, so proposers duel
+  forever. This violates the `learned` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: no_back_off }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/promise_not_durable.yaml --seed 0
 about: >-
-  Violates promises_kept: promises are not written to disk, so an acceptor may break its promise
-  after a restart.
+  Reproduces a known bug: promises are not written to disk, so an acceptor may break its promise
+  after a restart. This violates the `promises_kept` property.
 protocol: paxos
 nodes:
   - A

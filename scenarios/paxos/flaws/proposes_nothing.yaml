@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/proposes_nothing.yaml --seed 0
 about: >-
-  Violates validity: a proposer with no client request proposes a default value when a learner
-  queries it.
+  Reproduces a known bug: a proposer with no client request proposes a default value when a learner
+  queries it. This violates the `validity` property.
 protocol: paxos
 nodes: [A]
 config: { flaw: proposes_nothing, patience: 50ms, back_off: 1ms, ask: 50ms }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/stale_promises_counted.yaml --seed 0
 about: >-
-  Violates chosen_stays: a proposer counts promises for its earlier ballots towards its current
-  ballot.
+  Reproduces a known bug: a proposer counts promises for its earlier ballots towards its current
+  ballot. This violates the `chosen_stays` property.
 protocol: paxos
 nodes: [A, B, C]
 config: { flaw: stale_promises_counted, patience: 50ms, back_off: 10ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/waits_for_all.yaml --seed 0
 about: >-
-  Violates reply: a proposer waits for all acceptors, so no value is chosen while any acceptor is
-  down or unreachable.
+  Reproduces a known bug: a proposer waits for all acceptors, so no value is chosen while any
+  acceptor is down or unreachable. This violates the `reply` property.
 protocol: paxos
 nodes: [A, B, C]
 config: { flaw: waits_for_all }

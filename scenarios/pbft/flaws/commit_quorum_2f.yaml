@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/commit_quorum_2f.yaml --seed 0
 about: >-
-  Violates agreement: a batch is committed with one vote fewer than a quorum.
+  Reproduces a known bug: a batch is committed with one vote fewer than a quorum. This violates the
+  `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: commit_quorum_2f, patience: 100ms }

@@ -10,8 +10,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/executes_again.yaml --seed 0
 about: >-
-  Violates linearizable: a request that its client retries is executed again, and overwrites later
-  writes.
+  Reproduces a known bug: a request that its client retries is executed again, and overwrites later
+  writes. This violates the `linearizable` property.
 protocol: pbft
 nodes: [A]
 config: { flaw: executes_again }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/executes_out_of_order.yaml --seed 0
 about: >-
-  Violates in_order: a replica executes a committed batch without waiting for batches with lower
-  sequence numbers.
+  Reproduces a known bug: a replica executes a committed batch without waiting for batches with
+  lower sequence numbers. This violates the `in_order` property.
 protocol: pbft
 nodes: [A, B]
 config: { flaw: executes_out_of_order }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/never_suspects.yaml --seed 0
 about: >-
-  Violates reply: a backup sets no timer for a request, so it waits forever for a crashed primary.
+  Reproduces a known bug: a backup sets no timer for a request, so it waits forever for a crashed
+  primary. This violates the `reply` property.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: never_suspects }

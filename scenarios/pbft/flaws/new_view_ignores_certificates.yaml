@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/new_view_ignores_certificates.yaml --seed 0
 about: >-
-  Violates agreement: a new view drops the batches that were prepared in earlier views.
+  Reproduces a known bug: a new view drops the batches that were prepared in earlier views. This
+  violates the `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: new_view_ignores_certificates, patience: 200ms }

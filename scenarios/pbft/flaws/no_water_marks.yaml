@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/no_water_marks.yaml --seed 0
 about: >-
-  Violates water_marks: sequence numbers beyond the water marks are accepted.
+  Reproduces a known bug: sequence numbers beyond the water marks are accepted. This violates the
+  `water_marks` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: no_water_marks }

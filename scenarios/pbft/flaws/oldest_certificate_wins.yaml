@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/oldest_certificate_wins.yaml --seed 0
 about: >-
-  Violates agreement: a new view carries over the oldest prepared batch for a sequence number
-  instead of the newest.
+  Reproduces a known bug: a new view carries over the oldest prepared batch for a sequence number
+  instead of the newest. This violates the `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: oldest_certificate_wins, patience: 200ms, status: 1s }

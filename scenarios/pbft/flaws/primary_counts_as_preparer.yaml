@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/primary_counts_as_preparer.yaml --seed 0
 about: >-
-  Violates one_certificate: the primary's proposal also counts as a prepare vote, as if the primary
-  were a backup.
+  Reproduces a known bug: the primary's proposal also counts as a prepare vote, as if the primary
+  were a backup. This violates the `one_certificate` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: primary_counts_as_preparer }

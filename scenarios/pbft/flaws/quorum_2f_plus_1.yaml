@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/quorum_2f_plus_1.yaml --seed 0
 about: >-
-  Violates agreement: the quorum is 2f + 1 even with more than 3f + 1 nodes, so each half of a
-  six-node cluster can commit on its own.
+  Reproduces a known bug: the quorum is 2f + 1 even with more than 3f + 1 nodes, so each half of a
+  six-node cluster can commit on its own. This violates the `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D, E, F]
 config: { flaw: quorum_2f_plus_1 }

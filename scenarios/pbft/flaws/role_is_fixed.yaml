@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/role_is_fixed.yaml --seed 0
 about: >-
-  Violates reply: the primary is fixed at startup, so no other node ever takes over.
+  Reproduces a known bug: the primary is fixed at startup, so no other node ever takes over. This
+  violates the `reply` property.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: role_is_fixed }

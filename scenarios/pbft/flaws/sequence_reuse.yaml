@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/sequence_reuse.yaml --seed 0
 about: >-
-  Violates one_proposal: a primary reuses sequence numbers that it assigned before a crash.
+  Reproduces a known bug: a primary reuses sequence numbers that it assigned before a crash. This
+  violates the `one_proposal` property.
 protocol: pbft
 nodes: [A]
 config: { flaw: sequence_reuse }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/sign_of_life_suffices.yaml --seed 0
 about: >-
-  Violates reply: a backup does not time out while the primary keeps sending messages, even if no
-  requests are served.
+  Reproduces a known bug: a backup does not time out while the primary keeps sending messages, even
+  if no requests are served. This violates the `reply` property.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: sign_of_life_suffices }

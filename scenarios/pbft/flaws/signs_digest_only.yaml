@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/signs_digest_only.yaml --seed 0
 about: >-
-  Violates agreement: a signature covers only the digest, so it is valid for any sequence number and
-  phase.
+  Reproduces a known bug: a signature covers only the digest, so it is valid for any sequence number
+  and phase. This violates the `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: signs_digest_only }

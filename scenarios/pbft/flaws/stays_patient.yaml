@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/stays_patient.yaml --seed 0
 about: >-
-  Violates patience_returns: a backup doubles its timeout each time it expires, and never resets it.
+  Reproduces a known bug: a backup doubles its timeout each time it expires, and never resets it.
+  This violates the `patience_returns` property.
 protocol: pbft
 nodes: [A, B, C]
 config: { flaw: stays_patient }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/pbft/flaws/votes_not_per_digest.yaml --seed 0
 about: >-
-  Violates one_certificate: votes are counted per sequence number, regardless of which batch they
-  are for.
+  Reproduces a known bug: votes are counted per sequence number, regardless of which batch they are
+  for. This violates the `one_certificate` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: votes_not_per_digest }

@@ -1,13 +1,13 @@
-# one_fate does not hold under the flaw commits_without_lock: transaction @1 was undone on B, but
-# committed @2 on A.
+# one_fate does not hold under the flaw commits_without_lock: the outcome of transaction @1 was
+# `undone` on B, but `committed @2` on A.
 # Shrunk from seed 0 of scenarios/percolator/late.yaml with config.flaw=commits_without_lock:
 #   from 0 faults, 109 requests, 3 nodes, 3.57s, 2,038 events
 #   to   0 faults, 1 request, 2 nodes, 3 decisions, 60.0ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/commits_without_lock.yaml --seed 0
 about: >-
-  Violates one_fate: a late commit request is reported as successful, although the transaction has
-  already been aborted.
+  Reproduces a known bug: a late commit request is reported as successful, although the transaction
+  has already been aborted. This violates the `one_fate` property.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: commits_without_lock, patience: 40ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/compares_starts.yaml --seed 0
 about: >-
-  Violates first_committer_wins: write conflicts are detected by start timestamp instead of commit
-  timestamp, which causes lost updates.
+  Reproduces a known bug: write conflicts are detected by start timestamp instead of commit
+  timestamp, which causes lost updates. This violates the `first_committer_wins` property.
 protocol: percolator
 nodes: [A]
 config: { flaw: compares_starts }

@@ -1,13 +1,13 @@
-# one_fate does not hold under the flaw forgets_what_it_undid: transaction @1 was undone on A, but
-# committed @2 on B.
+# one_fate does not hold under the flaw forgets_what_it_undid: the outcome of transaction @1 was
+# `undone` on A, but `committed @2` on B.
 # Shrunk from seed 1 of scenarios/percolator/late.yaml with config.flaw=forgets_what_it_undid:
 #   from 0 faults, 46 requests, 3 nodes, 2.41s, 1,656 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 66.0ms, 19 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/forgets_what_it_undid.yaml --seed 0
 about: >-
-  Violates one_fate: a node reports a transaction as aborted, but later allows it to acquire locks
-  and commit.
+  Reproduces a known bug: a node reports a transaction as aborted, but later allows it to acquire
+  locks and commit. This violates the `one_fate` property.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: forgets_what_it_undid, patience: 40ms }

@@ -1,5 +1,5 @@
-# snapshot_isolation does not hold under the flaw forgotten_is_nothing: these 2 transactions cannot
-# be isolated from each other (times in ms):
+# snapshot_isolation does not hold under the flaw forgotten_is_nothing: these 2 transactions violate
+# the isolation level (times in ms):
 #   c1#1  0.000..17.000   append x,z          returned x [], z []
 #   c2#1  10.000..40.000  append z reading x  returned x [], z [c1#1]
 # Shrunk from seed 4 of scenarios/percolator/late.yaml with config.flaw=forgotten_is_nothing:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/forgotten_is_nothing.yaml --seed 0
 about: >-
-  Violates snapshot_isolation: a read at a timestamp before the oldest retained version returns an
-  empty list.
+  Reproduces a known bug: a read at a timestamp before the oldest retained version returns an empty
+  list. This violates the `snapshot_isolation` property.
 protocol: percolator
 nodes: [A, B, C]
 config: { flaw: forgotten_is_nothing, versions: 1 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/lock_not_durable.yaml --seed 0
 about: >-
-  Violates locks_last: a node confirms locks before they are durable, so a crash loses part of a
-  transaction.
+  Reproduces a known bug: a node confirms locks before they are durable, so a crash loses part of a
+  transaction. This violates the `locks_last` property.
 protocol: percolator
 nodes: [A]
 config: { flaw: lock_not_durable }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/locks_twice.yaml --seed 0
 about: >-
-  Violates first_committer_wins: two transactions may lock the same key, and one overwrites the
-  other.
+  Reproduces a known bug: two transactions may lock the same key, and one overwrites the other. This
+  violates the `first_committer_wins` property.
 protocol: percolator
 nodes: [A]
 config: { flaw: locks_twice }

@@ -1,5 +1,5 @@
-# snapshot_isolation does not hold under the flaw reads_past_locks: these 2 transactions cannot be
-# isolated from each other (times in ms):
+# snapshot_isolation does not hold under the flaw reads_past_locks: these 2 transactions violate the
+# isolation level (times in ms):
 #   c1#1  0.000..10.000   append y,z  returned y [], z []
 #   c2#1  10.000..12.000  read y,z    returned y [c1#1], z []
 # Shrunk from seed 0 of scenarios/percolator/busy.yaml with config.flaw=reads_past_locks:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/reads_past_locks.yaml --seed 0
 about: >-
-  Violates snapshot_isolation: a read does not wait for locks, so it sees part of another
-  transaction.
+  Reproduces a known bug: a read does not wait for locks, so it sees part of another transaction.
+  This violates the `snapshot_isolation` property.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: reads_past_locks }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/reuses_timestamps.yaml --seed 0
 about: >-
-  Violates timestamps_grow: after a crash, the oracle hands out the same timestamps again.
+  Reproduces a known bug: after a crash, the oracle hands out the same timestamps again. This
+  violates the `timestamps_grow` property.
 protocol: percolator
 nodes: [A]
 config: { flaw: reuses_timestamps }

@@ -1,13 +1,13 @@
-# one_fate does not hold under the flaw undoes_when_in_doubt: transaction @1 was committed @2 on B,
-# but undone on A.
+# one_fate does not hold under the flaw undoes_when_in_doubt: the outcome of transaction @1 was
+# `committed @2` on B, but `undone` on A.
 # Shrunk from seed 0 of scenarios/percolator/lossy.yaml with config.flaw=undoes_when_in_doubt:
 #   from 0 faults, 9 requests, 3 nodes, 829ms, 259 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 102ms, 17 events
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/undoes_when_in_doubt.yaml --seed 0
 about: >-
-  Violates one_fate: a node aborts the transaction of an unresponsive client, although another node
-  may have committed it.
+  Reproduces a known bug: a node aborts the transaction of an unresponsive client, although another
+  node may have committed it. This violates the `one_fate` property.
 protocol: percolator
 nodes: [A, B]
 config: { flaw: undoes_when_in_doubt, patience: 100ms }

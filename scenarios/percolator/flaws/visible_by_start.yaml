@@ -1,5 +1,5 @@
-# snapshot_isolation does not hold under the flaw visible_by_start: these 2 transactions cannot be
-# isolated from each other (times in ms):
+# snapshot_isolation does not hold under the flaw visible_by_start: these 2 transactions violate the
+# isolation level (times in ms):
 #   c1#1  0.000..60.000  append k4,z  returned z [], k4 []
 #   c2#1  1.000..80.000  read k4,z    returned z [c1#1], k4 []
 # Shrunk from seed 4 of scenarios/percolator/busy.yaml with config.flaw=visible_by_start:
@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/percolator/flaws/visible_by_start.yaml --seed 0
 about: >-
-  Violates snapshot_isolation: a snapshot includes transactions that started before it was taken,
-  even if they committed afterwards.
+  Reproduces a known bug: a snapshot includes transactions that started before it was taken, even if
+  they committed afterwards. This violates the `snapshot_isolation` property.
 protocol: percolator
 nodes: [A, B, C]
 config: { flaw: visible_by_start }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/acknowledges_before_sync.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the backup acknowledges an operation before syncing it, loses it in a
-  crash, and then becomes primary.
+  Reproduces a known bug: the backup acknowledges an operation before syncing it, loses it in a
+  crash, and then becomes primary. This violates the `answered_is_kept` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: acknowledges_before_sync }

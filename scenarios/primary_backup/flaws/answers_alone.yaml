@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/answers_alone.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a primary replies without waiting for its backup, which causes split
-  brain once it is deposed.
+  Reproduces a known bug: a primary replies without waiting for its backup, which causes split brain
+  once it is deposed. This violates the `answered_is_kept` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: answers_alone }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/deaf_server_stays.yaml --seed 0
 about: >-
-  Violates reply: a server that receives no messages keeps sending pings, so the view service never
-  replaces it.
+  Reproduces a known bug: a server that receives no messages keeps sending pings, so the view
+  service never replaces it. This violates the `reply` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: deaf_server_stays }

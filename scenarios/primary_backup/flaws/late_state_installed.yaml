@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/late_state_installed.yaml --seed 0
 about: >-
-  Violates in_step: a delayed state transfer overwrites newer operations on the backup.
+  Reproduces a known bug: a delayed state transfer overwrites newer operations on the backup. This
+  violates the `in_step` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: late_state_installed }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/moves_on_unacknowledged.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the view service promotes a backup that may not have received the
-  primary's state yet.
+  Reproduces a known bug: the view service promotes a backup that may not have received the
+  primary's state yet. This violates the `answered_is_kept` property.
 protocol: primary_backup
 nodes: [A, B, C, D]
 config: { flaw: moves_on_unacknowledged }

@@ -9,7 +9,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/obeys_old_primary.yaml --seed 0
 about: >-
-  Violates linearizable: a server acknowledges operations from the primary of an earlier view.
+  Reproduces a known bug: a server acknowledges operations from the primary of an earlier view. This
+  violates the `linearizable` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: obeys_old_primary }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/promotes_itself.yaml --seed 0
 about: >-
-  Violates one_primary_per_view: a backup that stops hearing from the primary takes over without
-  consulting the view service.
+  Reproduces a known bug: a backup that stops hearing from the primary takes over without consulting
+  the view service. This violates the `one_primary_per_view` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: promotes_itself }

@@ -9,8 +9,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/reads_alone.yaml --seed 0
 about: >-
-  Violates linearizable: a primary serves reads from its own state, although it may have been
-  deposed.
+  Reproduces a known bug: a primary serves reads from its own state, although it may have been
+  deposed. This violates the `linearizable` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: reads_alone }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/primary_backup/flaws/ready_at_once.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the primary acknowledges a new view before it has finished transferring
-  its state to the backup.
+  Reproduces a known bug: the primary acknowledges a new view before it has finished transferring
+  its state to the backup. This violates the `answered_is_kept` property.
 protocol: primary_backup
 nodes: [A, B, C, D]
 config: { flaw: ready_at_once, patience: 250ms }

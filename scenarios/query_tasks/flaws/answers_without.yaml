@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/answers_without.yaml --seed 0
 about: >-
-  Violates counted_once: a query result omits the rows of a worker that replies late.
+  Reproduces a known bug: a query result omits the rows of a worker that replies late. This violates
+  the `counted_once` property.
 protocol: query_tasks
 nodes: [coordinator, exchange, B]
 config: { flaw: answers_without }

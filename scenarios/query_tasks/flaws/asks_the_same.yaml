@@ -7,7 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/query_tasks/flaws/asks_the_same.yaml --seed 0
 about: >-
-  Violates reply: a task is repeatedly reassigned to the same dead worker.
+  Reproduces a known bug: a task is repeatedly reassigned to the same dead worker. This violates the
+  `reply` property.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]
 config: { flaw: asks_the_same }

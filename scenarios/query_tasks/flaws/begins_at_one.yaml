@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/begins_at_one.yaml --seed 0
 about: >-
-  Violates counted_once: a restarted coordinator reuses the ID of an earlier query and collects that
-  query's outputs.
+  Reproduces a known bug: a restarted coordinator reuses the ID of an earlier query and collects
+  that query's outputs. This violates the `counted_once` property.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: begins_at_one }

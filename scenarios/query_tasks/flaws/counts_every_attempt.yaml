@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/counts_every_attempt.yaml --seed 0
 about: >-
-  Violates counted_once: a task that was executed twice is counted twice.
+  Reproduces a known bug: a task that was executed twice is counted twice. This violates the
+  `counted_once` property.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]
 config: { flaw: counts_every_attempt }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/finishes_before_storing.yaml --seed 0
 about: >-
-  Violates outputs_exist: a worker reports a task as finished before its output is stored, and the
-  output never arrives.
+  Reproduces a known bug: a worker reports a task as finished before its output is stored, and the
+  output never arrives. This violates the `outputs_exist` property.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: finishes_before_storing }

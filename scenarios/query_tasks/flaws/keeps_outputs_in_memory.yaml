@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/query_tasks/flaws/keeps_outputs_in_memory.yaml --seed 0
 about: >-
-  Violates reply: the exchange node loses task outputs in a crash, and the queries that need them
-  wait forever.
+  Reproduces a known bug: the exchange node loses task outputs in a crash, and the queries that need
+  them wait forever. This violates the `reply` property.
 protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: keeps_outputs_in_memory }

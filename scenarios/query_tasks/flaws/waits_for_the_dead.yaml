@@ -7,7 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/query_tasks/flaws/waits_for_the_dead.yaml --seed 0
 about: >-
-  Violates reply: a task whose worker has crashed is not executed again.
+  Reproduces a known bug: a task whose worker has crashed is not executed again. This violates the
+  `reply` property.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]
 config: { flaw: waits_for_the_dead }

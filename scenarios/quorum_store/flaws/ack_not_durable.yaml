@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/ack_not_durable.yaml --seed 0
 about: >-
-  Violates answered_is_held: a replica acknowledges a write that is not on its disk yet.
+  Reproduces a known bug: a replica acknowledges a write that is not on its disk yet. This violates
+  the `answered_is_held` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: ack_not_durable }

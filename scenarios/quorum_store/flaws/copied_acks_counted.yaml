@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/copied_acks_counted.yaml --seed 0
 about: >-
-  Violates answered_is_held: a duplicated acknowledgement is counted as coming from another node.
+  Reproduces a known bug: a duplicated acknowledgement is counted as coming from another node. This
+  violates the `answered_is_held` property.
 protocol: quorum_store
 nodes: [A, B, C, D]
 config: { flaw: copied_acks_counted }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/doubt_is_failure.yaml --seed 0
 about: >-
-  Violates linearizable: a write that does not reach a quorum is reported as failed, although later
-  reads may return it.
+  Reproduces a known bug: a write that does not reach a quorum is reported as failed, although later
+  reads may return it. This violates the `linearizable` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: doubt_is_failure }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/first_answer_wins.yaml --seed 0
 about: >-
-  Violates answers_never_regress: a coordinator uses the first version that a replica reports
-  instead of the newest one.
+  Reproduces a known bug: a coordinator uses the first version that a replica reports instead of the
+  newest one. This violates the `answers_never_regress` property.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: first_answer_wins }

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Violates answered_is_held: two of four nodes count as a quorum, so two quorums may not overlap.
+  Reproduces a known bug: two of four nodes count as a quorum, so two quorums may not overlap. This
+  violates the `answered_is_held` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: half_quorum_of_even }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/late_answers_counted.yaml --seed 0
 about: >-
-  Violates answers_never_regress: a delayed reply to an earlier request counts towards the current
-  one.
+  Reproduces a known bug: a delayed reply to an earlier request counts towards the current one. This
+  violates the `answers_never_regress` property.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: late_answers_counted }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/late_write_overwrites.yaml --seed 0
 about: >-
-  Violates versions_never_regress: a replica overwrites a newer version with an older one that
-  arrives later.
+  Reproduces a known bug: a replica overwrites a newer version with an older one that arrives later.
+  This violates the `versions_never_regress` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: late_write_overwrites }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/no_tombstone.yaml --seed 0
 about: >-
-  Violates versions_never_regress: a replica forgets a deleted key, and a delayed message brings its
-  value back.
+  Reproduces a known bug: a replica forgets a deleted key, and a delayed message brings its value
+  back. This violates the `versions_never_regress` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: no_tombstone }

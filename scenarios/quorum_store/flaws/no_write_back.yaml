@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/no_write_back.yaml --seed 0
 about: >-
-  Violates answers_never_regress: a read returns a version without writing it back to a quorum, so
-  the next read may return an older one.
+  Reproduces a known bug: a read returns a version without writing it back to a quorum, so the next
+  read may return an older one. This violates the `answers_never_regress` property.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: no_write_back }

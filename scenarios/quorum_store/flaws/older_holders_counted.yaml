@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/older_holders_counted.yaml --seed 0
 about: >-
-  Violates answers_never_regress: a read counts replicas that hold an older version towards the
-  quorum for the newest version.
+  Reproduces a known bug: a read counts replicas that hold an older version towards the quorum for
+  the newest version. This violates the `answers_never_regress` property.
 protocol: quorum_store
 nodes: [A, B, C, D, E]
 config: { flaw: older_holders_counted, anti_entropy: 1min }

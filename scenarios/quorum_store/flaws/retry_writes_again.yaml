@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/retry_writes_again.yaml --seed 0
 about: >-
-  Violates linearizable: a retried write is assigned a new version and overwrites later writes by
-  other clients.
+  Reproduces a known bug: a retried write is assigned a new version and overwrites later writes by
+  other clients. This violates the `linearizable` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: retry_writes_again }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/silence_counts_as_ack.yaml --seed 0
 about: >-
-  Violates answered_is_held: when a write is retried, nodes that never acknowledged it are counted
-  towards the quorum.
+  Reproduces a known bug: when a write is retried, nodes that never acknowledged it are counted
+  towards the quorum. This violates the `answered_is_held` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: silence_counts_as_ack }

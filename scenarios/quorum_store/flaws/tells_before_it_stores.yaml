@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
-  Violates one_value_per_version: a coordinator sends a version before storing it, loses it in a
-  crash, and reuses it for another value.
+  Reproduces a known bug: a coordinator sends a version before storing it, loses it in a crash, and
+  reuses it for another value. This violates the `one_value_per_version` property.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: tells_before_it_stores }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/undoes_by_deleting.yaml --seed 0
 about: >-
-  Violates versions_never_regress: a write that does not reach a quorum is rolled back by deleting
-  the key, which also loses the previous value.
+  Reproduces a known bug: a write that does not reach a quorum is rolled back by deleting the key,
+  which also loses the previous value. This violates the `versions_never_regress` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: undoes_by_deleting }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/version_by_clock.yaml --seed 0
 about: >-
-  Violates versions_never_regress: versions are wall-clock timestamps, so a write from a node with a
-  fast clock overrides later writes.
+  Reproduces a known bug: versions are wall-clock timestamps, so a write from a node with a fast
+  clock overrides later writes. This violates the `versions_never_regress` property.
 protocol: quorum_store
 nodes:
   - name: A

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/quorum_store/flaws/waits_for_all.yaml --seed 0
 about: >-
-  Violates reply: a request waits for all nodes, so a single node that is down or unreachable blocks
-  the store.
+  Reproduces a known bug: a request waits for all nodes, so a single node that is down or
+  unreachable blocks the store. This violates the `reply` property.
 protocol: quorum_store
 nodes: [A, B, C]
 config: { flaw: waits_for_all }

@@ -1,13 +1,13 @@
-# leader_completeness does not hold under the flaw commits_old_terms: C leads term 4 with a log that
-# ends with 2/1 and lacks entries that A committed in term 3, up to entry 1.
+# leader_completeness does not hold under the flaw commits_old_terms: C is leader of term 4, but its
+# log (ending at term/index 2/1) lacks entries that A committed in term 3, up to index 1.
 # Shrunk from seed 0 of scenarios/raft/figure_8.yaml with config.flaw=commits_old_terms:
 #   from 3 faults, 2 requests, 3 nodes, 781ms, 85 events
 #   to   3 faults, 2 requests, 3 nodes, 509ms, 57 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/commits_old_terms.yaml --seed 0
 about: >-
-  Violates leader_completeness: a leader commits an entry from an earlier term by counting replicas
-  (Raft §5.4.2, Figure 8).
+  Reproduces a known bug: a leader commits an entry from an earlier term by counting replicas (Raft
+  §5.4.2, Figure 8). This violates the `leader_completeness` property.
 protocol: raft
 nodes:
   - name: A

@@ -6,8 +6,9 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/commits_own_tail.yaml --seed 0
 about: >-
-  Violates state_machine_safety: a follower commits entries beyond the last one that the leader
-  sent, although they may be left over from an earlier leader.
+  Reproduces a known bug: a follower commits entries beyond the last one that the leader sent,
+  although they may be left over from an earlier leader. This violates the `state_machine_safety`
+  property.
 protocol: raft
 nodes: [A, B, C]
 config: { election_timeout: 200ms, max_batch: 1, resend: uncommitted, flaw: commits_own_tail }

@@ -1,13 +1,13 @@
 # counts_its_own_term does not hold under the flaw counts_old_answers: A counts C as having entry 4,
-# but in term 3 C has acknowledged entries only up to 3.
+# but the last entry that C has both written to disk and acknowledged in term 3 is 3.
 # From scenarios/raft/late_acknowledgement.yaml with config.flaw=counts_old_answers:
 #   from 3 faults, 6 requests, 5 nodes, 4.80s, 937 events
 #   to   2 faults, 4 requests, 5 nodes, 1 decision, 3.83s, 705 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/counts_old_answers.yaml --seed 0
 about: >-
-  Violates counts_its_own_term: a leader counts acknowledgements from an earlier term in which it
-  was also leader.
+  Reproduces a known bug: a leader counts acknowledgements from an earlier term in which it was also
+  leader. This violates the `counts_its_own_term` property.
 protocol: raft
 nodes: [A, B, C, D, E]
 config: { flaw: counts_old_answers, election_timeout: 150ms..300ms }

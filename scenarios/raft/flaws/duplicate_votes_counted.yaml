@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/duplicate_votes_counted.yaml --seed 0
 about: >-
-  Violates one_leader_per_term: a candidate counts a duplicated vote twice.
+  Reproduces a known bug: a candidate counts a duplicated vote twice. This violates the
+  `one_leader_per_term` property.
 protocol: raft
 nodes: [A, B, C, D]
 config: { flaw: duplicate_votes_counted, election_timeout: 100ms }

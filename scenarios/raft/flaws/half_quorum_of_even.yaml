@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/half_quorum_of_even.yaml --seed 0
 about: >-
-  Violates one_leader_per_term: half of an even number of voters counts as a majority.
+  Reproduces a known bug: half of an even number of voters counts as a majority. This violates the
+  `one_leader_per_term` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: half_quorum_of_even, election_timeout: 100ms }

@@ -1,5 +1,5 @@
 # stable_leader does not hold under the flaw ignores_members_between: not satisfied within 2s of the
-# last fault: there is no leader among [A].
+# last fault: there is no leader among the running nodes [A].
 # Shrunk from seed 0 of scenarios/raft/leader_removes_itself.yaml with
 # config.flaw=ignores_members_between:
 #   from 2 faults, 185 requests, 2 nodes, 8.00s, 3,249 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/ignores_members_between.yaml --seed 0
 about: >-
-  Violates stable_leader: a node that was added and then removed never starts an election, although
-  it may still be a voter.
+  Reproduces a known bug: a node that was added and then removed never starts an election, although
+  it may still be a voter. This violates the `stable_leader` property.
 protocol: raft
 nodes:
   - A

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/late_snapshot_installed.yaml --seed 0
 about: >-
-  Violates commit_monotone: an outdated snapshot is installed, and undoes later commits.
+  Reproduces a known bug: an outdated snapshot is installed, and undoes later commits. This violates
+  the `commit_monotone` property.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: late_snapshot_installed, election_timeout: 100ms, snapshot_after: 1 }

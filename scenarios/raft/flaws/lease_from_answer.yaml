@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lease_from_answer.yaml --seed 0
 about: >-
-  Violates linearizable: a leader measures its lease from the time it was confirmed instead of the
-  time it was requested.
+  Reproduces a known bug: a leader measures its lease from the time it was confirmed instead of the
+  time it was requested. This violates the `linearizable` property.
 protocol: raft
 nodes: [A, B, C]
 config: { election_timeout: 150ms, reads: lease, flaw: lease_from_answer }

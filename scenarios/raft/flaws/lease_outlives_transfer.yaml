@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lease_outlives_transfer.yaml --seed 0
 about: >-
-  Violates lease_is_exclusive: a leader keeps serving reads under its lease while it transfers
-  leadership.
+  Reproduces a known bug: a leader keeps serving reads under its lease while it transfers
+  leadership. This violates the `lease_is_exclusive` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: lease_outlives_transfer, election_timeout: 100ms, reads: lease }

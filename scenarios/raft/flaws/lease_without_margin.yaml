@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lease_without_margin.yaml --seed 0
 about: >-
-  Violates lease_is_exclusive: a lease has no margin for clock drift (dissertation §6.4.1).
+  Reproduces a known bug: a lease has no margin for clock drift (Raft dissertation §6.4.1). This
+  violates the `lease_is_exclusive` property.
 protocol: raft
 nodes:
   - name: A

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/no_joint_consensus.yaml --seed 0
 about: >-
-  Violates one_leader_per_term: several voters are replaced at once without joint consensus, so two
-  majorities may be disjoint (Raft §6).
+  Reproduces a known bug: several voters are replaced at once without joint consensus, so two
+  majorities may be disjoint (Raft §6). This violates the `one_leader_per_term` property.
 protocol: raft
 nodes:
   - A

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/no_previous_check.yaml --seed 0
 about: >-
-  Violates state_machine_safety: a follower does not check that it has the entry preceding the new
-  ones (Raft §5.3).
+  Reproduces a known bug: a follower does not check that it has the entry preceding the new ones
+  (Raft §5.3). This violates the `state_machine_safety` property.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: no_previous_check, election_timeout: 100ms }

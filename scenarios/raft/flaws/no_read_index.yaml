@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/no_read_index.yaml --seed 0
 about: >-
-  Violates linearizable: a leader serves reads without confirming that it is still the leader
-  (dissertation §6.4).
+  Reproduces a known bug: a leader serves reads without confirming that it is still the leader (Raft
+  dissertation §6.4). This violates the `linearizable` property.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: no_read_index, election_timeout: 150ms, reads: read_index }

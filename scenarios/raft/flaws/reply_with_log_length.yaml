@@ -1,13 +1,13 @@
-# leader_completeness does not hold under the flaw reply_with_log_length: C leads term 6 with a log
-# that ends with 2/1 and lacks entries that B committed in term 4, up to entry 1.
+# leader_completeness does not hold under the flaw reply_with_log_length: C is leader of term 6, but
+# its log (ending at term/index 2/1) lacks entries that B committed in term 4, up to index 1.
 # Shrunk from seed 6 of scenarios/raft/without_noop.yaml with config.flaw=reply_with_log_length:
 #   from 35 faults, 31 requests, 3 nodes, 5.64s, 920 events
 #   to   2 faults, 1 request, 3 nodes, 9 decisions, 1.36s, 118 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/reply_with_log_length.yaml --seed 0
 about: >-
-  Violates leader_completeness: a follower acknowledges its whole log instead of only the part that
-  is known to match the leader's.
+  Reproduces a known bug: a follower acknowledges its whole log instead of only the part that is
+  known to match the leader's. This violates the `leader_completeness` property.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: reply_with_log_length, election_timeout: 150ms, noop: false }

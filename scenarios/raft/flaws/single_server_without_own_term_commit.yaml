@@ -1,5 +1,6 @@
-# leader_completeness does not hold under the flaw single_server_without_own_term_commit: A leads
-# term 3 with a log that ends with 3/3 and lacks entries that B committed in term 2, up to entry 3.
+# leader_completeness does not hold under the flaw single_server_without_own_term_commit: A is
+# leader of term 3, but its log (ending at term/index 3/3) lacks entries that B committed in term 2,
+# up to index 3.
 # Shrunk from seed 0 of scenarios/raft/two_changes.yaml with
 # config.flaw=single_server_without_own_term_commit:
 #   from 3 faults, 44 requests, 5 nodes, 2.18s, 1,000 events
@@ -7,8 +8,9 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/single_server_without_own_term_commit.yaml --seed 0
 about: >-
-  Violates leader_completeness: a leader changes the membership before committing an entry in its
-  own term (a bug in the dissertation, corrected in 2015).
+  Reproduces a known bug: a leader changes the membership before committing an entry in its own term
+  (a bug in the Raft dissertation, corrected in 2015). This violates the `leader_completeness`
+  property.
 protocol: raft
 nodes:
   - name: A

@@ -1,5 +1,5 @@
-# snapshot_is_the_prefix does not hold under the flaw snapshot_of_unapplied: A's snapshot up to 1/2
-# covers more than the 1 committed entries.
+# snapshot_is_the_prefix does not hold under the flaw snapshot_of_unapplied: A's snapshot up to
+# term/index 1/2 covers more than the 1 committed entries.
 # Shrunk from seed 0 of scenarios/raft/snapshot_to_a_laggard.yaml with
 # config.flaw=snapshot_of_unapplied:
 #   from 4 faults, 26 requests, 3 nodes, 494ms, 436 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/snapshot_of_unapplied.yaml --seed 0
 about: >-
-  Violates snapshot_is_the_prefix: a snapshot claims to cover the whole log, but contains only the
-  applied entries.
+  Reproduces a known bug: a snapshot claims to cover the whole log, but contains only the applied
+  entries. This violates the `snapshot_is_the_prefix` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: snapshot_of_unapplied, election_timeout: 100ms, snapshot_after: 1 }

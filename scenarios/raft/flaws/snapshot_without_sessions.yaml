@@ -1,5 +1,5 @@
 # snapshot_is_the_prefix does not hold under the flaw snapshot_without_sessions: A's snapshot up to
-# 1/2 does not match the client sessions produced by its entries.
+# term/index 1/2 does not match the client sessions produced by its entries.
 # Shrunk from seed 0 of scenarios/raft/snapshot_to_a_laggard.yaml with
 # config.flaw=snapshot_without_sessions:
 #   from 4 faults, 26 requests, 3 nodes, 494ms, 436 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/snapshot_without_sessions.yaml --seed 0
 about: >-
-  Violates snapshot_is_the_prefix: snapshots omit the client sessions, so a retried request is
-  applied twice.
+  Reproduces a known bug: snapshots omit the client sessions, so a retried request is applied twice.
+  This violates the `snapshot_is_the_prefix` property.
 protocol: raft
 nodes: [A]
 config: { flaw: snapshot_without_sessions, election_timeout: 100ms, snapshot_after: 1 }

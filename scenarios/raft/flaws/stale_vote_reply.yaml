@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/stale_vote_reply.yaml --seed 0
 about: >-
-  Violates one_leader_per_term: a candidate counts votes from earlier terms.
+  Reproduces a known bug: a candidate counts votes from earlier terms. This violates the
+  `one_leader_per_term` property.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: stale_vote_reply, election_timeout: 150ms }

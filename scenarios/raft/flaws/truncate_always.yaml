@@ -1,13 +1,13 @@
 # commit_monotone does not hold under the flaw truncate_always: A has committed entry 2, but its log
-# ends with 1.
+# ends at index 1.
 # Shrunk from seed 1 of scenarios/raft/lossy.yaml with config.flaw=truncate_always:
 #   from 0 faults, 4 requests, 5 nodes, 275ms, 126 events
 #   to   0 faults, 2 requests, 2 nodes, 3 decisions, 212ms, 40 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/truncate_always.yaml --seed 0
 about: >-
-  Violates commit_monotone: a follower truncates its log on every append, so a delayed append
-  removes newer entries.
+  Reproduces a known bug: a follower truncates its log on every append, so a delayed append removes
+  newer entries. This violates the `commit_monotone` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: truncate_always, election_timeout: 100ms }

@@ -1,12 +1,13 @@
-# leader_completeness does not hold under the flaw unsynced_tail: C leads term 2 with a log that
-# ends with 2/1 and lacks entries that B committed in term 1, up to entry 1.
+# leader_completeness does not hold under the flaw unsynced_tail: C is leader of term 2, but its log
+# (ending at term/index 2/1) lacks entries that B committed in term 1, up to index 1.
 # Shrunk from seed 1 of scenarios/raft/slow_disk.yaml with config.flaw=unsynced_tail:
 #   from 69 faults, 222 requests, 3 nodes, 11.1s, 3,865 events
 #   to   3 faults, 0 requests, 3 nodes, 1 decision, 494ms, 47 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/unsynced_tail.yaml --seed 0
 about: >-
-  Violates leader_completeness: a follower acknowledges entries before they are on its disk.
+  Reproduces a known bug: a follower acknowledges entries before they are on its disk. This violates
+  the `leader_completeness` property.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: unsynced_tail, election_timeout: 150ms }

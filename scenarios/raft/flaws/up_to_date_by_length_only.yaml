@@ -1,12 +1,13 @@
-# leader_completeness does not hold under the flaw up_to_date_by_length_only: A leads term 3 with a
-# log that ends with 3/3 and lacks entries that C committed in term 2, up to entry 2.
+# leader_completeness does not hold under the flaw up_to_date_by_length_only: A is leader of term 3,
+# but its log (ending at term/index 3/3) lacks entries that C committed in term 2, up to index 2.
 # Shrunk from seed 2 of scenarios/raft/split_twice.yaml with config.flaw=up_to_date_by_length_only:
 #   from 6 faults, 616 requests, 5 nodes, 3.49s, 14,005 events
 #   to   2 faults, 1 request, 3 nodes, 3 decisions, 464ms, 38 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/up_to_date_by_length_only.yaml --seed 0
 about: >-
-  Violates leader_completeness: a voter compares the lengths of logs, but not their last terms.
+  Reproduces a known bug: a voter compares the lengths of logs, but not their last terms. This
+  violates the `leader_completeness` property.
 protocol: raft
 nodes: [A, B, C]
 config: { flaw: up_to_date_by_length_only, election_timeout: 150ms }

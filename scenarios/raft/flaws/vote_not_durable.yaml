@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/vote_not_durable.yaml --seed 0
 about: >-
-  Violates one_vote_per_term: votes are not written to disk, so a node that restarts may vote twice
-  in one term.
+  Reproduces a known bug: votes are not written to disk, so a node that restarts may vote twice in
+  one term. This violates the `one_vote_per_term` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: vote_not_durable, election_timeout: 100ms }

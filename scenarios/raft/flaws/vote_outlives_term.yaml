@@ -1,13 +1,13 @@
 # stable_leader does not hold under the flaw vote_outlives_term: not satisfied within 2s of the last
-# fault: there is no leader among [node1, node3].
+# fault: there is no leader among the running nodes [node1, node3].
 # Shrunk from seed 0 of scenarios/raft/leader_dies.yaml with config.flaw=vote_outlives_term:
 #   from 2 faults, 50 requests, 5 nodes, 9.00s, 3,012 events
 #   to   1 fault, 0 requests, 3 nodes, 3.20s, 118 events
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/vote_outlives_term.yaml --seed 0
 about: >-
-  Violates stable_leader: a node keeps its vote when the term increases, and never votes for another
-  candidate.
+  Reproduces a known bug: a node keeps its vote when the term increases, and never votes for another
+  candidate. This violates the `stable_leader` property.
 protocol: raft
 nodes: [node1, node2, node3]
 config: { flaw: vote_outlives_term, election_timeout: 150ms..300ms }

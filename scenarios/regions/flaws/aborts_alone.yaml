@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/aborts_alone.yaml --seed 0
 about: >-
-  Violates atomic: one region aborts a transaction on its own when the coordinator's region is lost.
+  Reproduces a known bug: one region aborts a transaction on its own when the coordinator's region
+  is lost. This violates the `atomic` property.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: aborts_alone }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/acknowledges_early.yaml --seed 0
 about: >-
-  Violates survives: a write is acknowledged before it has been replicated outside the leaseholder's
-  region.
+  Reproduces a known bug: a write is acknowledged before it has been replicated outside the
+  leaseholder's region. This violates the `survives` property.
 protocol: regions
 nodes:
   - name: eu

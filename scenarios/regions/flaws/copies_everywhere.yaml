@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/copies_everywhere.yaml --seed 0
 about: >-
-  Violates stays_in_region: a row that is pinned to one region is replicated to all regions.
+  Reproduces a known bug: a row that is pinned to one region is replicated to all regions. This
+  violates the `stays_in_region` property.
 protocol: regions
 nodes:
   - name: oregon

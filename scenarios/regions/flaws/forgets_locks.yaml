@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_locks.yaml --seed 0
 about: >-
-  Violates linearizable: a shard split drops the lock on a row, and the transaction that held the
-  lock never writes that row.
+  Reproduces a known bug: a shard split drops the lock on a row, and the transaction that held the
+  lock never writes that row. This violates the `linearizable` property.
 protocol: regions
 nodes:
   - name: eu

@@ -10,8 +10,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_retries.yaml --seed 0
 about: >-
-  Violates linearizable: after a split, the new shard has no record of completed writes, so a
-  retried write is executed twice.
+  Reproduces a known bug: after a split, the new shard has no record of completed writes, so a
+  retried write is executed twice. This violates the `linearizable` property.
 protocol: regions
 nodes: [eu]
 config: { flaw: forgets_retries }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/forgets_sessions.yaml --seed 0
 about: >-
-  Violates reads_its_writes: a client that reads from a nearby replica may not see its own earlier
-  write.
+  Reproduces a known bug: a client that reads from a nearby replica may not see its own earlier
+  write. This violates the `reads_its_writes` property.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: forgets_sessions }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/ignores_regions.yaml --seed 0
 about: >-
-  Violates stays_in_region: nodes are assigned to regions round-robin instead of by their actual
-  location, which misplaces replicas and pinned rows.
+  Reproduces a known bug: nodes are assigned to regions round-robin instead of by their actual
+  location, which misplaces replicas and pinned rows. This violates the `stays_in_region` property.
 protocol: regions
 nodes:
   - { name: paris, region: eu }

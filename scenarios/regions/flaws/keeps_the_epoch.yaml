@@ -1,13 +1,13 @@
 # one_home does not hold under the flaw keeps_the_epoch: asia and D both held the lease for shard 3
-# in Epoch(1).
+# in epoch 1.
 # Shrunk from seed 0 of scenarios/regions/swarm.yaml with config.flaw=keeps_the_epoch:
 #   from 18 faults, 32 requests, 4 nodes, 10.3s, 1,369 events
 #   to   1 fault, 0 requests, 4 nodes, 1.30s, 197 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/keeps_the_epoch.yaml --seed 0
 about: >-
-  Violates one_home: the epoch stays the same when the lease moves, so replicas obey both the old
-  and the new leaseholder.
+  Reproduces a known bug: the epoch stays the same when the lease moves, so replicas obey both the
+  old and the new leaseholder. This violates the `one_home` property.
 protocol: regions
 nodes: [eu, us, asia, D]
 config: { flaw: keeps_the_epoch }

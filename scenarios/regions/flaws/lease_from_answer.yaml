@@ -1,13 +1,13 @@
 # lease_is_exclusive does not hold under the flaw lease_from_answer: node eu was still serving reads
-# of shard 2 under its lease from Epoch(3) after node us had acquired the lease in Epoch(4).
+# of shard 2 under its lease from epoch 3 after node us had acquired the lease in epoch 4.
 # Shrunk from seed 18 of scenarios/regions/swarm.yaml with config.flaw=lease_from_answer:
 #   from 14 faults, 241 requests, 3 nodes, 9.64s, 3,718 events
 #   to   2 faults, 2 requests, 3 nodes, 1.15s, 162 events
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/lease_from_answer.yaml --seed 0
 about: >-
-  Violates lease_is_exclusive: a leaseholder measures its lease from the time it was granted instead
-  of the time it was requested.
+  Reproduces a known bug: a leaseholder measures its lease from the time it was granted instead of
+  the time it was requested. This violates the `lease_is_exclusive` property.
 protocol: regions
 nodes: [eu, us, asia]
 config: { flaw: lease_from_answer }

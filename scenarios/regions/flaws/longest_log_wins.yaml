@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/longest_log_wins.yaml --seed 0
 about: >-
-  Violates committed_is_final: when the logs of regions differ, the longest log wins instead of the
-  most recent.
+  Reproduces a known bug: when the logs of regions differ, the longest log wins instead of the most
+  recent. This violates the `committed_is_final` property.
 protocol: regions
 nodes:
   - name: eu

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/needs_every_region.yaml --seed 0
 about: >-
-  Violates reply: a write waits for all regions, so an outage in one region blocks writes
-  everywhere.
+  Reproduces a known bug: a write waits for all regions, so an outage in one region blocks writes
+  everywhere. This violates the `reply` property.
 protocol: regions
 nodes:
   - name: eu

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/obeys_old_homes.yaml --seed 0
 about: >-
-  Violates committed_is_final: a replica accepts writes from an older epoch.
+  Reproduces a known bug: a replica accepts writes from an older epoch. This violates the
+  `committed_is_final` property.
 protocol: regions
 nodes: [eu, us, asia]
 config: { lease: 300ms, flaw: obeys_old_homes }

@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/reads_at_once.yaml --seed 0
 about: >-
-  Violates linearizable: a new leaseholder serves reads before it has applied all of its
-  predecessor's writes.
+  Reproduces a known bug: a new leaseholder serves reads before it has applied all of its
+  predecessor's writes. This violates the `linearizable` property.
 protocol: regions
 nodes: [eu, us, asia]
 config: { flaw: reads_at_once }

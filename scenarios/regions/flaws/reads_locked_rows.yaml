@@ -8,8 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/reads_locked_rows.yaml --seed 0
 about: >-
-  Violates linearizable: reads ignore locks, so a client may see only one of the two writes of a
-  transaction.
+  Reproduces a known bug: reads ignore locks, so a client may see only one of the two writes of a
+  transaction. This violates the `linearizable` property.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: reads_locked_rows }

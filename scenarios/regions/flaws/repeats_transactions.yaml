@@ -8,7 +8,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/repeats_transactions.yaml --seed 0
 about: >-
-  Violates linearizable: a duplicated write is applied a second time and overwrites later values.
+  Reproduces a known bug: a duplicated write is applied a second time and overwrites later values.
+  This violates the `linearizable` property.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: repeats_transactions }

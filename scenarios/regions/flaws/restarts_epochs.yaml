@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/restarts_epochs.yaml --seed 0
 about: >-
-  Violates reads_its_writes: after a split, the new shard restarts its version numbers at 1,
-  although clients have seen higher versions.
+  Reproduces a known bug: after a split, the new shard restarts its version numbers at 1, although
+  clients have seen higher versions. This violates the `reads_its_writes` property.
 protocol: regions
 nodes: [eu]
 config: { flaw: restarts_epochs }

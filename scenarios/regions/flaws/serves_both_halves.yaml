@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/serves_both_halves.yaml --seed 0
 about: >-
-  Violates one_shard: a leaseholder keeps serving rows that have been split off into another shard.
+  Reproduces a known bug: a leaseholder keeps serving rows that have been split off into another
+  shard. This violates the `one_shard` property.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: serves_both_halves, hot: 40% }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/trusts_wall_clocks.yaml --seed 0
 about: >-
-  Violates within_bound: a replica's staleness is computed by comparing the wall clocks of two
-  regions.
+  Reproduces a known bug: a replica's staleness is computed by comparing the wall clocks of two
+  regions. This violates the `within_bound` property.
 protocol: regions
 nodes:
   - name: eu

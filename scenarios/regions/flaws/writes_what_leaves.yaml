@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/regions/flaws/writes_what_leaves.yaml --seed 0
 about: >-
-  Violates one_shard: during a shard split, the leaseholder keeps writing to the rows being moved,
-  and the new shard misses those writes.
+  Reproduces a known bug: during a shard split, the leaseholder keeps writing to the rows being
+  moved, and the new shard misses those writes. This violates the `one_shard` property.
 protocol: regions
 nodes: [eu, us]
 config: { flaw: writes_what_leaves }

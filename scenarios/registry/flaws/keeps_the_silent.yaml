@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/registry/flaws/keeps_the_silent.yaml --seed 0
 about: >-
-  Violates leased: a service stays listed after its lease expires, so clients may call it even
-  though it is down.
+  Reproduces a known bug: a service stays listed after its lease expires, so clients may call it
+  even though it is down. This violates the `leased` property.
 protocol: registry
 nodes: [Registry, B, C]
 config: { flaw: keeps_the_silent }

@@ -1,13 +1,13 @@
-# remembers does not hold under the flaw tells_unwritten: Registry listed none, although it had
-# already returned the list x to a client.
+# remembers does not hold under the flaw tells_unwritten: the service list on Registry was `none`,
+# although a client had already received `x`.
 # Shrunk from seed 0 of scenarios/registry/registry_restarts.yaml with config.flaw=tells_unwritten:
 #   from 4 faults, 12 requests, 4 nodes, 1.60s, 196 events
 #   to   1 fault, 1 request, 2 nodes, 3.00ms, 8 events
 # It fails on every seed.
 #   sim replay scenarios/registry/flaws/tells_unwritten.yaml --seed 0
 about: >-
-  Violates remembers: the registry notifies a client of a change before writing it to disk, and then
-  loses the change in a crash.
+  Reproduces a known bug: the registry notifies a client of a change before writing it to disk, and
+  then loses the change in a crash. This violates the `remembers` property.
 protocol: registry
 nodes: [Registry, A]
 config: { flaw: tells_unwritten }

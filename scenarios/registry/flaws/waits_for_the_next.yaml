@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/registry/flaws/waits_for_the_next.yaml --seed 0
 about: >-
-  Violates up_to_date: a watch reports only future changes, so a client misses any change that
-  happens between two watch requests.
+  Reproduces a known bug: a watch reports only future changes, so a client misses any change that
+  happens between two watch requests. This violates the `up_to_date` property.
 protocol: registry
 nodes: [Registry, B, C]
 config: { flaw: waits_for_the_next }

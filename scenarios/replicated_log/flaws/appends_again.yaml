@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/appends_again.yaml --seed 0
 about: >-
-  Violates appended_once: a retried request appends a second record, as with a non-idempotent
-  producer (KIP-98).
+  Reproduces a known bug: a retried request appends a second record, as with a non-idempotent
+  producer (KIP-98). This violates the `appended_once` property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: appends_again }

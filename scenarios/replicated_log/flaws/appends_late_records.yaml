@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/appends_late_records.yaml --seed 0
 about: >-
-  Violates no_gaps: a follower appends duplicated records a second time, so its offsets no longer
-  match the leader's.
+  Reproduces a known bug: a follower appends duplicated records a second time, so its offsets no
+  longer match the leader's. This violates the `no_gaps` property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: appends_late_records }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/compares_offsets_alone.yaml --seed 0
 about: >-
-  Violates same_below_high_watermark: a follower keeps records from an epoch that is not in the
-  leader's log, so the two logs diverge (KIP-279).
+  Reproduces a known bug: a follower keeps records from an epoch that is not in the leader's log, so
+  the two logs diverge (KIP-279). This violates the `same_below_high_watermark` property.
 protocol: replicated_log
 nodes: [K, A, B, C]
 config: { flaw: compares_offsets_alone }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/counts_diverged.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a leader counts a follower's divergent records, which are about to
-  be truncated, as replicated (KAFKA-13141).
+  Reproduces a known bug: a leader counts a follower's divergent records, which are about to be
+  truncated, as replicated (KAFKA-13141). This violates the `acknowledged_is_kept` property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: counts_diverged }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/epoch_not_durable.yaml --seed 0
 about: >-
-  Violates one_leader_per_epoch: after a crash, the controller assigns the same epoch to a second
-  leader.
+  Reproduces a known bug: after a crash, the controller assigns the same epoch to a second leader.
+  This violates the `one_leader_per_epoch` property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: epoch_not_durable }

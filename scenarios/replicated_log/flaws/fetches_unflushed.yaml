@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/fetches_unflushed.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: an in-sync replica loses acknowledged records in a crash, and then
-  becomes leader (KIP-966).
+  Reproduces a known bug: an in-sync replica loses acknowledged records in a crash, and then becomes
+  leader (KIP-966). This violates the `acknowledged_is_kept` property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: fetches_unflushed }

@@ -7,8 +7,9 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/ignores_joining.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a leader commits a record without waiting for a follower that the
-  controller has just added to the in-sync replicas.
+  Reproduces a known bug: a leader commits a record without waiting for a follower that the
+  controller has just added to the in-sync replicas. This violates the `acknowledged_is_kept`
+  property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: ignores_joining }

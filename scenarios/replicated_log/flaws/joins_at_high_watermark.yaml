@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/joins_at_high_watermark.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a follower counts as in sync once it reaches a new leader's high
-  watermark, which may be stale (KAFKA-7128).
+  Reproduces a known bug: a follower counts as in sync once it reaches a new leader's high
+  watermark, which may be stale (KAFKA-7128). This violates the `acknowledged_is_kept` property.
 protocol: replicated_log
 nodes: [A, B, C, D, E]
 config: { flaw: joins_at_high_watermark }

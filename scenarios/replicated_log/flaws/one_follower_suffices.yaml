@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/one_follower_suffices.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: the high watermark advances before all in-sync replicas have the
-  record.
+  Reproduces a known bug: the high watermark advances before all in-sync replicas have the record.
+  This violates the `acknowledged_is_kept` property.
 protocol: replicated_log
 nodes: [A, B, C, D]
 config: { flaw: one_follower_suffices }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/reads_uncommitted.yaml --seed 0
 about: >-
-  Violates read_is_kept: consumers can read uncommitted records, which may be missing from the next
-  leader's log.
+  Reproduces a known bug: consumers can read uncommitted records, which may be missing from the next
+  leader's log. This violates the `read_is_kept` property.
 protocol: replicated_log
 nodes: [A, B, C, D]
 config: { flaw: reads_uncommitted }

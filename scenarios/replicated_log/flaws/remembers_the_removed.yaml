@@ -1,5 +1,5 @@
-# reply_fits does not hold under the flaw remembers_the_removed: D replied offset 0 to c2#1 produce
-# 1, but its log contained c1#1 = 1 at 0 (epoch 3) at that offset.
+# reply_fits does not hold under the flaw remembers_the_removed: D replied `offset 0` to request
+# c2#1 (`produce 1`), but its log contained `c1#1 = 1 at 0 (epoch 3)` at that offset.
 # Shrunk from seed 6 of scenarios/replicated_log/hunted_leaders.yaml with
 # config.flaw=remembers_the_removed:
 #   from 2 faults, 18 requests, 4 nodes, 1.13s, 643 events
@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/remembers_the_removed.yaml --seed 0
 about: >-
-  Violates reply_fits: a leader remembers the offsets of truncated records, and returns them to
-  producers that retry.
+  Reproduces a known bug: a leader remembers the offsets of truncated records, and returns them to
+  producers that retry. This violates the `reply_fits` property.
 protocol: replicated_log
 nodes: [A, B, C, D]
 config: { flaw: remembers_the_removed }

@@ -7,8 +7,9 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/removes_unregistered.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a leader stops waiting for a slow follower before the controller
-  has removed that follower from the in-sync replicas.
+  Reproduces a known bug: a leader stops waiting for a slow follower before the controller has
+  removed that follower from the in-sync replicas. This violates the `acknowledged_is_kept`
+  property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: removes_unregistered }

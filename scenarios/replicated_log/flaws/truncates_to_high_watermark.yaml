@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/replicated_log/flaws/truncates_to_high_watermark.yaml --seed 0
 about: >-
-  Violates acknowledged_is_kept: a new follower truncates its log to its high watermark, loses
-  committed records, and then becomes leader (KIP-101).
+  Reproduces a known bug: a new follower truncates its log to its high watermark, loses committed
+  records, and then becomes leader (KIP-101). This violates the `acknowledged_is_kept` property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: truncates_to_high_watermark }

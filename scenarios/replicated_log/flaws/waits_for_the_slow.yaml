@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/replicated_log/flaws/waits_for_the_slow.yaml --seed 0
 about: >-
-  Violates reply: a follower that stops fetching stays in the in-sync replicas, so no record can be
-  committed.
+  Reproduces a known bug: a follower that stops fetching stays in the in-sync replicas, so no record
+  can be committed. This violates the `reply` property.
 protocol: replicated_log
 nodes: [A, B, C]
 config: { flaw: waits_for_the_slow }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/retries/flaws/counts_retries.yaml --seed 0
 about: >-
-  Violates tries_enough: the first call is not counted as an attempt, so a caller makes one call too
-  many.
+  Reproduces a known bug: the first call is not counted as an attempt, so a caller makes one call
+  too many. This violates the `tries_enough` property.
 protocol: retries
 nodes: [Service, Caller]
 config: { flaw: counts_retries, attempts: 1 }

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/retries/flaws/never_doubles.yaml --seed 0
 about: >-
-  Violates backs_off: the back-off delay stays constant instead of growing with each retry.
+  Reproduces a known bug: the back-off delay stays constant instead of growing with each retry. This
+  violates the `backs_off` property.
 protocol: retries
 nodes: [Service, Caller]
 config: { flaw: never_doubles, jitter: 0ms }

@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/retries/flaws/pauses_from_the_call.yaml --seed 0
 about: >-
-  Violates backs_off: the back-off delay starts when a call is sent instead of when it times out,
-  leaving a slow service no time to recover.
+  Reproduces a known bug: the back-off delay starts when a call is sent instead of when it times
+  out, leaving a slow service no time to recover. This violates the `backs_off` property.
 protocol: retries
 nodes: [Service, Caller]
 config: { flaw: pauses_from_the_call, jitter: 0ms }

@@ -1,13 +1,13 @@
-# settled does not hold under the flaw begins_unwritten: not satisfied within 3326129689ns of the
-# last fault: trip c1#1 has reservations at only some of the services.
+# settled does not hold under the flaw begins_unwritten: not satisfied within 3326ms of the last
+# fault: trip c1#1 has reservations at only some of the services.
 # Shrunk from seed 1 of scenarios/saga/crashes.yaml with config.flaw=begins_unwritten:
 #   from 29 faults, 88 requests, 4 nodes, 12.0s, 2,782 events
 #   to   1 fault, 1 request, 3 nodes, 3.60s, 13 events
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/begins_unwritten.yaml --seed 0
 about: >-
-  Violates settled: a restarted coordinator forgets the trips that were in progress, and never
-  completes or rolls back their bookings.
+  Reproduces a known bug: a restarted coordinator forgets the trips that were in progress, and never
+  completes or rolls back their bookings. This violates the `settled` property.
 protocol: saga
 nodes: [Agency, Flight, Hotel]
 config: { flaw: begins_unwritten }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/does_it_twice.yaml --seed 0
 about: >-
-  Violates done_once: a service performs its step again when it receives a duplicate request.
+  Reproduces a known bug: a service performs its step again when it receives a duplicate request.
+  This violates the `done_once` property.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: does_it_twice }

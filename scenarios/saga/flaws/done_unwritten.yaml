@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/done_unwritten.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a service confirms its step before it is on disk, and loses it in a
-  crash.
+  Reproduces a known bug: a service confirms its step before it is on disk, and loses it in a crash.
+  This violates the `all_or_nothing` property.
 protocol: saga
 nodes: [Agency, Car]
 config: { flaw: done_unwritten }

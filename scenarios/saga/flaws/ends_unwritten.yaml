@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/ends_unwritten.yaml --seed 0
 about: >-
-  Violates all_or_nothing: the coordinator confirms a booking to the client, but after a crash it
-  runs the saga again and the booking fails.
+  Reproduces a known bug: the coordinator confirms a booking to the client, but after a crash it
+  runs the saga again and the booking fails. This violates the `all_or_nothing` property.
 protocol: saga
 nodes: [Agency, Car]
 config: { flaw: ends_unwritten, retry: 20ms, attempts: 1 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/fails_unwritten.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a restarted coordinator resumes a trip that it was compensating, while a
-  service is still undoing its step.
+  Reproduces a known bug: a restarted coordinator resumes a trip that it was compensating, while a
+  service is still undoing its step. This violates the `all_or_nothing` property.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: fails_unwritten, retry: 30ms, attempts: 1 }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/follows_new_definitions.yaml --seed 0
 about: >-
-  Violates all_or_nothing: when a saga is redefined, bookings in progress switch to the new steps
-  instead of keeping their original ones.
+  Reproduces a known bug: when a saga is redefined, bookings in progress switch to the new steps
+  instead of keeping their original ones. This violates the `all_or_nothing` property.
 protocol: saga
 nodes: [Agency, Flight, Hotel]
 config: { flaw: follows_new_definitions }

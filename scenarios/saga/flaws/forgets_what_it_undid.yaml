@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/forgets_what_it_undid.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a delayed request makes a service perform a step that was already
-  compensated.
+  Reproduces a known bug: a delayed request makes a service perform a step that was already
+  compensated. This violates the `all_or_nothing` property.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: forgets_what_it_undid, attempts: 1 }

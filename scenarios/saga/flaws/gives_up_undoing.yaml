@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/gives_up_undoing.yaml --seed 0
 about: >-
-  Violates all_or_nothing: a compensation request is sent only once, so the reservation is never
-  cancelled if that message is lost.
+  Reproduces a known bug: a compensation request is sent only once, so the reservation is never
+  cancelled if that message is lost. This violates the `all_or_nothing` property.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: gives_up_undoing, attempts: 1 }

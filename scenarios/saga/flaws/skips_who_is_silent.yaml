@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/skips_who_is_silent.yaml --seed 0
 about: >-
-  Violates all_or_nothing: if a service performs its step but its reply is lost, the step is never
-  compensated.
+  Reproduces a known bug: if a service performs its step but its reply is lost, the step is never
+  compensated. This violates the `all_or_nothing` property.
 protocol: saga
 nodes: [Agency, Flight]
 config: { flaw: skips_who_is_silent, attempts: 1 }

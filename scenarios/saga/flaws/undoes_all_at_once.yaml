@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/saga/flaws/undoes_all_at_once.yaml --seed 0
 about: >-
-  Violates last_first: all steps are compensated at once, so an earlier one may be undone before a
-  later one.
+  Reproduces a known bug: all steps are compensated at once, so an earlier one may be undone before
+  a later one. This violates the `last_first` property.
 protocol: saga
 nodes:
   - Agency

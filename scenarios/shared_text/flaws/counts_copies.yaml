@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/counts_copies.yaml --seed 0
 about: >-
-  Violates same_edits_same_text: a duplicate of an edit is mistaken for the next edit in the
-  sequence, which is then ignored.
+  Reproduces a known bug: a duplicate of an edit is mistaken for the next edit in the sequence,
+  which is then ignored. This violates the `same_edits_same_text` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: counts_copies }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/drops_early_erasures.yaml --seed 0
 about: >-
-  Violates same_edits_same_text: a node ignores the deletion of a letter that it has not received
-  yet, so the letter stays visible.
+  Reproduces a known bug: a node ignores the deletion of a letter that it has not received yet, so
+  the letter stays visible. This violates the `same_edits_same_text` property.
 protocol: shared_text
 nodes: [A, B, C]
 config: { flaw: drops_early_erasures }

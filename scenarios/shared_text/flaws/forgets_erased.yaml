@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/forgets_erased.yaml --seed 0
 about: >-
-  Violates keeps_its_place: an erased letter leaves no tombstone, although other users may still
-  type next to it.
+  Reproduces a known bug: an erased letter leaves no tombstone, although other users may still type
+  next to it. This violates the `keeps_its_place` property.
 protocol: shared_text
 nodes: [A]
 config: { flaw: forgets_erased }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/interleaves_words.yaml --seed 0
 about: >-
-  Violates words_stay_whole: concurrent insertions at the end of the text interleave.
+  Reproduces a known bug: concurrent insertions at the end of the text interleave. This violates the
+  `words_stay_whole` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: interleaves_words }

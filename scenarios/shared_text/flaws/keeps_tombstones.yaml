@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/keeps_tombstones.yaml --seed 0
 about: >-
-  Violates few_tombstones: erased letters are kept forever, so a text of constant length uses more
-  and more memory.
+  Reproduces a known bug: erased letters are kept forever, so a text of constant length uses more
+  and more memory. This violates the `few_tombstones` property.
 protocol: shared_text
 nodes: [A]
 config: { flaw: keeps_tombstones, collect_tombstones: true }

@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/shared_text/flaws/no_site_in_path.yaml --seed 0
 about: >-
-  Violates keeps_its_place: two letters can be assigned the same position identifier, which makes it
-  impossible to insert between them.
+  Reproduces a known bug: two letters can be assigned the same position identifier, which makes it
+  impossible to insert between them. This violates the `keeps_its_place` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: no_site_in_path }

@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/shared_text/flaws/position_paths.yaml --seed 0
 about: >-
-  Violates words_stay_whole: letters are sorted by position identifiers, as in Logoot, so words
-  typed at the same position interleave.
+  Reproduces a known bug: letters are sorted by position identifiers, as in Logoot, so words typed
+  at the same position interleave. This violates the `words_stay_whole` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: position_paths }

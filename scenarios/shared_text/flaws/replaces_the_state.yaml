@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/replaces_the_state.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a node overwrites its state with a peer's state instead of merging the
-  two, and loses its local edits.
+  Reproduces a known bug: a node overwrites its state with a peer's state instead of merging the
+  two, and loses its local edits. This violates the `answered_is_kept` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: replaces_the_state, spread: state }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/takes_the_latest.yaml --seed 0
 about: >-
-  Violates same_edits_same_text: a node that receives an edit also acknowledges all earlier edits,
-  so any that it missed are never resent.
+  Reproduces a known bug: a node that receives an edit also acknowledges all earlier edits, so any
+  that it missed are never resent. This violates the `same_edits_same_text` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: takes_the_latest }

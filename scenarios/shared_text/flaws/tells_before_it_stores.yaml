@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/tells_before_it_stores.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a node broadcasts edits before they are on disk, and reuses their IDs
-  after a crash.
+  Reproduces a known bug: a node broadcasts edits before they are on disk, and reuses their IDs
+  after a crash. This violates the `answered_is_kept` property.
 protocol: shared_text
 nodes: [A]
 config: { flaw: tells_before_it_stores }

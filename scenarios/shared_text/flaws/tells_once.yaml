@@ -1,13 +1,13 @@
 # same_text does not hold under the flaw tells_once: not satisfied within 2500ms of the last fault:
-# A has ""; B has "b60".
+# A stores ""; B stores "b60".
 # Shrunk from seed 0 of scenarios/shared_text/offline.yaml with config.flaw=tells_once:
 #   from 4 faults, 157 requests, 3 nodes, 10.0s, 1,069 events
 #   to   1 fault, 1 request, 2 nodes, 2.60s, 61 events
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/tells_once.yaml --seed 0
 about: >-
-  Violates same_text: lost edits are not sent again, so a node that was disconnected never receives
-  them.
+  Reproduces a known bug: lost edits are not sent again, so a node that was disconnected never
+  receives them. This violates the `same_text` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: tells_once }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/shared_text/flaws/tie_by_arrival.yaml --seed 0
 about: >-
-  Violates same_edits_same_text: letters typed at the same position are ordered by arrival, which
-  differs between nodes.
+  Reproduces a known bug: letters typed at the same position are ordered by arrival, which differs
+  between nodes. This violates the `same_edits_same_text` property.
 protocol: shared_text
 nodes: [A, B]
 config: { flaw: tie_by_arrival }

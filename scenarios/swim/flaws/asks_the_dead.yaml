@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/asks_the_dead.yaml --seed 0
 about: >-
-  Violates helpers_are_alive: dead members are asked to send indirect pings, so the target is
-  wrongly declared dead too.
+  Reproduces a known bug: dead members are asked to send indirect pings, so the target is wrongly
+  declared dead too. This violates the `helpers_are_alive` property.
 protocol: swim
 nodes: [A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P, Q, R]
 groups: { dead: 'B,C,D,E,F,G,H,I,J,K,L,M,N,O,P,Q,R' }

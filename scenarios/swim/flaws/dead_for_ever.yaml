@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/dead_for_ever.yaml --seed 0
 about: >-
-  Violates accuracy: a declaration of death is final, and a member that was only slow never comes
-  back.
+  Reproduces a known bug: a declaration of death is final, and a member that was only slow never
+  comes back. This violates the `accuracy` property.
 protocol: swim
 nodes: [A, B]
 config: { flaw: dead_for_ever }

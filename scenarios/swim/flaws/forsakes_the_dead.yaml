@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/forsakes_the_dead.yaml --seed 0
 about: >-
-  Violates accuracy: members that were declared dead are never pinged again, so the cluster stays
-  split after a partition heals.
+  Reproduces a known bug: members that were declared dead are never pinged again, so the cluster
+  stays split after a partition heals. This violates the `accuracy` property.
 protocol: swim
 nodes: [A, B]
 config: { flaw: forsakes_the_dead }

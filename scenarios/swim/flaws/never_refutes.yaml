@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/never_refutes.yaml --seed 0
 about: >-
-  Violates accuracy: a member that learns it is suspected does not refute it, so the others keep
-  treating it as dead.
+  Reproduces a known bug: a member that learns it is suspected does not refute it, so the others
+  keep treating it as dead. This violates the `accuracy` property.
 protocol: swim
 nodes: [A, B]
 config: { flaw: never_refutes }

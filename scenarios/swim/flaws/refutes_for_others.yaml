@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/refutes_for_others.yaml --seed 0
 about: >-
-  Violates own_incarnation: a member increments the incarnation number of a peer that replies to it,
-  although only the peer itself may do so.
+  Reproduces a known bug: a member increments the incarnation number of a peer that replies to it,
+  although only the peer itself may do so. This violates the `own_incarnation` property.
 protocol: swim
 nodes: [A, B, C]
 config: { flaw: refutes_for_others }

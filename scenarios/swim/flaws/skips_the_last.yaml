@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/skips_the_last.yaml --seed 0
 about: >-
-  Violates completeness: the last member in the list is never pinged, so its crash goes unnoticed.
+  Reproduces a known bug: the last member in the list is never pinged, so its crash goes unnoticed.
+  This violates the `completeness` property.
 protocol: swim
 nodes: [A, B, C]
 config: { flaw: skips_the_last }

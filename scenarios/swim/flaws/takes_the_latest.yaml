@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/takes_the_latest.yaml --seed 0
 about: >-
-  Violates views_never_regress: the last message to arrive is treated as the newest, so a stale
-  update overrides a refutation.
+  Reproduces a known bug: the last message to arrive is treated as the newest, so a stale update
+  overrides a refutation. This violates the `views_never_regress` property.
 protocol: swim
 nodes: [A, B, C, D]
 config: { flaw: takes_the_latest }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/deletes_in_doubt.yaml --seed 0
 about: >-
-  Violates files_exist: a writer deletes its files when the reply to its commit is lost, although
-  the commit may have succeeded.
+  Reproduces a known bug: a writer deletes its files when the reply to its commit is lost, although
+  the commit may have succeeded. This violates the `files_exist` property.
 protocol: table_commits
 nodes: [catalogue, store, A]
 config: { flaw: deletes_in_doubt }

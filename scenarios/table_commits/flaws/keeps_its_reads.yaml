@@ -1,5 +1,5 @@
-# serializable does not hold under the flaw keeps_its_reads: these 2 transactions cannot be isolated
-# from each other (times in ms):
+# serializable does not hold under the flaw keeps_its_reads: these 2 transactions violate the
+# isolation level (times in ms):
 #   c1#1  0.000..8.000   append x reading y  returned x [], y []
 #   c2#1  0.000..16.000  append y reading x  returned x [], y []
 # Shrunk (stopped early) from seed 0 of scenarios/table_commits/flaws/keeps_its_reads.yaml:
@@ -8,8 +8,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/keeps_its_reads.yaml --seed 0
 about: >-
-  Violates serializable: after a conflict, a writer rereads only the partitions that it changes
-  (write skew).
+  Reproduces a known bug: after a conflict, a writer rereads only the partitions that it changes
+  (write skew). This violates the `serializable` property.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 config: { flaw: keeps_its_reads }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/no_compare_and_swap.yaml --seed 0
 about: >-
-  Violates linear_history: the catalogue accepts every commit without checking for conflicts, so
-  concurrent commits are lost.
+  Reproduces a known bug: the catalogue accepts every commit without checking for conflicts, so
+  concurrent commits are lost. This violates the `linear_history` property.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 config: { flaw: no_compare_and_swap }

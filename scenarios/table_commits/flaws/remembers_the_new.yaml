@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/table_commits/flaws/remembers_the_new.yaml --seed 0
 about: >-
-  Violates files_exist: the cleanup marks an uncommitted file as unused, and removes it even though
-  it has since been committed.
+  Reproduces a known bug: the cleanup marks an uncommitted file as unused, and removes it even
+  though it has since been committed. This violates the `files_exist` property.
 protocol: table_commits
 nodes: [catalogue, store, A, B]
 config: { retention: 1s, flaw: remembers_the_new }

@@ -6,8 +6,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/removes_orphans_at_once.yaml --seed 0
 about: >-
-  Violates files_exist: the cleanup removes a new file while the commit that adds it is still in
-  progress.
+  Reproduces a known bug: the cleanup removes a new file while the commit that adds it is still in
+  progress. This violates the `files_exist` property.
 protocol: table_commits
 nodes: [catalogue, store, A]
 config: { flaw: removes_orphans_at_once, clean: 1ms }

@@ -1,5 +1,5 @@
-# serializable does not hold under the flaw repeats_in_doubt: this transaction cannot be isolated
-# (times in ms):
+# serializable does not hold under the flaw repeats_in_doubt: this transaction violates the
+# isolation level (times in ms):
 #   c1#1  0.000..260.000  append x  returned x [c1#1]
 # Shrunk (stopped early) from seed 0 of scenarios/table_commits/flaws/repeats_in_doubt.yaml:
 #   from 0 faults, 2 requests, 3 nodes, 1 decision, 600ms, 34 events
@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/table_commits/flaws/repeats_in_doubt.yaml --seed 0
 about: >-
-  Violates serializable: a commit whose reply was lost is made a second time, which duplicates its
-  rows.
+  Reproduces a known bug: a commit whose reply was lost is made a second time, which duplicates its
+  rows. This violates the `serializable` property.
 protocol: table_commits
 nodes: [catalogue, store, A]
 config: { flaw: repeats_in_doubt }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/transfers/flaws/compares_before_locking.yaml --seed 0
 about: >-
-  Violates never_overdrawn: a transfer checks the balance before it holds the lock, so two transfers
-  spend the same money.
+  Reproduces a known bug: a transfer checks the balance before it holds the lock, so two transfers
+  spend the same money. This violates the `never_overdrawn` property.
 protocol: transfers
 nodes: [A]
 config: { flaw: compares_before_locking }

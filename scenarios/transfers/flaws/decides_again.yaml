@@ -7,8 +7,8 @@
 # Some choices are random: it fails on 40 of the first 40 seeds.
 #   sim replay scenarios/transfers/flaws/decides_again.yaml --seed 90
 about: >-
-  Violates settled: a transfer whose outcome message was lost is applied to its second account
-  again.
+  Reproduces a known bug: a transfer whose outcome message was lost is applied to its second account
+  again. This violates the `settled` property.
 protocol: transfers
 nodes: [A, B]
 config: { flaw: decides_again }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/transfers/flaws/locks_payer_first.yaml --seed 0
 about: >-
-  Violates settled: a transfer locks the payer's account first, so transfers in opposite directions
-  can deadlock.
+  Reproduces a known bug: a transfer locks the payer's account first, so transfers in opposite
+  directions can deadlock. This violates the `settled` property.
 protocol: transfers
 nodes: [A]
 config: { flaw: locks_payer_first }

@@ -9,8 +9,8 @@
 # It fails on every seed.
 #   sim replay scenarios/transfers/flaws/reads_locked_accounts.yaml --seed 0
 about: >-
-  Violates strictly_serializable: a read ignores locks, so it may miss a transfer that is already
-  visible in the other account.
+  Reproduces a known bug: a read ignores locks, so it may miss a transfer that is already visible in
+  the other account. This violates the `strictly_serializable` property.
 protocol: transfers
 nodes: [A, B, C]
 config: { flaw: reads_locked_accounts }

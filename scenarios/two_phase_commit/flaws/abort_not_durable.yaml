@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/abort_not_durable.yaml --seed 1
 about: >-
-  Violates true_answers: the coordinator does not log aborts, so a retried request can restart an
-  aborted transaction.
+  Reproduces a known bug: the coordinator does not log aborts, so a retried request can restart an
+  aborted transaction. This violates the `true_answers` property.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: abort_not_durable }

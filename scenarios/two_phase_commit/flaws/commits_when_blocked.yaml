@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/commits_when_blocked.yaml --seed 0
 about: >-
-  Violates no_lone_decision: a participant that voted yes commits on its own after a timeout.
+  Reproduces a known bug: a participant that voted yes commits on its own after a timeout. This
+  violates the `no_lone_decision` property.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: commits_when_blocked }

@@ -5,7 +5,8 @@
 # The choices that this left to chance are fixed here by hand: it fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/decision_not_durable.yaml --seed 0
 about: >-
-  Violates atomic: the coordinator announces a decision before it is on disk.
+  Reproduces a known bug: the coordinator announces a decision before it is on disk. This violates
+  the `atomic` property.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: decision_not_durable }

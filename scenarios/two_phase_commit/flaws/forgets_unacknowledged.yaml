@@ -5,7 +5,8 @@
 # The choices that this left to chance are fixed here by hand: it fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/forgets_unacknowledged.yaml --seed 0
 about: >-
-  Violates atomic: the coordinator forgets a commit before all participants have acknowledged it.
+  Reproduces a known bug: the coordinator forgets a commit before all participants have acknowledged
+  it. This violates the `atomic` property.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: forgets_unacknowledged }

@@ -5,8 +5,8 @@
 # The choices that this left to chance are fixed here by hand: it fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/forgets_what_it_did.yaml --seed 0
 about: >-
-  Violates atomic: a participant forgets finished transactions, and treats a delayed Prepare as a
-  new one.
+  Reproduces a known bug: a participant forgets finished transactions, and treats a delayed Prepare
+  as a new one. This violates the `atomic` property.
 protocol: two_phase_commit
 nodes: [A, B]
 config: { flaw: forgets_what_it_did }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/silence_is_consent.yaml --seed 0
 about: >-
-  Violates unanimous: the coordinator counts a missing vote as a yes.
+  Reproduces a known bug: the coordinator counts a missing vote as a yes. This violates the
+  `unanimous` property.
 protocol: two_phase_commit
 nodes: [A, B]
 config: { flaw: silence_is_consent, vote_timeout: 100ms }

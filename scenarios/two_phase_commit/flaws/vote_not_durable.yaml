@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/two_phase_commit/flaws/vote_not_durable.yaml --seed 2
 about: >-
-  Violates votes_last: a participant votes yes before the vote is on disk.
+  Reproduces a known bug: a participant votes yes before the vote is on disk. This violates the
+  `votes_last` property.
 protocol: two_phase_commit
 nodes: [A, B]
 config: { flaw: vote_not_durable }

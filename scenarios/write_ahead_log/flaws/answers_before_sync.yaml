@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/answers_before_sync.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the store acknowledges a write while its log entry is still only in the
-  page cache.
+  Reproduces a known bug: the store acknowledges a write while its log entry is still only in the
+  page cache. This violates the `answered_is_kept` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: answers_before_sync }

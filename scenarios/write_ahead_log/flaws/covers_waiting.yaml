@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/covers_waiting.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a checkpoint removes log entries that are not in the snapshot yet.
+  Reproduces a known bug: a checkpoint removes log entries that are not in the snapshot yet. This
+  violates the `answered_is_kept` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: covers_waiting, checkpoint_every: 1 }

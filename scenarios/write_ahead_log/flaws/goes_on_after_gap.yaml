@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/goes_on_after_gap.yaml --seed 0
 about: >-
-  Violates recovers_the_past: recovery skips a missing entry, and applies the ones after it.
+  Reproduces a known bug: recovery skips a missing entry, and applies the ones after it. This
+  violates the `recovers_the_past` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: goes_on_after_gap }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/keeps_the_tail.yaml --seed 0
 about: >-
-  Violates answered_is_kept: recovery leaves a gap in the log, and the next recovery stops there and
-  loses newer entries.
+  Reproduces a known bug: recovery leaves a gap in the log, and the next recovery stops there and
+  loses newer entries. This violates the `answered_is_kept` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: keeps_the_tail }

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/marker_before_snapshot.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a snapshot replaces the previous one before it is synced.
+  Reproduces a known bug: a snapshot replaces the previous one before it is synced. This violates
+  the `answered_is_kept` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: marker_before_snapshot, checkpoint_every: 1 }

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/never_truncates.yaml --seed 0
 about: >-
-  Violates log_stays_short: checkpoints remove no log segments, and the log grows without bound.
+  Reproduces a known bug: checkpoints remove no log segments, and the log grows without bound. This
+  violates the `log_stays_short` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: never_truncates, checkpoint_every: 1 }

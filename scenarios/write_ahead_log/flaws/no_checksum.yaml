@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/no_checksum.yaml --seed 0
 about: >-
-  Violates recovers_the_past: recovery does not verify checksums, so it misreads a torn entry.
+  Reproduces a known bug: recovery does not verify checksums, so it misreads a torn entry. This
+  violates the `recovers_the_past` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: no_checksum }

@@ -7,7 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/no_directory_sync.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a new log segment is synced, but its directory is not.
+  Reproduces a known bug: a new log segment is synced, but its directory is not. This violates the
+  `answered_is_kept` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: no_directory_sync }

@@ -6,7 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/syncs_again.yaml --seed 0
 about: >-
-  Violates answered_is_kept: a failed sync is retried without first rewriting the affected entries.
+  Reproduces a known bug: a failed sync is retried without first rewriting the affected entries.
+  This violates the `answered_is_kept` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: syncs_again }

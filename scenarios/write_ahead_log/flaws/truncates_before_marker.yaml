@@ -7,8 +7,8 @@
 # It fails on every seed.
 #   sim replay scenarios/write_ahead_log/flaws/truncates_before_marker.yaml --seed 0
 about: >-
-  Violates answered_is_kept: the log is truncated while a crash can still bring back the old
-  snapshot.
+  Reproduces a known bug: the log is truncated while a crash can still bring back the old snapshot.
+  This violates the `answered_is_kept` property.
 protocol: write_ahead_log
 nodes: [A]
 config: { flaw: truncates_before_marker, checkpoint_every: 1 }
