@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay results/loses/failures/acknowledged_is_committed-3.yaml --seed 0
 about: >-
-  Violates acknowledged_is_committed: a leader replies as soon as it has an entry itself, before a
-  majority has it.
+  Reproduces a known bug: a leader replies as soon as it has stored an entry, before a majority has
+  it. This violates the `acknowledged_is_committed` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: acknowledged_before_committed, election_timeout: 100ms }

@@ -69,7 +69,6 @@ fn a_scenario_that_cannot_be_searched_is_rejected() {
     let lease = ["--set", "config.reads=lease"];
     let said = place.sim(&[&EXPLORE[..], &lease].concat()).ends_with(2);
     assert!(said.err.contains("depends on its clock"), "{}", said.err);
-    let little = ["--memory", "1", "--set", "nodes=3"];
-    let said = place.sim(&[&EXPLORE[..], &little].concat()).ends_with(3);
+    let said = place.sim(&["explore", "election.yaml", "--memory", "1"]).ends_with(3);
     assert!(said.last_line().starts_with("INCONCLUSIVE: "), "{}", said.out);
 }

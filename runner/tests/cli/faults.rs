@@ -8,7 +8,7 @@ fn place(nodes: &str, fault: &str) -> Place {
     let text = format!(
         "protocol: raft\nnodes: [{nodes}]\nnetwork: {{ latency: 1ms }}\n\
          script: [{{ at: 2s, through: A, do: put x 1 }}]\nfaults: [{{ {fault} }}]\n\
-         run: {{ for: 5s, seeds: 0..1 }}\nexpect: {{ always: [linearizable] }}\n"
+         run: {{ for: 5s, seeds: 0..1 }}\nexpect: {{ always: [one_leader_per_term] }}\n"
     );
     place.write("x.yaml", &text);
     place

@@ -14,7 +14,7 @@ fn a_sweep_in_which_all_holds_says_so_and_ends_with_0() {
         "always      one_leader_per_term        held in 10 runs",
         "eventually  reply within 2s            held in 10 runs",
         "sometimes   leader_elected ",
-        "faults      crash 10",
+        "faults      10 injected: crash 10",
         "\nmessages    ",
         " sent between nodes: delivered ",
         "\nrequests    ",
@@ -241,7 +241,10 @@ fn a_sweep_that_judges_nothing_is_no_success() {
     // Points are judged with twenty seeds or more, and five ran.
     let said = said.ends_with(3);
     let why = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(why.contains("INCONCLUSIVE: nothing was checked: went_round not reached"), "{why}");
+    assert!(
+        why.contains("INCONCLUSIVE: nothing was checked; coverage point went_round was not"),
+        "{why}"
+    );
     let said = place.ring(&[
         "run",
         "scenarios/small/agree.yaml",
@@ -295,7 +298,9 @@ fn a_point_that_is_never_reached_is_unmet() {
     let said = place.ring(&[&arguments[..], &["--seeds", "19"]].concat()).ends_with(0);
     let why = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
-        why.contains("not reached, but that only counts as a failure with 20 or more seeds"),
+        why.contains(
+            "went_round was not reached often enough, which only fails a sweep of 20 or more seeds"
+        ),
         "{why}"
     );
 }

@@ -49,7 +49,7 @@ fn explore_checks_the_script_in_the_order_of_its_lines() {
         )
     };
     // The read could only see the write if the search started it later than the script does.
-    let early = scenario("get x, expect: absent", "put x 1");
+    let early = scenario("get x, expect: value absent", "put x 1");
     expect(sim(&early, "explore", &[]), 0, "HELD");
     let late = scenario("put x 1", "get x, expect: value 1");
     expect(sim(&late, "explore", &[]), 1, "VIOLATED: script after");
@@ -149,7 +149,7 @@ fn what_an_early_end_cuts_off_is_neither_violated_nor_passed() {
     };
     expect(sim(&with(""), "run", &[]), 0, "all expectations met");
     for line in [
-        "script: [{ at: 3s, through: A, do: get x, expect: absent }]",
+        "script: [{ at: 3s, through: A, do: get x, expect: value absent }]",
         "script: [{ at: 3s, through: A, do: put x 1, expect: not_ok }]",
     ] {
         expect(sim(&with(line), "run", &[]), 3, "`run.until` ended the runs first");

@@ -198,7 +198,7 @@ impl Checklist {
 
 impl Exemption {
     fn sentence(self, names: &[&str]) -> String {
-        let were = if names.len() == 1 { "was" } else { "were" };
+        let (s, were) = if names.len() == 1 { ("", "was") } else { ("s", "were") };
         let names = listed(names);
         match self {
             Self::NoRequests => {
@@ -208,7 +208,8 @@ impl Exemption {
                 "{names} {were} not checked, because the search does not model time or probability"
             ),
             Self::FewerSeedsThan(seeds) => format!(
-                "coverage of {names} fell short, which is only a failure with {} or more seeds",
+                "coverage point{s} {names} {were} not reached often enough, which only fails a sweep of {} \
+                 or more seeds",
                 grouped(seeds)
             ),
             Self::CutShort => {

@@ -75,8 +75,9 @@ impl Summary {
         if !self.judges_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);
             checklist.qualify(
-                self.unsprung()
-                    .map(|it| format!("{it}, which only matters with {enough} or more seeds")),
+                self.unsprung().map(|it| {
+                    format!("{it}, which only counts in a sweep of {enough} or more seeds")
+                }),
             );
         }
         for row in property_results(self) {
@@ -362,7 +363,7 @@ mod tests {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
         let passed = || outcome(&[], Verdict::Passed);
-        let why = "nothing was checked; coverage of x fell short, which is only a failure with 2 or more seeds";
+        let why = "nothing was checked; coverage point x was not reached often enough, which only fails a sweep of 2 or more seeds";
         assert_eq!(reason(says(expectations(), &[passed()])), why);
         let unmet = says(expectations(), &[passed(), passed()]);
         assert!(matches!(unmet, SweepVerdict::Unmet(_)), "{unmet:?}");

@@ -28,7 +28,7 @@ use sim_search::explore::Threads;
 use sim_search::progress::{Spinner, StatusLine};
 use sim_search::shrink::{self, Known, Opening, Origin, ShrinkOptions};
 use sim_text::durations::spent;
-use sim_text::words::{WIDTH, grouped, many};
+use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
 use sim_view::invocation::Invocation;
 use sim_view::terminal::{Color, Out, columns};
@@ -101,7 +101,7 @@ fn unseen(
     let flaw = flaw.filter(|_| scenario.expectations().violated.is_empty()).map(|flaw| {
         format!("note: the flaw {} is switched on, but caused no violation", flaw.name)
     });
-    timer.into_iter().chain(flaw).collect()
+    timer.into_iter().chain(flaw).flat_map(|note| wrapped(&note, WIDTH)).collect()
 }
 
 /// Runs the search; returns the result, and the real time that it took.

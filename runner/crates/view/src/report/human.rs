@@ -151,11 +151,11 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER REACHED in {of}"), BAD),
         (Tense::Often, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("only {runs} (enforced from {enough} seeds)").into()
+            format!("only {runs} (required at {enough} seeds)").into()
         }
         (Tense::Sometimes, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("not reached (enforced from {enough} seeds)").into()
+            format!("not reached (required at {enough} seeds)").into()
         }
         (_, Standing::Undecided) => {
             let undecided = many(row.undecided, "run");
