@@ -120,7 +120,11 @@ fn failures_of_one_bug_are_one_entry_with_its_cheapest_seed() {
     assert!(counts.is_sorted_by(|one, other| one >= other), "the commonest first: {counts:?}");
     let first = &ways[0];
     assert_eq!(first["shape"], "by WorkDone > node Token");
-    assert!(said.out.contains("caused by WorkDone, then Token at the node"), "{}", said.out);
+    assert!(
+        said.out.contains("last steps before it: WorkDone, then Token at the node"),
+        "{}",
+        said.out
+    );
     let cheapest = first["cheapest"]["seed"].as_str().expect("a text");
     assert!(said.replay_line().contains(&format!("--seed {cheapest} ")), "{}", said.out);
 }
@@ -299,7 +303,7 @@ fn a_point_that_is_never_reached_is_unmet() {
     let why = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         why.contains(
-            "went_round was not reached often enough, which only fails a sweep of 20 or more seeds"
+            "went_round was not reached as required, but that is tolerated with fewer than 20 seeds"
         ),
         "{why}"
     );

@@ -76,7 +76,7 @@ impl Summary {
             let enough = grouped(self.expectations.enough_seeds);
             checklist.qualify(
                 self.unsprung().map(|it| {
-                    format!("{it}, which only counts in a sweep of {enough} or more seeds")
+                    format!("{it}, but that is tolerated with fewer than {enough} seeds")
                 }),
             );
         }
@@ -363,7 +363,7 @@ mod tests {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
         let passed = || outcome(&[], Verdict::Passed);
-        let why = "nothing was checked; coverage point x was not reached often enough, which only fails a sweep of 2 or more seeds";
+        let why = "nothing was checked; coverage point x was not reached as required, but that is tolerated with fewer than 2 seeds";
         assert_eq!(reason(says(expectations(), &[passed()])), why);
         let unmet = says(expectations(), &[passed(), passed()]);
         assert!(matches!(unmet, SweepVerdict::Unmet(_)), "{unmet:?}");

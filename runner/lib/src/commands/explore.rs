@@ -235,7 +235,9 @@ fn figures(found: &Found, elapsed: Duration, jobs: usize) -> Vec<String> {
         format!("steps       {}, maximum depth {}", grouped(found.transitions), found.depth),
     ];
     let reached: Vec<&str> = found.points.iter().copied().collect();
-    lines.extend(labelled("reached", &reached.join(", ")));
+    if !reached.is_empty() {
+        lines.extend(labelled("coverage", &format!("reached the points {}", reached.join(", "))));
+    }
     let rate = grouped(per_second(found.states, elapsed));
     let (threads, memory) = (many(jobs as u64, "thread"), grouped((found.memory >> 20).max(1)));
     lines.push(format!("took        {}, {threads}, {rate} states/s, {memory} MB", spent(elapsed)));

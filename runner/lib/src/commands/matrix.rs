@@ -118,7 +118,7 @@ pub(super) fn run(
 fn about(labels: &str, summary: &Summary, under_way: &[UnderWay]) -> String {
     let long = taking_long(under_way);
     let long = if long.is_empty() { long } else { format!(", still running {long}") };
-    format!("{labels}: {}{long}", so_far(summary))
+    format!("now running ({labels}): {}{long}", so_far(summary))
 }
 
 /// The results of the cells, and what is needed to print them.

@@ -251,11 +251,11 @@ fn of_a_run_that_broke_nothing_the_plot_is_told() {
     }
     let lines = [
         " 30.000ms  c2         => C      c2#1 Put(7)\n",
-        " 69.000ms  A primary  becomes   busy, was primary\n",
+        " 69.000ms  A primary  becomes   busy (previously primary)\n",
         " 71.000ms  B backup   crash     volatile state lost\n",
         " 74.000ms  A busy     note      a majority has it value=42\n",
         "                      reached   copied\n",
-        "                      becomes   primary, was busy\n",
+        "                      becomes   primary (previously busy)\n",
         " 74.000ms  c1         <= A      c1#1 Put(42) = 42 after 6ms\n",
         "                      warning   was down\n",
     ];
@@ -286,13 +286,13 @@ fn a_state_is_told_before_and_after_each_step() {
                                 asked none
 ",
         "\
-                      becomes   busy, was primary
+                      becomes   busy (previously primary)
                       changed   value 0 -> 41
                                 asked none -> c1#1
 ",
         "\
                       => c1#1   41
-                      becomes   primary, was busy
+                      becomes   primary (previously busy)
                       changed   copies 0 -> 1
                                 asked c1#1 -> none
  11.000ms  A primary  <- C      Copied { value: 41 }

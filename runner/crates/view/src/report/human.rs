@@ -74,7 +74,7 @@ fn header(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
         lines.push(format!("  with {one}"));
     }
     if let Some(roles) = report.prepared.roles() {
-        let roles = wrapped(&format!("roles: {roles}"), WIDTH - 2);
+        let roles = wrapped(&format!("initial roles: {roles}"), WIDTH - 2);
         lines.extend(roles.iter().map(|line| format!("  {line}")));
     }
     lines
@@ -151,11 +151,11 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER REACHED in {of}"), BAD),
         (Tense::Often, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("only {runs} (required at {enough} seeds)").into()
+            format!("only {runs} (optional below {enough} seeds)").into()
         }
         (Tense::Sometimes, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("not reached (required at {enough} seeds)").into()
+            format!("not reached (optional below {enough} seeds)").into()
         }
         (_, Standing::Undecided) => {
             let undecided = many(row.undecided, "run");
@@ -264,14 +264,12 @@ fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
     }
     let dropped =
         [("lost", totals.lost), ("link cut", totals.cut), ("receiver down", totals.to_the_down)];
-    lines.extend(paragraph("dropped", &breakdown("including client traffic", &dropped)));
-    for (label, count) in [("duplicated", totals.duplicated), ("held back", totals.held)] {
-        if count > 0 {
-            lines.push(format!(
-                "{label:INDENT$}{}, including client traffic",
-                many(count, "message")
-            ));
-        }
+    lines.extend(paragraph("dropped", &breakdown("messages (client traffic included)", &dropped)));
+    let others =
+        [("duplicated", "", totals.duplicated), ("held back", " on clogged links", totals.held)];
+    for (label, place, count) in others.into_iter().filter(|(.., count)| *count > 0) {
+        let messages = many(count, "message");
+        lines.push(format!("{label:INDENT$}{messages}{place} (client traffic included)"));
     }
     lines
 }
@@ -627,13 +625,14 @@ mod tests {
         let expected = [
             "messages    430 sent between nodes: delivered 20, not delivered 410",
             "  by type   Ping 400, Pong 30",
-            "dropped     435 including client traffic: link cut 5, receiver down 430",
+            "dropped     435 messages (client traffic included): link cut 5,",
+            "            receiver down 430",
         ];
         assert_eq!(traffic(&totals, &[("Ping", 400), ("Pong", 30)]), expected);
         let totals = Counters { sent: 10, delivered: 12, duplicated: 3, ..Counters::default() };
         let expected = [
             "messages    10 sent between nodes (12 deliveries, counting duplicates)",
-            "duplicated  3 messages, including client traffic",
+            "duplicated  3 messages (client traffic included)",
         ];
         assert_eq!(traffic(&totals, &[]), expected);
     }

@@ -118,7 +118,7 @@ impl Recorder {
 
     pub(super) fn durable(&mut self, time: Time, seat: Seat) {
         let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
-        let text = format!("synced; continues the step of {}", state.since);
+        let text = format!("synced; resumes the step begun at {}", state.since);
         let step = state.waiting.take();
         self.happens(time, me, What::Durable, step);
         self.write_cause(time, me, Line::new("disk", text, Sort::Disk, Tone::Plain));
@@ -134,7 +134,7 @@ impl Recorder {
         if was != role {
             let text = match own_name(was) {
                 "" => role.into(),
-                was => format!("{role}, was {was}"),
+                was => format!("{role} (previously {was})"),
             };
             self.transcript.add(Line::new("becomes", text, Sort::Role, Tone::Milestone));
             self.add(Effect::Becomes(role));

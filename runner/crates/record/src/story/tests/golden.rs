@@ -27,26 +27,26 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
   5.000ms  A primary  <= c1#1   Put(41)
                       disk      Value(41)
                       disk      waits for its writes to be durable
-  6.000ms  A primary  disk      synced; continues the step of 5.000ms
+  6.000ms  A primary  disk      synced; resumes the step begun at 5.000ms
                       -> *      Copy { value: 41 }
                       timer     Again in 30ms
-                      becomes   busy, was primary
+                      becomes   busy (previously primary)
   8.000ms  B backup   <- A      Copy { value: 41 }
                       disk      Value(41)
                       disk      waits for its writes to be durable
   8.000ms  C backup   <- A      Copy { value: 41 }
                       disk      Value(41)
                       disk      waits for its writes to be durable
-  9.000ms  B backup   disk      synced; continues the step of 8.000ms
+  9.000ms  B backup   disk      synced; resumes the step begun at 8.000ms
                       -> A      Copied { value: 41 }
-  9.000ms  C backup   disk      synced; continues the step of 8.000ms
+  9.000ms  C backup   disk      synced; resumes the step begun at 8.000ms
                       -> A      Copied { value: 41 }
  11.000ms  A busy     <- B      Copied { value: 41 }
                       note      a majority has it value=41
                       reached   copied
                       timer     Again cancelled
                       => c1#1   41
-                      becomes   primary, was busy
+                      becomes   primary (previously busy)
  11.000ms  A primary  <- C      Copied { value: 41 }
  11.000ms  c1         <= A      c1#1 Put(41) = 41 after 6ms
 
@@ -83,24 +83,24 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
  68.000ms  A primary  <= c1#1   Put(42)
                       disk      Value(42)
                       disk      waits for its writes to be durable
- 69.000ms  A primary  disk      synced; continues the step of 68.000ms
+ 69.000ms  A primary  disk      synced; resumes the step begun at 68.000ms
                       -> *      Copy { value: 42 }
                       timer     Again in 30ms
-                      becomes   busy, was primary
+                      becomes   busy (previously primary)
 ───── 71.000ms  crash B ────────────────────────────────────────────────────────
  71.000ms  B backup   crash     volatile state lost
  71.000ms  B down     x  A      Copy { value: 42 }: B is down
  71.000ms  C backup   <- A      Copy { value: 42 }
                       disk      Value(42)
                       disk      waits for its writes to be durable
- 72.000ms  C backup   disk      synced; continues the step of 71.000ms
+ 72.000ms  C backup   disk      synced; resumes the step begun at 71.000ms
                       -> A      Copied { value: 42 }
  74.000ms  A busy     <- C      Copied { value: 42 }
                       note      a majority has it value=42
                       reached   copied
                       timer     Again cancelled
                       => c1#1   42
-                      becomes   primary, was busy
+                      becomes   primary (previously busy)
  74.000ms  c1         <= A      c1#1 Put(42) = 42 after 6ms
 ───── 90.000ms  restart B ──────────────────────────────────────────────────────
  90.000ms  B backup   restart   finds nothing on its disk
@@ -131,10 +131,10 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
   5.000ms  A primary  <= c1#1   Put(13)
                       disk      Value(13)
                       disk      waits for its writes to be durable
-  6.000ms  A primary  disk      synced; continues the step of 5.000ms
+  6.000ms  A primary  disk      synced; resumes the step begun at 5.000ms
                       -> *      Copy { value: 13 }
                       timer     Again in 30ms
-                      becomes   busy, was primary
+                      becomes   busy (previously primary)
                       VIOLATED  no_thirteen
 
 ━━ VIOLATED: no_thirteen ━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━━
