@@ -7,6 +7,7 @@ use sim_core::engine::{ConfigId, Terms};
 use sim_core::id::NodeId;
 use sim_core::protocol::Cluster;
 use sim_core::subject::{Finding, Remark};
+use sim_text::words::many;
 use sim_yaml::Node;
 
 use super::checker::Checker;
@@ -125,10 +126,14 @@ impl<'a> Reporter<'a, '_> {
         if self.is_new(value) {
             let when = match self.topology.sizes.len() {
                 1 => String::new(),
-                _ => format!(" in runs with {}", sim_text::words::many(size.into(), "node")),
+                _ => format!(" in runs with {}", many(size.into(), "node")),
             };
             let what = format!("`{key}: {used}` is used instead of the value given{when}");
-            self.check.warn(&value.span, what, write(used).because(reason));
+            // If the value varies between runs, or the limit does, no single value would be right.
+            match when.is_empty() && value.text().is_some() {
+                true => self.check.warn(&value.span, what, write(used).because(reason)),
+                false => self.check.warn(&value.span, what, reason),
+            }
         }
     }
 
