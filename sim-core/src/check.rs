@@ -8,6 +8,7 @@ pub mod linearizable;
 pub mod minimal;
 pub mod workload;
 
+mod failure;
 mod released;
 mod rows;
 
@@ -15,6 +16,8 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
+pub(crate) use self::failure::NodeFailure;
+pub use self::failure::fail_node;
 pub use self::released::isolation;
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;

@@ -2,8 +2,11 @@
 
 use std::any::Any;
 
+use crate::check::NodeFailure;
+
 /// The message of a panic.
 pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> &str {
-    let text = panic.downcast_ref::<String>().map(String::as_str);
+    let failure = panic.downcast_ref::<NodeFailure>().map(|failure| &failure.0);
+    let text = failure.or_else(|| panic.downcast_ref::<String>()).map(String::as_str);
     text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("(no panic message)")
 }

@@ -2,12 +2,12 @@
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::panic::resume_unwind;
 use std::rc::Rc;
 
 use serde::Deserialize;
 use serde_json::Value;
 use serde_json::value::RawValue;
+use sim_core::check::fail_node;
 use sim_core::files::{Call, Files};
 use sim_core::id::ClientId;
 use sim_core::protocol::{DiskDone, Medium, Recovered, Tag};
@@ -308,14 +308,14 @@ impl Node {
             Process::Program(guest) => guest.system().log(),
             _ => Log::default(),
         };
-        violate(format!("the program on {} {why}{log}", self.name()))
+        fail_node(format!("the program on {} {why}{log}", self.name()))
     }
 
     /// Sends a line of the program to the node or client that it names.
     fn say(&mut self, cx: &mut Context<Self>, line: &str) {
         let me = self.name();
         let said: Line<'_> = serde_json::from_str(line).unwrap_or_else(|error| {
-            violate(format!(
+            fail_node(format!(
                 "{me} wrote a line to standard output that is not a valid message ({}); \
                  write logs to standard error instead: {}",
                 clipped(&error.to_string()),
@@ -328,7 +328,11 @@ impl Node {
         if said.dest != SIM
             && let Err(why) = crate::envelope::check(line, exists)
         {
-            violate(format!("{me} sent an invalid message; {}: {}", clipped(&why), clipped(line)));
+            fail_node(format!(
+                "{me} sent an invalid message; {}: {}",
+                clipped(&why),
+                clipped(line)
+            ));
         }
         let body = said.body.get();
         if let Some(node) = self.node(&said.dest) {
@@ -346,11 +350,11 @@ impl Node {
         }
         let Some(client) = client(&said.dest) else {
             let (to, line) = (clipped(&said.dest), clipped(line));
-            violate(format!("{me} sent a message to {to:?}, but there is no such node: {line}"))
+            fail_node(format!("{me} sent a message to {to:?}, but there is no such node: {line}"))
         };
         let reply = serde_json::from_str::<Reply>(body).ok().and_then(|reply| reply.in_reply_to);
         let Some(number) = reply else {
-            violate(format!(
+            fail_node(format!(
                 "{me} replied to {} without `in_reply_to`, the `msg_id` of the request: {}",
                 said.dest,
                 clipped(line)
@@ -367,15 +371,9 @@ impl Node {
                 self.state = Some(state);
                 cx.reached(PUBLISHED);
             }
-            Err(why) => violate(format!("{} sent `{SIM}` {}: {why}", self.name(), clipped(body))),
+            Err(why) => fail_node(format!("{} sent `{SIM}` {}: {why}", self.name(), clipped(body))),
         }
     }
-}
-
-/// Ends the run with a violation of `no_panic`. Unlike `panic!`, this records no source location: the mistake is in the
-/// program, and a location in this file would mislead its author.
-fn violate(message: String) -> ! {
-    resume_unwind(Box::new(message))
 }
 
 /// The client that programs know by this name.

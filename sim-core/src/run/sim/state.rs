@@ -10,6 +10,7 @@ use std::mem::swap;
 use super::deadlines::Deadlines;
 use super::swap::Swap;
 use super::traps::Traps;
+use crate::check::NodeFailure;
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultKind};
@@ -186,6 +187,9 @@ impl RunState {
     /// Records that the run panicked, and returns the message for the violation.
     pub(super) fn panicked(&mut self, panic: &(dyn Any + Send)) -> String {
         self.poisoned = true;
+        if panic.is::<NodeFailure>() {
+            return panic_message(panic).into();
+        }
         // Invariants, workloads and the engine itself can panic too.
         let place = match self.running {
             Some(_) => "a handler panicked",
