@@ -275,7 +275,7 @@ the longest valid order has 3 operations:
   c2#1  3.000..       Put('x', 2)  state after: 2
   c3#1  5.000..6.000  Get('x')     state after: 2
 no valid order lets c1#2 return `Value(Some(1))`:
-  if the state is 2, it must return `Value(Some(2))`
+  with 2 stored, the result would be `Value(Some(2))`
 ";
     assert_eq!(found.to_string(), expected);
 }

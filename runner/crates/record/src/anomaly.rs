@@ -97,18 +97,14 @@ fn not_linearizable(message: &str) -> Option<&'static str> {
     })
 }
 
-/// A state and the result that it requires, from a line such as ``if the state is 1, it must return `2` ``.
+/// A state and the result that it requires, from a line such as ``with 1 stored, the result would be `2` ``.
 fn state_and_result(line: &str) -> Option<(&str, &str)> {
     if let Some(line) = line.strip_prefix("  in state ") {
         return line
             .split_once(" it would return ")
             .or_else(|| line.split_once(" it would be told "));
     }
-    let (state, result) = line.strip_suffix('`')?.split_once(", it must return `")?;
-    let state = state
-        .strip_prefix("  if the state is ")
-        .or_else(|| state.strip_prefix("  if there is "))?;
-    Some((state, result))
+    line.strip_prefix("  with ")?.strip_suffix('`')?.split_once(" stored, the result would be `")
 }
 
 /// The words of a reason that is an anomaly by itself.

@@ -215,10 +215,10 @@ impl fmt::Display for Counterexample {
         for Misfit { state, expected } in &self.states {
             let expected = fit(expected, 20);
             if state == NO_VALUE {
-                writeln!(f, "  if there is no value, it must return `{expected}`")?;
+                writeln!(f, "  with no value stored, the result would be `{expected}`")?;
             } else {
-                let state = fit(state, COLUMNS - 37 - expected.chars().count());
-                writeln!(f, "  if the state is {state}, it must return `{expected}`")?;
+                let state = fit(state, COLUMNS - 38 - expected.chars().count());
+                writeln!(f, "  with {state} stored, the result would be `{expected}`")?;
             }
         }
         Ok(())

@@ -126,9 +126,9 @@ impl<'a> Reporter<'a, '_> {
         if self.is_new(value) {
             let when = match self.topology.sizes.len() {
                 1 => String::new(),
-                _ => format!(" in runs with {}", many(size.into(), "node")),
+                _ => format!("in runs with {}, ", many(size.into(), "node")),
             };
-            let what = format!("`{key}: {used}` is used instead of the value given{when}");
+            let what = format!("{when}`{key}: {used}` is used instead of the value given");
             // If the value varies between runs, or the limit does, no single value would be right.
             match when.is_empty() && value.text().is_some() {
                 true => self.check.warn(&value.span, what, write(used).because(reason)),
