@@ -42,17 +42,24 @@ pub(super) fn check(
     if !conventional.is_violated() || is_settled {
         return Ok(conventional);
     }
+    let mut from_zero = None;
     if usual == Symbol::NIL && initial::may_be_zero(history) {
         let zero = starting_as(Symbol::ZERO, "inferred; change this with --initial")?;
         if !zero.is_violated() {
             return Ok(zero);
         }
+        from_zero = Some(zero);
     }
     let mut initial = Initial::inferred(history);
     let mut inferred = run(history, settings, &mut initial, goes_on)?;
     let guesses = initial.guesses(history);
     if guesses.is_empty() && inferred.verdict != Verdict::Holds {
         return Ok(conventional);
+    }
+    // Both are violated, and the check from 0 explains a late read of 0 as stale and not as never written.
+    let are_zero = guesses.values().all(|value| *value == Symbol::ZERO);
+    if let Some(zero) = from_zero.filter(|_| are_zero && inferred.is_violated()) {
+        return Ok(zero);
     }
     let values = described(history, &guesses);
     if inferred.verdict == Verdict::Holds && !settings.infers_initial {

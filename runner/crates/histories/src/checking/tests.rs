@@ -118,6 +118,11 @@ fn an_unconventional_initial_value_needs_a_flag() {
 }
 
 #[test]
+fn a_late_read_of_the_initial_zero_is_stale_and_not_garbage() {
+    expect("0 write 2; 1 read nil > 0", "", 1, "must have held 2");
+}
+
+#[test]
 fn a_bank_is_compared_with_its_total() {
     let transfer = "0 transfer {:from 0 :to 1 :amount 5}";
     for total in [100, 40, 1_000] {
