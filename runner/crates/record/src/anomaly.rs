@@ -38,6 +38,8 @@ fn named(message: &str) -> Option<&str> {
     }
     // Other judges begin with the name: `lost element: c1#1 added 1, and …`.
     let (name, _) = first.split_once(": ")?;
+    // Without Adya's label, as in `intermediate read (G1b)`.
+    let name = name.split_once(" (G").map_or(name, |(name, _)| name);
     name.chars().all(|letter| letter.is_ascii_lowercase() || " -".contains(letter)).then_some(name)
 }
 
@@ -157,6 +159,12 @@ mod tests {
     use crate::outcome::Verdict;
     use crate::run::catalogue::Catalogue;
     use sim_scenario::Source;
+
+    #[test]
+    fn a_name_may_have_a_label_in_brackets() {
+        assert_eq!(named("intermediate read (G1b): c1#1 read 7"), Some("intermediate read"));
+        assert_eq!(named("c1#1 (G): read 7"), None);
+    }
 
     #[derive(PartialEq, Debug)]
     enum Operation {

@@ -13,9 +13,9 @@ const ATTEMPTS: usize = 3;
 
 /// Names a kind of request that was tried several times and never succeeded.
 pub(super) fn missing(operations: &[&Done]) -> Option<String> {
-    // For each type of request, the number of failures; `None` after a success.
+    // For each type of request, the number that failed or are still waiting; `None` after a success.
     let mut kinds: BTreeMap<String, Option<usize>> = BTreeMap::new();
-    for done in operations.iter().filter(|done| done.ended.is_some()) {
+    for done in operations {
         let kind = Value::from(&done.asked)["type"].as_str().unwrap_or_default().to_owned();
         let failures = kinds.entry(kind).or_insert(Some(0));
         *failures = failures

@@ -82,14 +82,28 @@ pub(super) fn isolated(history: &[Done], consistency: Consistency) -> Judgement 
     let has = |is_it: fn(&Access) -> bool| {
         history.iter().any(|done| matches!(&done.asked, Ask::Txn(all) if all.iter().any(is_it)))
     };
-    let has_registers =
-        has(|it| matches!(it, Access::Write(..))) && !has(|it| matches!(it, Access::Append(..)));
+    let was_read = |value: &dyn Fn(&Value) -> bool| {
+        let replies = history.iter().filter(|done| matches!(done.asked, Ask::Txn(_)));
+        let mut accesses = replies.filter_map(|done| result(done)?.as_array()).flatten();
+        accesses.any(|access| access[0] == "r" && value(&access[2]))
+    };
+    let has_registers = !has(|it| matches!(it, Access::Append(..)))
+        && (has(|it| matches!(it, Access::Write(..))) || was_read(&Value::is_number));
     let store = Store {
         model: if has_registers { Model::RwRegister } else { Model::ListAppend },
         consistency: Some(consistency),
         initial: has_registers.then_some("nil"),
     };
-    checked(history, |ask| matches!(ask, Ask::Txn(_)), |operations| always(operations, store))
+    match checked(history, |ask| matches!(ask, Ask::Txn(_)), |operations| always(operations, store))
+    {
+        // A common mistake, because a map in Go returns 0 for a missing key.
+        Judgement::Violated(why) if why.starts_with("garbage read") && was_read(&|it| *it == 0) => {
+            Judgement::Violated(format!(
+                "{why}\nA read of a key that has no value must return null, not 0."
+            ))
+        }
+        judgement => judgement,
+    }
 }
 
 /// What a history is checked against.
@@ -180,7 +194,11 @@ fn run(
     };
     let checked = match check() {
         Ok(checked) => checked,
-        Err(wrong) => return Judgement::Violated(format!("the replies fit no history: {wrong:?}")),
+        Err(Wrong::Text { what, .. } | Wrong::Whole { what, .. }) => {
+            let what = events.named(&what);
+            return Judgement::Violated(format!("the replies do not fit the workload: {what}"));
+        }
+        Err(Wrong::File(error)) => unreachable!("the history is in memory: {error}"),
     };
     match checked.verdict {
         Verdict::Holds => Judgement::Holds,

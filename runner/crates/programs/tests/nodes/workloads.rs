@@ -124,6 +124,22 @@ fn a_transaction_without_its_accesses_is_a_violation() {
 }
 
 #[test]
+fn a_register_that_was_never_written_is_null() {
+    for (request, write) in [(r#",["w",1,7]"#, vec![json!(["w", 1, 7])]), ("", vec![])] {
+        let scenario = script(&[&format!(r#"txn [["r",0,null]{request}]"#)], "read_committed");
+        let reads = |value: Value| {
+            let txn = [vec![json!(["r", 0, value])], write.clone()].concat();
+            sweep(&[replying(&[json!({ "type": "txn_ok", "txn": txn })])], &scenario)
+        };
+        assert_verdict(&reads(json!(null)), "held");
+        let zero = reads(json!(0));
+        assert_verdict(&zero, "read_committed: garbage read");
+        let message = &zero.failures["read_committed"].lowest[0].violation.message;
+        assert!(message.ends_with("must return null, not 0."), "{message}");
+    }
+}
+
+#[test]
 fn an_extra_field_is_a_violation() {
     let program = replying(&[json!({ "type": "generate_ok", "id": 1, "note": 1 })]);
     let summary = sweep(&[program], &script(&["generate"], "unique_ids"));
