@@ -187,7 +187,7 @@ impl<'a> Lesson<'a> {
             spinner.over();
             match verdict? {
                 Verdict::Ended => return Ok(Round::Outdated),
-                verdict @ (Verdict::Passed(runs) | Verdict::PassedSome(runs)) => {
+                ref verdict @ (Verdict::Passed(runs) | Verdict::PassedSome(runs)) => {
                     if matches!(verdict, Verdict::Passed(_)) {
                         progress.pass(name);
                     }
