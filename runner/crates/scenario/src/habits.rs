@@ -63,7 +63,7 @@ fn value(node: &Node, path: &[&str], problem: &Problem) -> Option<(String, Remed
     let found = match &node.value {
         Value::Scalar { text, .. } => scalar(text, path)?,
         Value::List(items) if path == ["run", "seeds"] => {
-            ("seeds must be written as a range", seeds(items)?)
+            ("`seeds` must be a count or a range, not a list", seeds(items)?)
         }
         Value::List(items) => {
             let names: Vec<&str> = items.iter().map(Node::text).collect::<Option<_>>()?;

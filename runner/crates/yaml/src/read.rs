@@ -149,7 +149,7 @@ fn explain(text: &str, error: &serde_saphyr::Error) -> Mistake {
             Some((bracket, line)) => format!("close the `{bracket}` on line {line}"),
             None => "close the bracket that was opened earlier".into(),
         };
-        let what = "a key is not allowed inside a list or map in brackets";
+        let what = "unexpected key: an earlier bracket is still open";
         let correction = correction::with_closed_line(text, &span);
         return Mistake::new(span, what, help).correct(correction);
     }
@@ -195,7 +195,7 @@ type Known = (&'static str, &'static str, &'static str, fn(&str, &Range<usize>) 
 const KNOWN: [Known; 16] = [
     (
         "multiline quoted scalar",
-        "unterminated quoted string on an earlier line",
+        "a quote opened on an earlier line is not closed",
         "close it on the line where it starts",
         correction::with_closed_quote,
     ),
@@ -265,7 +265,7 @@ const KNOWN: [Known; 16] = [
     ("recursion limit", "the scenario is nested too deeply", "the limit is 64 levels", by_hand),
     (
         "alias replay limit",
-        "the aliases expand to too much data",
+        "the scenario is too large once its YAML aliases are expanded",
         "the limits are 20_000 values and 64 levels",
         by_hand,
     ),

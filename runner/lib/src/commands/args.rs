@@ -53,22 +53,24 @@ Exit codes:
 pub(crate) enum Command {
     /// Run a scenario on many seeds and report violations
     ///
-    /// If you name several scenarios or a folder, each scenario is reported on one line, and the
-    /// overall verdict is the worst of their verdicts.
+    /// Each seed determines one run, and testing a scenario on many seeds is called a sweep. If you
+    /// name several scenarios or a folder, the report has one line per scenario, and the worst
+    /// verdict becomes the overall verdict.
     Run(Run),
-    /// Combine the shards of a sweep into one result
+    /// Combine the results of `sim run --shard` into one report
     ///
-    /// The result is the same as if one machine had run the whole sweep. `sim run SCENARIO --seeds
-    /// 1000000 --shard 3/100` runs the third of 100 shards; shards can run on any machine and in
-    /// any order. A shard that ran twice is counted once. If shards are missing, this command
-    /// prints the commands that run them and exits with code 3.
+    /// The result is the same as if one machine had run all the seeds. For example, `sim run
+    /// SCENARIO --seeds 1000000 --shard 3/100` runs the third of 100 shards. Shards can run on any
+    /// machine and in any order. A shard that ran twice is counted once. If any shards are missing,
+    /// `sim merge` prints the commands needed to run them and exits with code 3.
     Merge(Merge),
     /// Run one seed and print its trace
     ///
-    /// A saved failure (results/…/failures/PROPERTY-SEED.json) contains its own scenario and seed.
-    /// It is replayed with the random decisions that it recorded, even if this build would make
-    /// different ones. If the run still diverges, the replay shows the first event that differs,
-    /// both as recorded and as replayed, and exits with code 3.
+    /// You can also replay a failure that `sim run` saved (results/…/failures/PROPERTY-SEED.json).
+    /// The file contains the scenario, the seed and the run's random decisions. The replay follows
+    /// those decisions, even if the current build would make different ones. If the replay still
+    /// diverges from the recording, `sim` shows both versions of the first event that differs and
+    /// exits with code 3.
     Replay(Replay),
     /// Open a run in the browser and inject faults interactively
     ///
@@ -78,37 +80,42 @@ pub(crate) enum Command {
     Play(Play),
     /// Shrink a failing seed to the smallest scenario that fails in the same way
     ///
-    /// The environment, faults and requests that the seed generated are written out explicitly,
-    /// along with any individual decisions that matter. Then everything that the failure does not
-    /// need is removed: faults, requests, clients, nodes, time and random choices. The result is an
-    /// ordinary scenario file, which is read back and run to confirm that it fails. The result does
-    /// not depend on the number of threads, unless the time budget runs out.
+    /// First, the run is rewritten as a scenario that explicitly lists its environment, faults and
+    /// requests, and any random decisions that the failure depends on. Then `sim` removes
+    /// unnecessary faults, requests, clients, nodes and random choices, and shortens the run. The
+    /// result is an ordinary scenario file, which `sim` runs once more to confirm that it fails.
+    /// The result does not depend on the number of threads, unless the time budget runs out.
     Shrink(Shrink),
-    /// Search for each known flaw and report how many seeds it takes to find
+    /// Switch on each known bug and report how many seeds are needed to detect it
     ///
-    /// A flaw is a known bug that can be switched on. Each flaw names a scenario, which is run on
-    /// one seed after another until a property is violated. That property must be one that the flaw
-    /// is expected to violate. The correct protocol is then run on the same seeds. It must violate
-    /// nothing, and it must reach the code that the flaw changes on at least as many seeds as
-    /// exposed the flaw. Otherwise the command exits with code 1. Unless you name flaws or pass
-    /// `--fast`, the table is also written to zoo.md in the results folder.
+    /// A flaw is a known bug that can be switched on. Each flaw comes with a scenario, which is run
+    /// on one seed after another until a property is violated. This must be one of the properties
+    /// that the flaw is expected to violate.
+    ///
+    /// As a control, the same seeds are then run with the flaw switched off. These runs must not
+    /// violate any property, and they must exercise the code that the flaw changes: if N seeds
+    /// exposed the flaw, at least N control runs must reach that code.
+    ///
+    /// The command exits with code 1 if any of these checks fails. Unless you name flaws or pass
+    /// `--fast`, it also writes a table of the results to zoo.md in the results folder.
     Zoo(Zoo),
     /// Exhaustively check every possible run of a small scenario
     ///
-    /// The search calls the same handlers as a normal run. Messages in flight may arrive at any
+    /// The search runs the same protocol code as `sim run`. Messages in flight may arrive at any
     /// time, in any order, or never, and every outcome of every random choice is tried. The
-    /// scenario's `explore` section limits how often timers fire, processes crash and messages are
-    /// duplicated. If there is a violation, the shortest run that leads to it is printed as a trace
-    /// and saved as a scenario that fails on every seed. The result does not depend on the number
-    /// of threads.
+    /// scenario's `explore` section limits the number of timer firings, crashes and duplicated
+    /// messages. If the search finds a violation, it prints the shortest run that leads to it, and
+    /// saves that run as a scenario that fails on every seed. The result does not depend on the
+    /// number of threads.
     Explore(Explore),
     /// Explain why a seed fails
     ///
-    /// Shows the causes of the failure, a change that prevents it, and when it became inevitable.
-    /// The seed is rerun many times. First, one decision at a time is changed, starting with the
-    /// latest, until the run passes. Then the run is continued with other seeds from various points
-    /// in time, to see how many of those runs still fail. The result does not depend on the number
-    /// of threads, unless the time budget runs out.
+    /// Shows what caused the failure, what change would prevent it, and when it became inevitable.
+    /// To find out, `sim` performs two experiments. In the first, it changes one random decision at
+    /// a time, working backwards from the last one, until the run passes. In the second, it replays
+    /// the run up to various points in time, continues from each point with fresh random decisions,
+    /// and counts how many of the continuations still fail. The result does not depend on the
+    /// number of threads, unless the time budget runs out.
     Explain(Explain),
     /// Check a recorded history for linearizability, serializability or another guarantee
     ///
@@ -118,18 +125,19 @@ pub(crate) enum Command {
     Check(Check),
     /// Work through exercises: implement protocols in Rust, Go or Python
     ///
-    /// Without an argument, this lists the exercises. Given an exercise, it creates a folder with
-    /// the task, skeleton code and scenarios, and checks your solution every time you save it,
-    /// until all scenarios pass. A failing run is shrunk and drawn as a timeline. Teachers can mark
-    /// solutions with `--mark`, and use their own exercises with `--course` and `--verify`.
+    /// Without an argument, this command lists the exercises. If you name an exercise, it creates a
+    /// folder with the task, starter code and scenarios. It then checks your solution every time
+    /// you save it, until all scenarios pass. If a run fails, it is shrunk to a minimal example and
+    /// shown as a timeline. Teachers can grade solutions with `--mark`, load their own exercises
+    /// with `--course`, and test those exercises with `--verify`.
     Learn(Learn),
-    /// List protocols, scenarios, and the names that scenarios can use
+    /// List protocols, scenarios, properties, known bugs and more
     List(List),
     /// Create a starter crate for your own protocol, with scenarios and tests
     New(New),
-    /// Print a scenario, for example to copy it: `sim show partition > mine.yaml`
+    /// Print a scenario. To copy one, run `sim show partition > mine.yaml`
     Show(Scenario),
-    /// Print the JSON schema for scenario files, for completion in editors
+    /// Print the JSON schema for scenario files, for autocompletion in editors
     Schema,
     /// Print a shell completion script
     Completions(Completions),
@@ -141,7 +149,7 @@ pub(crate) enum Command {
 #[derive(Args, Debug)]
 pub(crate) struct Scenario {
     /// A scenario file, or the name of a built-in scenario. `sim replay`, `shrink` and `explain`
-    /// also accept a saved failure
+    /// also accept a failure saved by `sim run`
     #[arg(value_name = "SCENARIO")]
     path: PathBuf,
 
@@ -163,9 +171,9 @@ pub(crate) struct Changes {
     #[arg(long = "set", value_name = "KEY=VALUE")]
     set: Vec<String>,
 
-    /// The length of each run in simulated time, such as `20s`. Short for `--set run.for=20s`. In a
-    /// swarm scenario it is short for `--set run.chaos=20s`, and the final calm phase keeps its
-    /// length
+    /// The length of each run in simulated time, such as `20s`. Short for `--set run.for=20s`. If
+    /// the scenario generates random faults (it has a `swarm` section), this sets `run.chaos`
+    /// instead: the period in which faults occur. The recovery period that follows is unchanged
     #[arg(long = "for", value_name = "DURATION")]
     lasting: Option<String>,
 
@@ -209,8 +217,8 @@ pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) changes: Changes,
 
-    /// The seeds to run: either a count, starting at the scenario's first seed, or a range that
-    /// excludes its end [default: the scenario's seeds]
+    /// The seeds to run. N runs that many seeds, starting at the scenario's first seed. A..B runs
+    /// the seeds from A up to, but not including, B [default: the scenario's seeds]
     #[arg(long, value_name = "N|A..B")]
     seeds: Option<Seeds>,
 
@@ -223,9 +231,9 @@ pub(crate) struct Run {
     #[arg(long, value_name = "TEXT")]
     pub(crate) salt: Option<String>,
 
-    /// Stop after this much wall-clock time, shared among all scenarios. Running seeds are stopped,
-    /// except that each scenario's first seed gets a further 5s. Without --seeds, each scenario
-    /// runs as many seeds as time allows
+    /// The wall-clock time limit for all scenarios together. Runs that are still in progress at the
+    /// limit are interrupted, but the first seed of each scenario gets an extra 5s to finish.
+    /// Without --seeds, each scenario runs as many seeds as time allows
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     pub(crate) budget: Option<Duration>,
 
@@ -242,13 +250,15 @@ pub(crate) struct Run {
     #[arg(long)]
     pub(crate) fail_fast: bool,
 
-    /// Save at most this many failures per property. The cheapest seed of each kind of failure is
-    /// saved first, starting with the most frequent kind, followed by the lowest seeds
+    /// Save at most this many failing runs per property. Similar failures are grouped, and the
+    /// shortest run in each group is saved. If there are too many groups, the largest ones take
+    /// priority. Any remaining slots go to the failing runs with the lowest seed numbers
     #[arg(long, value_name = "K", default_value_t = 5)]
     pub(crate) max_failures: usize,
 
-    /// Report coverage: which roles handled which messages, which role transitions occurred, and
-    /// which parts of the protocol no run reached. This slows the sweep down
+    /// Report coverage: which messages the nodes handled in each role (such as leader or follower),
+    /// which role changes occurred, and which parts of the protocol were never reached. This makes
+    /// the runs slower
     #[arg(long)]
     pub(crate) coverage: bool,
 
@@ -303,8 +313,8 @@ pub(crate) struct Replay {
     #[arg(long = "kind", value_name = "KIND")]
     pub(crate) kinds: Vec<String>,
 
-    /// Show only this much time before the violation. This is the default view of a failing run if
-    /// no other filter is given
+    /// Show only the events in a window of this length before the violation. If you give no filter,
+    /// the trace of a failing run shows such a window by default
     #[arg(long, value_name = "DURATION", value_parser = duration, conflicts_with = "all")]
     pub(crate) around_violation: Option<Duration>,
 
@@ -317,9 +327,9 @@ pub(crate) struct Replay {
     #[arg(long)]
     pub(crate) all: bool,
 
-    /// Print the run as a scenario instead of a trace. The scenario reproduces the same run: it
-    /// spells out the nodes, clocks and faults that the seed generated and, for a saved failure,
-    /// any decisions that this build would make differently
+    /// Instead of a trace, print a scenario that reproduces the run. It explicitly lists the nodes,
+    /// clocks and faults that the seed generated. For a saved failure, it also lists any recorded
+    /// decisions that the current build would make differently
     #[arg(long, conflicts_with_all = ["all", "around_violation", "from", "until", "nodes", "kinds",
           "plot", "states"])]
     pub(crate) as_scenario: bool,
@@ -329,8 +339,9 @@ pub(crate) struct Replay {
           "kinds", "plot", "states", "as_scenario"])]
     pub(crate) html: Option<PathBuf>,
 
-    /// Debug the run in the terminal: step forward and backward, jump to a violation, a node or a
-    /// kind of event, inspect state, change a decision, and save the result as a scenario
+    /// Debug the run in the terminal. You can step forwards and backwards, inspect state, and jump
+    /// to a violation, a node or a kind of event. You can also change a random decision and save
+    /// the result as a scenario
     #[arg(long, conflicts_with_all = ["as_scenario", "exports", "html", "from", "until", "nodes", "kinds",
           "around_violation", "plot", "all", "states"])]
     pub(crate) interactive: bool,
@@ -362,13 +373,13 @@ pub(crate) struct Shrink {
     #[arg(long, value_name = "FILE")]
     pub(crate) out: Option<PathBuf>,
 
-    /// Write a scenario that expects the violation, and so passes when it occurs: the property is
-    /// listed under `violated` instead of `always`
+    /// Write a scenario that passes when the violation occurs. The property is listed under
+    /// `violated` instead of `always`
     #[arg(long)]
     pub(crate) lesson: bool,
 
-    /// Accept only scenarios that pass once their faults are removed. This avoids shrinking to a
-    /// different bug that needs no faults
+    /// Accept a smaller scenario only if it fails with its faults and passes without them. This
+    /// prevents the shrinker from switching to a different bug that occurs even without faults
     #[arg(long)]
     pub(crate) needs_faults: bool,
 
@@ -395,21 +406,22 @@ pub(crate) struct Zoo {
     #[arg(value_name = "FLAW")]
     pub(crate) flaws: Vec<String>,
 
-    /// Instead of searching for flaws, swap replies and verify that the protocol's properties
-    /// detect a wrong reply of every kind
+    /// Instead of searching for flaws, send incorrect replies to clients, and verify that the
+    /// protocol's properties detect this for every kind of request
     #[arg(long)]
     pub(crate) replies: bool,
 
-    /// The number of searches per flaw, each on different seeds [default: 20, or 8 with --fast]
+    /// How many times to search for each flaw, using different seeds each time [default: 20, or 8
+    /// with --fast]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=10_000))]
     pub(crate) searches: Option<u64>,
 
-    /// Only check that each flaw can still be found: run eight searches per flaw, and skip the
-    /// swarm searches
+    /// Only check that each flaw can still be found. Searches eight times with the flaw's own
+    /// scenario, and skips the protocol's general random-fault (swarm) scenario
     #[arg(long)]
     pub(crate) fast: bool,
 
-    /// The folder containing the scenarios that the flaws refer to
+    /// The folder that contains the flaws' scenarios
     #[arg(long, value_name = "DIR", default_value = "scenarios")]
     pub(crate) scenarios: PathBuf,
 
@@ -436,8 +448,8 @@ pub(crate) struct Explore {
     #[arg(long, value_name = "FILE")]
     pub(crate) out: Option<PathBuf>,
 
-    /// Write a scenario that expects the violation, and so passes when it occurs: the property is
-    /// listed under `violated` instead of `always`
+    /// Write a scenario that passes when the violation occurs. The property is listed under
+    /// `violated` instead of `always`
     #[arg(long)]
     pub(crate) lesson: bool,
 
@@ -473,7 +485,7 @@ pub(crate) struct Explain {
     pub(crate) jobs: Option<NonZeroUsize>,
 
     /// Show all details: the causal chains, the faults, the change that prevents the failure, and
-    /// the share of runs that still fail from each point in time
+    /// how likely the failure was at each point in the run
     #[arg(long)]
     pub(crate) all: bool,
 
@@ -504,8 +516,9 @@ pub(crate) struct Check {
     #[arg(long, value_name = "MODEL", value_parser = ModelNames)]
     pub(crate) model: Option<String>,
 
-    /// The consistency model to check [default: strict-serializable for transactions, a workload's own guarantee for
-    /// Jepsen and Maelstrom workloads, otherwise linearizable]
+    /// The consistency model to check. Jepsen and Maelstrom workloads are checked against their own
+    /// guarantees by default [default for other histories: strict-serializable for transactions,
+    /// otherwise linearizable]
     #[arg(long, value_name = "GUARANTEE")]
     pub(crate) consistency: Option<Promise>,
 
@@ -513,7 +526,7 @@ pub(crate) struct Check {
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     pub(crate) initial: Option<String>,
 
-    /// Let each register start with whatever value its first reads imply
+    /// Infer the initial value of each register from its first reads
     #[arg(long, conflicts_with_all = ["initial", "trace"])]
     pub(crate) infer_initial: bool,
 
@@ -532,9 +545,10 @@ pub(crate) struct Check {
 
     /// Check events logged by real nodes against this protocol's invariants
     ///
-    /// The files then contain one JSON event per line instead of a history, such as {"node": "n1", "event": "leader",
-    /// "term": 3}. The events for raft, with their fields, are: restart; follower and leader (term); vote (term, for);
-    /// append (index, term, optional value); truncate and commit (index); snapshot (index, term).
+    /// With this option, each file must be an event log instead of a history, with one JSON object
+    /// per line, such as {"node": "n1", "event": "leader", "term": 3}. For raft, the events and
+    /// their fields are: restart, follower (term), leader (term), vote (term, for), append (index,
+    /// term, optional value), truncate (index), commit (index) and snapshot (index, term).
     #[arg(long, value_name = "PROTOCOL",
           conflicts_with_all = ["format", "model", "consistency", "initial", "html"])]
     pub(crate) trace: Option<String>,
@@ -554,11 +568,12 @@ pub(crate) struct Check {
 
 #[derive(Args, Debug)]
 pub(crate) struct List {
-    /// The list to print, or a protocol to print all lists for
+    /// The list to print. Give a protocol name instead to print every list for that protocol
     #[arg(value_name = "LIST", value_parser = TopicOrName)]
     what: Option<What>,
 
-    /// Restrict the list to this protocol, or to the scenarios in this folder
+    /// Show only the entries for this protocol. When listing scenarios, you can give a folder
+    /// instead
     #[arg(value_name = "PROTOCOL")]
     of: Option<String>,
 }
@@ -609,8 +624,8 @@ impl TypedValueParser for TopicOrName {
 
 #[derive(Args, Debug)]
 pub(crate) struct New {
-    /// The folder to create, which also names the crate; with --tokio, the folder of your existing
-    /// service
+    /// The folder to create. The crate is named after it. With --tokio, give the folder of your
+    /// existing service instead
     #[arg(
         value_name = "DIR",
         required = false,
@@ -619,15 +634,16 @@ pub(crate) struct New {
     )]
     pub(crate) folder: PathBuf,
 
-    /// Write the nodes as async code instead of state machines
+    /// Generate nodes that use async/await instead of state machines
     #[arg(long = "async")]
     pub(crate) is_async: bool,
 
-    /// Add a `simulation/` crate to an existing tokio service, to run the service under faults
+    /// Add a `simulation/` crate to an existing tokio service, so that you can test the service
+    /// with injected faults
     #[arg(long = "tokio", conflicts_with = "is_async")]
     pub(crate) is_service: bool,
 
-    /// Depend on this local checkout of `sim` instead of its public repository
+    /// Make the new crate depend on this local checkout of `sim` instead of the public repository
     #[arg(long, value_name = "CHECKOUT")]
     pub(crate) path: Option<PathBuf>,
 }

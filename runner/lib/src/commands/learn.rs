@@ -46,8 +46,8 @@ pub(crate) struct Learn {
     #[arg(long = "in", value_name = "LANGUAGE")]
     language: Option<Language>,
 
-    /// Show the next of four hints: the violated guarantee, the shrunk run, its decisive step, and
-    /// known mistakes that fail in the same way
+    /// Show the next hint. There are four: the guarantee that was violated, a minimal failing run,
+    /// the step that did most to cause the failure, and known mistakes that fail in the same way
     #[arg(long)]
     hint: bool,
 
@@ -55,8 +55,8 @@ pub(crate) struct Learn {
     #[arg(long)]
     once: bool,
 
-    /// Mark the solution in each of these folders against the course's own scenarios, and print one
-    /// line per folder
+    /// Grade the solution in each of these folders, and print one line per folder. Grading uses the
+    /// course's scenarios, not the learner's copies
     #[arg(long = "mark", value_name = "DIR", num_args = 1..)]
     marked: Vec<PathBuf>,
 
@@ -64,8 +64,8 @@ pub(crate) struct Learn {
     #[arg(long, value_name = "FORMAT")]
     format: Option<marks::Format>,
 
-    /// With --mark, leave a solution unmarked if testing it takes more wall-clock time than this
-    /// [default: 1h]
+    /// With --mark, the wall-clock time limit for testing each solution. A solution that exceeds it
+    /// is not graded [default: 1h]
     #[arg(long, value_name = "DURATION", value_parser = args::duration)]
     budget: Option<Duration>,
 
@@ -73,8 +73,8 @@ pub(crate) struct Learn {
     #[arg(long, hide = true, value_name = "FILE", requires = "exercise")]
     program: Option<PathBuf>,
 
-    /// Check the exercises themselves: every reference solution must pass, and every skeleton and
-    /// known mistake must fail as declared
+    /// Test the exercises themselves: each reference solution must pass, while the starter code and
+    /// each deliberately wrong solution must fail in the expected way
     #[arg(long)]
     verify: bool,
 
@@ -83,8 +83,9 @@ pub(crate) struct Learn {
     #[arg(long, value_name = "TEXT")]
     salt: Option<String>,
 
-    /// Run at most this many seeds of each scenario that a solution should pass. Marks state this
-    /// limit, and a learner's progress records only scenarios that passed on all their seeds
+    /// Run at most this many seeds of each scenario that a solution should pass. The output of
+    /// --mark includes this limit. A scenario counts towards a learner's progress only if all of
+    /// its seeds were run and passed
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: Option<u64>,
 

@@ -23,7 +23,7 @@ use sim_view::terminal::{Color, Out};
 
 #[derive(Args, Debug)]
 pub(crate) struct Merge {
-    /// The `--out` folders of the shards, or the folders that their files were copied to
+    /// The folders that contain the shards' results: their `--out` folders, or copies of them
     #[arg(value_name = "DIR", required = true)]
     folders: Vec<PathBuf>,
 

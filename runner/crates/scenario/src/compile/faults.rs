@@ -186,7 +186,7 @@ fn check_further(check: &mut Checker<'_>, kind: &Kind, written: &Node) {
 /// Rejects kinds and keys that need `when`.
 fn check_is_timed(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, keys: &FaultKeys) {
     if named.kind.tampers() {
-        let what = format!("`{}` requires a message trigger in `when`", named.kind.key);
+        let what = format!("`{}` requires `when` with a `message` key", named.kind.key);
         let help = traps::a_message(words);
         let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
         check.error(&named.span, what, help);

@@ -71,7 +71,7 @@ pub(super) fn quorum(
         let through = through.and_then(|name| names.find(name));
         if let Some(group) = plan.shortfall(at, until, through) {
             let what = format!(
-                "the expected result is impossible: from {at:?} to {until:?}, {}",
+                "this request cannot get the expected reply: from {at:?} to {until:?}, {}",
                 shown(&group)
             );
             check.error(&span, what, help());

@@ -78,7 +78,7 @@ fn key<'s>(
     let Some(first) = given.next() else {
         let help =
             cut_entry().or("add one of the keys `message`, `choice`, `sync`, `left` or `crash`");
-        return check.reject(&at.span, "this schedule entry does not specify a decision", help);
+        return check.reject(&at.span, "this schedule entry does not say what it controls", help);
     };
     for (key, At { span, .. }) in given {
         let what = format!("one entry cannot contain both `{}` and `{key}`", first.0);
@@ -203,7 +203,7 @@ fn choice(check: &mut Checker<'_>, entry: Entry<'_>) -> Option<Chosen> {
         let Is::Pick(is) = is_a(check, is, "0")? else {
             let help = write("1")
                 .because("options are numbered from 0; for a yes-or-no choice, 1 means yes");
-            return check.reject(&is.span, "this choice must be a number, not a duration", help);
+            return check.reject(&is.span, "`is` must be a number here, not a duration", help);
         };
         return Some(Chosen::Choice { seat, nth, is });
     };
@@ -333,12 +333,12 @@ fn numbered<'w>(check: &mut Checker<'_>, word: &Word<'w>) -> Option<(Word<'w>, u
         };
         return check.reject(
             &word.span,
-            format!("missing occurrence number after `{}`", word.text),
+            format!("`{}` must be followed by `#N` to say which occurrence is meant", word.text),
             help,
         );
     };
     match number.text.replace('_', "").parse::<u64>() {
-        Ok(0) => check.reject(&number.span, "numbering starts at 1", write("1")),
+        Ok(0) => check.reject(&number.span, "the number after `#` must be at least 1", write("1")),
         Ok(nth) => Some((name, nth)),
         Err(_) => {
             let what = format!("`{}` is not a number", number.text);

@@ -356,7 +356,7 @@ fn how_often<T>(
     let most = range.from.as_nanos().saturating_mul(MOST_FAULTS);
     if most < chaos.as_nanos() || range.from.is_zero() {
         let what =
-            format!("an interval of {} is too short for a chaos phase of {chaos:?}", range.from);
+            format!("a fault every {} would produce too many faults in {chaos:?}", range.from);
         check.error(
             &field.span,
             what,

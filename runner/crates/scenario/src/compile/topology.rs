@@ -392,7 +392,7 @@ impl Topology {
         let exists = node.0 < self.fewest;
         if !exists {
             let name = self.names.node(node);
-            let what = format!("node `{name}` does not exist in every run");
+            let what = format!("some runs have no node `{name}`, because the cluster size varies");
             let fewest =
                 format!("`node_count` can produce clusters with as few as {} nodes", self.fewest);
             let help = write(self.first()).because(fewest);

@@ -174,7 +174,7 @@ fn check_tampering(check: &mut Checker<'_>, words: &Vocabulary, named: &Named, w
     if when.message.is_none() {
         check.error(
             &named.span,
-            format!("`{}` requires a message trigger in `when`", named.kind.key),
+            format!("`{}` requires `when` with a `message` key", named.kind.key),
             a_message(words),
         );
     }
@@ -217,7 +217,9 @@ fn trigger(
     let word = check.word(&field.span, text);
     match key {
         "role" => named(check, field, text, words.roles, "role").map(Trigger::Role),
-        "reached" => named(check, field, text, &words.points, "point").map(Trigger::Reached),
+        "reached" => {
+            named(check, field, text, &words.points, "coverage point").map(Trigger::Reached)
+        }
         "message" => schedule::message_kind(check, words, &word).map(Trigger::Message),
         _ if text == "persisted" => Some(Trigger::Persisted),
         _ => match schedule::step_name(check, words, &word, &["persisted"])? {
@@ -246,7 +248,7 @@ fn named(
 fn nth(check: &mut Checker<'_>, when: &TriggerSpec) -> Option<u64> {
     let at = when.nth.as_ref()?;
     if at.value == Some(0) {
-        check.error(&at.span, "numbering starts at 1", write("1"));
+        check.error(&at.span, "`nth` must be at least 1", write("1"));
     }
     if let Some(span) = span(&when.times) {
         let help = remove("times").or(remove("nth")).because("`nth` triggers the fault only once");

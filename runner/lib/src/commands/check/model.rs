@@ -44,7 +44,8 @@ impl TypedValueParser for ModelNames {
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         let objects = Model::value_variants().iter().filter_map(ValueEnum::to_possible_value);
         let workloads = Model::workloads().map(|workload| {
-            PossibleValue::new(workload.name()).help(workload.promise().unwrap_or_default())
+            let help = format!("Checks that {}", workload.promise().unwrap_or_default());
+            PossibleValue::new(workload.name()).help(help)
         });
         Some(Box::new(objects.chain(workloads)))
     }
