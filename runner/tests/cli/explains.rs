@@ -110,7 +110,7 @@ fn two_records_of_one_version_are_both_evidence() {
 #[test]
 fn a_missed_goal_is_explained_by_the_timer_that_stopped() {
     for (scenario, timer) in [
-        ("raft/flaws/ignores_members_between", "B timer Election fires (never set again)"),
+        ("raft/flaws/ignores_members_between", "B fires its Election timer (never set again)"),
         ("saga/flaws/begins_unwritten", "Agency crash cancels timer Silence(c1#1)"),
     ] {
         let brief = Place::new().sim(&["explain", scenario, "--budget=1ms"]).ends_with(0).out;

@@ -27,8 +27,8 @@ fn lists_have_a_line_for_each() {
     assert!(list("properties").contains("  one_holder  at most one node has the token\n"));
     assert!(list("properties").contains("  no_panic "));
     let flaws = list("flaws");
-    let bug = "  keeps_a_copy\n    Bug:        a node keeps a copy of the token";
-    assert!(flaws.contains(bug), "{flaws}");
+    assert!(flaws.contains("\n  Bug: a node keeps a copy of the token"), "{flaws}");
+    assert!(flaws.contains("\n    To enable:  --set config.flaw=keeps_a_copy\n"), "{flaws}");
     assert!(flaws.lines().all(|line| line.chars().count() <= 80), "{flaws}");
     let violates =
         "    Violates:   `one_holder`, which requires that at most one node has the token\n";

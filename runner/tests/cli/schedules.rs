@@ -145,7 +145,7 @@ fn a_fault_strikes_the_node_that_has_a_role_at_its_time() {
                expect: { always: [one_leader_per_term], sometimes: [leader_deposed] }\n";
     place.write("led.yaml", led);
     let said = place.sim(&["run", "led.yaml"]).ends_with(0);
-    assert!(said.out.contains("partition 20, crash 20"), "{}", said.out);
+    assert!(said.out.contains("20 partitions, 20 crashes"), "{}", said.out);
     let said = place.sim(&["replay", "led.yaml", "--seed", "0", "--all"]).ends_with(0);
     let line = |part: &str| said.out.lines().position(|line| line.contains(part));
     let (crash, restart) = (line("6000.000ms  crash "), line("8000.000ms  restart "));

@@ -46,7 +46,7 @@ fn a_folder_gets_a_line_for_each_scenario_and_a_verdict() {
 fn the_line_of_a_lesson_says_that_it_was_violated() {
     let both = ["run", "raft/flaws/vote_not_durable", "raft/figure_8", "--seeds", "1"];
     let said = Place::new().sim(&both).ends_with(0).out;
-    assert!(said.contains("vote_not_durable: expected violation, seed 0 in "), "{said}");
+    assert!(said.contains("vote_not_durable: violated as expected, seed 0 in "), "{said}");
     assert!(said.contains("figure_8: seed 0 in "), "{said}");
 }
 

@@ -14,11 +14,11 @@ fn a_sweep_in_which_all_holds_says_so_and_ends_with_0() {
         "always      one_leader_per_term        held in 10 runs",
         "eventually  reply within 2s            held in 10 runs",
         "sometimes   leader_elected ",
-        "faults      10 injected: crash 10",
+        "faults      10 injected: 10 crashes",
         "\nmessages    ",
-        " sent between nodes: delivered ",
+        " sent between nodes: ",
         "\nrequests    ",
-        " in total: ok ",
+        " in total: ",
         "fingerprint ",
         "results     results",
     ] {
@@ -121,7 +121,7 @@ fn failures_of_one_bug_are_one_entry_with_its_cheapest_seed() {
     let first = &ways[0];
     assert_eq!(first["shape"], "by WorkDone > node Token");
     assert!(
-        said.out.contains("last steps before it: WorkDone, then Token at the node"),
+        said.out.contains("triggered by the sequence: WorkDone, then Token at the node"),
         "{}",
         said.out
     );
@@ -302,9 +302,7 @@ fn a_point_that_is_never_reached_is_unmet() {
     let said = place.ring(&[&arguments[..], &["--seeds", "19"]].concat()).ends_with(0);
     let why = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
-        why.contains(
-            "went_round was not reached as required, but that is tolerated with fewer than 20 seeds"
-        ),
+        why.contains("went_round was missed (coverage is only enforced with 20 or more seeds)"),
         "{why}"
     );
 }

@@ -13,7 +13,7 @@ fn a_flaw_of_an_own_protocol_is_found_with_any_number_of_threads() {
     let said = hunt("1").ends_with(0);
     assert_eq!(
         said.last_line(),
-        "PASSED: 1 flaw found in every search, with no unexpected violations"
+        "PASSED: every search found its flaw (1 flaw), and nothing else failed"
     );
     assert!(said.out.contains("\n  violates `one_holder` in scenario lock\n"), "{}", said.out);
     assert_eq!(said.out, hunt("3").ends_with(0).out);

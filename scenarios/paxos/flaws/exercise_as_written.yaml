@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/exercise_as_written.yaml --seed 0
 about: >-
-  Reproduces a known bug: replies are counted without checking their senders, as in one student
-  exercise. This violates the `answered_is_chosen` property.
+  Reproduces a known bug: replies are counted without checking their senders. This violates the
+  `answered_is_chosen` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: exercise_as_written }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/paxos/flaws/lecture_as_written.yaml --seed 0
 about: >-
-  Reproduces a known bug: a value accepted in ballot 0 is treated as not accepted, as in one
-  lecture's version of Paxos. This violates the `agreement` property.
+  Reproduces a known bug: a value accepted in ballot 0 is treated as not accepted. This violates the
+  `agreement` property.
 protocol: paxos
 nodes: [A, B]
 config: { flaw: lecture_as_written }

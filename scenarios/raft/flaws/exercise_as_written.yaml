@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/exercise_as_written.yaml --seed 0
 about: >-
-  Reproduces a known bug: votes are not durable, stale votes count, and replies are sent too early,
-  as in one student exercise. This violates the `acknowledged_is_committed` property.
+  Reproduces a known bug: votes are not durable, stale votes are counted, and replies are sent too
+  early. This violates the `acknowledged_is_committed` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: exercise_as_written, election_timeout: 100ms }

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lab_as_written.yaml --seed 0
 about: >-
-  Reproduces a known bug: votes are random and leaders send no messages, as in one lab assignment's
-  version of Raft. This violates the `one_leader_per_term` property.
+  Reproduces a known bug: votes are random and leaders send no messages. This violates the
+  `one_leader_per_term` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: lab_as_written, election_timeout: 100ms }

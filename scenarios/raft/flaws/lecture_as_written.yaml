@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/raft/flaws/lecture_as_written.yaml --seed 0
 about: >-
-  Reproduces a known bug: half of an even number of nodes counts as a majority, as in one lecture's
-  version of Raft. This violates the `one_leader_per_term` property.
+  Reproduces a known bug: half of an even number of nodes counts as a majority. This violates the
+  `one_leader_per_term` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: lecture_as_written, election_timeout: 100ms }

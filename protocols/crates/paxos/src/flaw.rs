@@ -84,7 +84,7 @@ pub enum Flaw {
     #[flaw(
         trigger = "told_another",
         scenario = "paxos/two_proposers",
-        about = "replies are counted without checking their senders, as in one student exercise"
+        about = "replies are counted without checking their senders"
     )]
     ExerciseAsWritten,
     /// Paxos as the lecture has it.
@@ -92,8 +92,7 @@ pub enum Flaw {
     #[flaw(
         trigger = "told_another",
         scenario = "paxos/two_proposers",
-        about = "a value accepted in ballot 0 is treated as not accepted, as in one lecture's \
-         version of Paxos"
+        about = "a value accepted in ballot 0 is treated as not accepted"
     )]
     LectureAsWritten,
     /// A proposer waits for all acceptors, so no value is chosen while any acceptor is down or

@@ -151,8 +151,7 @@ pub enum Flaw {
     #[flaw(
         trigger = "entry_committed",
         scenario = "raft/leader_crashes",
-        about = "votes are not durable, stale votes count, and replies are sent too early, as in \
-         one student exercise"
+        about = "votes are not durable, stale votes are counted, and replies are sent too early"
     )]
     ExerciseAsWritten,
     /// The Raft of the lecture.
@@ -161,8 +160,7 @@ pub enum Flaw {
         trigger = "half_voted",
         scenario = "raft/even_cluster",
         swarm = "raft/swarm_everything",
-        about = "half of an even number of nodes counts as a majority, as in one lecture's \
-         version of Raft"
+        about = "half of an even number of nodes counts as a majority"
     )]
     LectureAsWritten,
     /// The Raft of the lab.
@@ -170,8 +168,7 @@ pub enum Flaw {
     #[flaw(
         trigger = "leader_elected",
         scenario = "raft/every_election",
-        about = "votes are random and leaders send no messages, as in one lab assignment's \
-         version of Raft"
+        about = "votes are random and leaders send no messages"
     )]
     LabAsWritten,
     /// A leader that receives no replies does not step down, and its heartbeats prevent an

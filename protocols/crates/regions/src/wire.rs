@@ -320,10 +320,10 @@ impl fmt::Debug for Request {
     }
 }
 
-/// `epoch 3, 17 entries, then […]`.
+/// `epoch 3, from index 17: […]`.
 impl fmt::Debug for Part {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "epoch {}, {} entries", self.epoch.0, self.from)?;
-        if self.entries.is_empty() { Ok(()) } else { write!(f, ", then {:?}", self.entries) }
+        write!(f, "epoch {}, from index {}", self.epoch.0, self.from)?;
+        if self.entries.is_empty() { Ok(()) } else { write!(f, ": {:?}", self.entries) }
     }
 }

@@ -208,8 +208,8 @@ impl Exemption {
                 "{names} {were} not checked, because the search does not model time or probability"
             ),
             Self::FewerSeedsThan(seeds) => format!(
-                "coverage point{s} {names} {were} not reached as required, but that is tolerated \
-                 with fewer than {} seeds",
+                "coverage point{s} {names} {were} missed (coverage is only enforced with {} or more \
+                 seeds)",
                 grouped(seeds)
             ),
             Self::CutShort => {

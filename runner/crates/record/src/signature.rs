@@ -39,7 +39,7 @@ impl fmt::Display for Signature {
 }
 
 impl Signature {
-    /// The same as part of a sentence: `last steps before it: Election, then RequestVote, then Vote at the candidate`.
+    /// The same as part of a sentence: `triggered by the sequence: Election, then RequestVote, then Vote at the candidate`.
     #[doc(hidden)]
     pub fn in_words(&self) -> String {
         match self {
@@ -50,7 +50,7 @@ impl Signature {
                     steps.pop();
                     steps.push(last);
                 }
-                format!("last steps before it: {}", steps.join(", then "))
+                format!("triggered by the sequence: {}", steps.join(", then "))
             }
             Self::Steps(_) => self.to_string(),
             Self::Roles(roles) => format!("final node states: {}", roles.join(", ")),
@@ -176,7 +176,7 @@ mod tests {
         let steps = Signature::Steps(steps);
         assert_eq!(
             steps.in_words(),
-            "last steps before it: Election, then RequestVote at the follower"
+            "triggered by the sequence: Election, then RequestVote at the follower"
         );
         assert_eq!(shown(steps), "by Election > follower RequestVote");
         assert_eq!(shown(Signature::Steps(Vec::new())), "not reproduced by a second run");

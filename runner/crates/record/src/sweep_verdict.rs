@@ -75,9 +75,8 @@ impl Summary {
         if !self.judges_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);
             checklist.qualify(
-                self.unsprung().map(|it| {
-                    format!("{it}, but that is tolerated with fewer than {enough} seeds")
-                }),
+                self.unsprung()
+                    .map(|it| format!("{it} (this is only enforced with {enough} or more seeds)")),
             );
         }
         for row in property_results(self) {
@@ -363,7 +362,7 @@ mod tests {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
         let passed = || outcome(&[], Verdict::Passed);
-        let why = "nothing was checked; coverage point x was not reached as required, but that is tolerated with fewer than 2 seeds";
+        let why = "nothing was checked; coverage point x was missed (coverage is only enforced with 2 or more seeds)";
         assert_eq!(reason(says(expectations(), &[passed()])), why);
         let unmet = says(expectations(), &[passed(), passed()]);
         assert!(matches!(unmet, SweepVerdict::Unmet(_)), "{unmet:?}");

@@ -72,7 +72,7 @@ pub(crate) fn effect(named: &NamedWorld, effect: &Effect<'_>) -> Line {
         }
         Effect::Sync { tag } => disk(format!("sync {} begins", tag.0)),
         Effect::Flush => {
-            Line::new("disk", "waits for its writes to be durable", Sort::Disk, Tone::Dim)
+            Line::new("disk", "sync started; the node waits for it", Sort::Disk, Tone::Dim)
         }
         Effect::Reply { request, reply } => {
             let (op, text) = (format!("=> {request}"), named.print(reply));

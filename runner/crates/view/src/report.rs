@@ -1,5 +1,6 @@
 //! The result of a sweep before it is printed, with the same facts for people and for programs.
 
+mod fault_counts;
 pub mod figures;
 pub mod format;
 mod github;
@@ -256,7 +257,7 @@ impl Ending {
             Word::Passed if caveats.is_empty() => format!("all expectations met in {of}"),
             Word::Passed => format!("no failure in {of}"),
             Word::Interrupted => format!("during the {} of {of}", ordinal(endings.len())),
-            Word::Unmet => format!("{} of {of} had unmet expectations", grouped(came_to(word))),
+            Word::Unmet => format!("{} of {of} did not behave as expected", grouped(came_to(word))),
             word => format!("{} of {of} {}", grouped(came_to(word)), word.name()),
         };
         let others =
@@ -269,7 +270,7 @@ impl Ending {
         } else {
             let count = endings.iter().filter(|it| !it.caveats.is_empty()).count() as u64;
             why.push(format!(
-                "{} had warnings or unchecked expectations: see summary.json of each",
+                "{} had warnings or unchecked expectations (see summary.json for details)",
                 grouped(count)
             ));
         }
@@ -278,7 +279,7 @@ impl Ending {
 }
 
 /// The largest number of caveats that a verdict on several sweeps repeats.
-const MOST_CAVEATS: usize = 2;
+const MOST_CAVEATS: usize = 1;
 
 /// `1st`, `12th`, `23rd`.
 fn ordinal(number: usize) -> String {

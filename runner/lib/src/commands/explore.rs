@@ -236,7 +236,7 @@ fn figures(found: &Found, elapsed: Duration, jobs: usize) -> Vec<String> {
     ];
     let reached: Vec<&str> = found.points.iter().copied().collect();
     if !reached.is_empty() {
-        lines.extend(labelled("coverage", &format!("reached the points {}", reached.join(", "))));
+        lines.extend(labelled("coverage", &format!("points reached: {}", reached.join(", "))));
     }
     let rate = grouped(per_second(found.states, elapsed));
     let (threads, memory) = (many(jobs as u64, "thread"), grouped((found.memory >> 20).max(1)));

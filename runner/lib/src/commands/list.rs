@@ -155,8 +155,12 @@ impl Lists<'_> {
                 let required = required
                     .map(|[_, about]| format!(", which requires that {}", first_sentence(about)))
                     .unwrap_or_default();
-                lines.push(format!("  {}", flaw.name));
-                lines.extend(self.field("Bug:", &first_sentence(flaw.about)));
+                let bug = wrapped(
+                    &format!("Bug: {}", first_sentence(flaw.about)),
+                    self.width.clamp(40, WIDTH) - 2,
+                );
+                lines.extend(bug.iter().map(|line| format!("  {line}")));
+                lines.extend(self.field("To enable:", &format!("--set config.flaw={}", flaw.name)));
                 lines.extend(self.field("Violates:", &format!("`{}`{required}", flaw.breaks)));
                 lines
                     .extend(self.field("Exposed by:", &format!("{FOLDER}/{}.yaml", flaw.scenario)));

@@ -226,7 +226,7 @@ impl Sweeper<'_> {
             name: source.name.clone(),
             seeds: summary.ran,
             ran: match summary.failures.keys().any(|property| summary.is_lesson(property)) {
-                true => format!("expected violation, {seeds}"),
+                true => format!("violated as expected, {seeds}"),
                 false => seeds,
             },
             elapsed,

@@ -90,7 +90,7 @@ fn show(
     } else if wrong.is_empty() {
         let passed = match results.len() {
             0 => String::from("every kind of reply is checked by a property"),
-            _ => format!("{flaws} found in every search, with no unexpected violations"),
+            _ => format!("every search found its flaw ({flaws}), and nothing else failed"),
         };
         writeln!(out, "{GOOD}PASSED{GOOD:#}: {passed}")?;
         0

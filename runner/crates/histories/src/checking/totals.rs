@@ -35,9 +35,9 @@ pub(super) fn check(
         Workload::TotalQueue => Ok(queue(history, run(history)?)),
         Workload::GrowOnlySet => {
             let text = match history.calls.iter().any(|call| call.mark == Mark::Final) {
-                true => "the latest read and every read marked `:final?` must contain all elements",
+                true => "the last read and every read marked `:final?` count as final reads",
                 false => {
-                    "no read is marked `:final?`, so only the latest read must contain all elements"
+                    "no read is marked `:final?`, so only the last read counts as a final read"
                 }
             };
             Ok(checked(run(history)?).assuming("final_reads", text))
@@ -69,7 +69,7 @@ fn successful<'a>(history: &'a Recorded, function: &'a str) -> impl Iterator<Ite
 fn bank(history: &Recorded, workload: Workload, given: Option<i64>) -> Result<Checked, Wrong> {
     let run = |total| Judged::of(history, workload, Known { total, ..Known::default() });
     if let Some(total) = given {
-        let text = format!("the balances must add up to {total} (from --total)");
+        let text = format!("the bank holds {total} in total (from --total)");
         return Ok(checked(run(given)?).assuming("total", text));
     }
     let usual = run(Some(USUAL_TOTAL))?;
@@ -79,14 +79,14 @@ fn bank(history: &Recorded, workload: Workload, given: Option<i64>) -> Result<Ch
     });
     let Some(other) = other else {
         let text = format!(
-            "the balances must add up to {USUAL_TOTAL} (Jepsen's default; change this with --total)"
+            "the bank holds {USUAL_TOTAL} in total (Jepsen's default; change this with --total)"
         );
         return Ok(checked(usual).assuming("total", text));
     };
     // Reads that disagree with each other are wrong whatever the total is.
     let mut checked = checked(run(None)?);
     if checked.is_violated() {
-        let text = "the balances must add up to the same total in every read (set it with --total)";
+        let text = "the bank's total is unknown but constant (use --total to specify it)";
         return Ok(checked.assuming("total", text));
     }
     checked.verdict = Verdict::Unknown(format!(

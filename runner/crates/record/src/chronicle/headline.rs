@@ -45,7 +45,7 @@ impl Chronicle {
             Effect::Checkpoint { text } | Effect::Sync { text } | Effect::Loses { text } => {
                 format!("disk: {text}")
             }
-            Effect::Flush => String::from("disk: waits for its writes to be durable"),
+            Effect::Flush => String::from("disk: sync started; the node waits for it"),
             Effect::Reached(point) => format!("reached {point}"),
             Effect::Becomes(role) => format!("becomes {role}"),
             Effect::Completed(id) => format!("{id} completes"),

@@ -2,7 +2,18 @@
 
 /// A step with a verb instead of its arrow: `<- A Vote(term 1)` becomes `receives from A: Vote(term 1)`.
 pub(super) fn spelt_out(step: &str) -> String {
-    with_verb(step).unwrap_or_else(|| step.to_owned())
+    with_verb(step).or_else(|| of_a_timer_or_point(step)).unwrap_or_else(|| step.to_owned())
+}
+
+fn of_a_timer_or_point(step: &str) -> Option<String> {
+    if let Some(point) = step.strip_prefix("reached ") {
+        return Some(format!("reaches coverage point {point}"));
+    }
+    let timer = step.strip_prefix("timer ")?;
+    if let Some((timer, rest)) = timer.split_once(" fires") {
+        return Some(format!("fires its {timer} timer{rest}"));
+    }
+    timer.rsplit_once(" in ").map(|(timer, delay)| format!("sets its {timer} timer to {delay}"))
 }
 
 fn with_verb(step: &str) -> Option<String> {
@@ -33,7 +44,9 @@ mod tests {
             ("<= c1 c1#2 put x 1", "receives request c1#2: put x 1"),
             ("-> c1 c1#2 done", "replies to c1#2: done"),
             ("<= A c1#2 done", "receives from A: c1#2 done"),
-            ("timer Election fires", "timer Election fires"),
+            ("timer Election fires", "fires its Election timer"),
+            ("timer Election in 100ms", "sets its Election timer to 100ms"),
+            ("reached split_vote", "reaches coverage point split_vote"),
             ("starts", "starts"),
         ] {
             assert_eq!(spelt_out(step), expected);

@@ -25,7 +25,7 @@ pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         rows = evidence(&explanation.evidence, room - 1);
     }
     let legend = has_mark(&rows)
-        .then(|| "* The most similar passing run never executes this line of code.".into());
+        .then(|| "* This line of code is not executed in the most similar run that passes.".into());
     lines.extend(rows.into_iter().flat_map(|(_, row)| row));
     lines.push(String::new());
     lines.extend(legend);
@@ -38,7 +38,7 @@ fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     let Explanation { seed, property, message, seen_ns, broken_ns, .. } = explanation;
     let mut lines = vec![format!("{}, seed {seed}", about.path)];
     // The verdict on a whole history may name a later anomaly than the first.
-    let at = if seen_ns == broken_ns { " at" } else { ", first at" };
+    let at = if seen_ns == broken_ns { " at" } else { ", first seen at" };
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}{at} {}", time(*broken_ns)));
     let (first, rest) = message.split_once('\n').unwrap_or((message, ""));
     lines.extend(wrapped(first, WIDTH - INDENT.len()));

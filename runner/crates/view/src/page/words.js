@@ -147,7 +147,7 @@ class Words {
         case WRITE: told.push(["disk", "writes " + text(), -1]); break;
         case CHECKPOINT: told.push(["disk", text(), -1]); break;
         case SYNC: told.push(["disk", text(), -1]); break;
-        case FLUSH: told.push(["disk", "waits for its writes to be durable", -1]); break;
+        case FLUSH: told.push(["disk", "sync started; the node waits for it", -1]); break;
         case REACHED: told.push(["reached", text(), -1]); break;
         case BECOMES: told.push(["becomes", text() || "node", -1]); break;
         case COMPLETED: {

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use anstyle::Style;
 use sim_core::check::{Violation, builtin};
 use sim_core::counters::Counters;
-use sim_core::fault::Family;
 
+use crate::report::fault_counts::faults;
 use crate::report::figures::Figures;
 use crate::report::{Difference, Ending, Report, Session, Word};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
@@ -103,6 +103,7 @@ fn properties(summary: &Summary, invariants: &[&str]) -> Vec<String> {
             None if row.tense == Tense::Often => {
                 format!("{} in {}", row.property, summary.least(row.property))
             }
+            None if row.property == builtin::SCRIPT => "script expectations".into(),
             None => row.property.into(),
         };
         [
@@ -146,16 +147,16 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         (Tense::Often, Standing::Unmet) => Cell::styled(format!("REACHED IN ONLY {runs}"), BAD),
         (Tense::Sometimes | Tense::Often, Standing::Held) => {
             let times = if row.times == 1 { "once".into() } else { many(row.times, "time") };
-            format!("reached {times} in {runs}").into()
+            format!("reached in {} of {of} ({times})", grouped(row.runs)).into()
         }
         (Tense::Sometimes, Standing::Unmet) => Cell::styled(format!("NEVER REACHED in {of}"), BAD),
         (Tense::Often, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("only {runs} (optional below {enough} seeds)").into()
+            format!("only {runs} (enforced with {enough}+ seeds)").into()
         }
         (Tense::Sometimes, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("not reached (optional below {enough} seeds)").into()
+            format!("missed (only enforced with {enough}+ seeds)").into()
         }
         (_, Standing::Undecided) => {
             let undecided = many(row.undecided, "run");
@@ -167,7 +168,9 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         // An invariant was checked at every step until another violation ended the run, but that proves little.
         (_, Standing::NotJudged) if summary.broken_runs() == summary.ran && summary.ran > 0 => {
             match row.property {
-                property if invariants.contains(&property) => "held until another property failed",
+                property if invariants.contains(&property) => {
+                    "no violation before the runs stopped"
+                }
                 builtin::SCRIPT => "unfinished: another property failed",
                 _ => "not checked: another property failed",
             }
@@ -188,14 +191,14 @@ fn measured(summary: &Summary) -> Vec<String> {
     for figures in summary.estimates.iter().map(Figures::of) {
         let label = Cell::from(if rows.is_empty() { "measured" } else { "" }).at_least(INDENT - 2);
         let shown = figures.shown();
-        let interval = shown.interval.map(|it| format!("95% CI {it}")).unwrap_or_default();
+        let interval = shown.interval.map(|it| format!("(95% CI: {it})")).unwrap_or_default();
         rows.push([label, figures.name.into(), shown.value.into(), interval.into()]);
         if let Some((source, law)) = figures.law.map(|law| law.source).zip(shown.law) {
             let sigmas = shown.sigmas.unwrap_or_default();
             rows.push(["".into(), format!("  {source}").into(), law.into(), sigmas.into()]);
         }
         let Some([half, most, all]) = shown.lengths else { continue };
-        let what = if figures.sort == Sort::Point { " first reached at" } else { "" };
+        let what = if figures.sort == Sort::Point { " first reached at" } else { " distribution" };
         let half = format!("{}{what}: p50 {half}", figures.name);
         lengths.extend(paragraph("", &[half, format!("p99 {most}"), format!("max {all}")]));
     }
@@ -225,8 +228,11 @@ fn exercised(summary: &Summary) -> Vec<String> {
     lines.extend(traffic(totals, &kinds));
     if summary.expectations.has_clients {
         let ok = summary.latencies.count();
-        let requests =
-            [("ok", ok), ("refused", summary.refused), ("outcome unknown", summary.unknown)];
+        let requests = [
+            ("answered", ok),
+            ("refused", summary.refused),
+            ("with unknown outcome", summary.unknown),
+        ];
         lines.extend(paragraph("requests", &breakdown("in total", &requests)));
         if let Some(waited) = summary.reached.get(builtin::CLIENT_BUSY) {
             let waited = format!("{} had to wait for a busy client", many(waited.times, "request"));
@@ -260,11 +266,16 @@ fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
             )],
         };
         lines.extend(paragraph("messages", &items));
-        lines.extend(paragraph("  by type", &counted(kinds.iter().copied())));
+        if kinds.len() > 1 {
+            lines.extend(paragraph("  by type", &counted(kinds.iter().copied())));
+        }
     }
-    let dropped =
-        [("lost", totals.lost), ("link cut", totals.cut), ("receiver down", totals.to_the_down)];
-    lines.extend(paragraph("dropped", &breakdown("messages (client traffic included)", &dropped)));
+    let dropped = [
+        ("by random loss", totals.lost),
+        ("on cut links", totals.cut),
+        ("at crashed nodes", totals.to_the_down),
+    ];
+    lines.extend(paragraph("dropped", &breakdown("messages, including client traffic", &dropped)));
     let others =
         [("duplicated", "", totals.duplicated), ("held back", " on clogged links", totals.held)];
     for (label, place, count) in others.into_iter().filter(|(.., count)| *count > 0) {
@@ -274,7 +285,7 @@ fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
     lines
 }
 
-/// A total and its parts: `12 in total: ok 10`, `refused 2`. Empty if all parts are zero.
+/// A total and its parts: `12 in total: 10 answered`, `2 refused`. Empty if all parts are zero.
 fn breakdown(what: &str, parts: &[(&str, u64)]) -> Vec<String> {
     let total = grouped(parts.iter().map(|(_, count)| count).sum());
     let mut items = counted(parts.iter().copied());
@@ -354,31 +365,11 @@ fn schedule(summary: &Summary) -> Vec<String> {
     aligned(&rows)
 }
 
-/// Each family of faults: `crash 10,000 (997 mid-step)`.
-fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<String> {
-    let fault = |family: Family| {
-        let number = Some(numbers[family as usize]).filter(|number| *number > 0)?;
-        let cut = match family {
-            Family::Crash if cut_steps > 0 => {
-                format!(" ({} mid-step)", grouped(cut_steps))
-            }
-            _ => String::new(),
-        };
-        Some(format!("{} {}{cut}", family.name(), grouped(number)))
-    };
-    let mut faults: Vec<String> = Family::ALL.into_iter().filter_map(fault).collect();
-    match faults.first_mut() {
-        Some(first) => *first = format!("{} injected: {first}", grouped(numbers.iter().sum())),
-        None => faults.push(String::from("none")),
-    }
-    faults
-}
-
-/// Those that are not zero: `sent 1,234`.
+/// Those that are not zero: `1,234 delivered`.
 fn counted<'a>(counts: impl Iterator<Item = (&'a str, u64)>) -> Vec<String> {
     counts
         .filter(|(_, count)| *count > 0)
-        .map(|(name, count)| format!("{name} {}", grouped(count)))
+        .map(|(name, count)| format!("{} {name}", grouped(count)))
         .collect()
 }
 
@@ -527,7 +518,7 @@ fn abridged(message: Vec<String>) -> Vec<String> {
     lines
 }
 
-/// The lowest seeds, as many as there is room for, and how many more: `12 seeds: 48, 213 and 10 more`.
+/// The lowest seeds, as many as there is room for, and how many more: `12 seeds: 48, 213 (+10 more)`.
 fn seeds(failures: &Failures, room: usize) -> String {
     let lowest: Vec<String> =
         failures.lowest.iter().take(SEEDS).map(|failure| failure.seed.to_string()).collect();
@@ -537,7 +528,7 @@ fn seeds(failures: &Failures, room: usize) -> String {
             (1, _) => format!("seed {seeds}"),
             (count, 0) => format!("{} seeds: {seeds}", grouped(count)),
             (count, more) => {
-                format!("{} seeds: {seeds} and {} more", grouped(count), grouped(more))
+                format!("{} seeds: {seeds} (+{} more)", grouped(count), grouped(more))
             }
         }
     };
@@ -623,10 +614,10 @@ mod tests {
         let totals =
             Counters { sent: 430, delivered: 20, cut: 5, to_the_down: 430, ..Counters::default() };
         let expected = [
-            "messages    430 sent between nodes: delivered 20, not delivered 410",
-            "  by type   Ping 400, Pong 30",
-            "dropped     435 messages (client traffic included): link cut 5,",
-            "            receiver down 430",
+            "messages    430 sent between nodes: 20 delivered, 410 not delivered",
+            "  by type   400 Ping, 30 Pong",
+            "dropped     435 messages, including client traffic: 5 on cut links,",
+            "            430 at crashed nodes",
         ];
         assert_eq!(traffic(&totals, &[("Ping", 400), ("Pong", 30)]), expected);
         let totals = Counters { sent: 10, delivered: 12, duplicated: 3, ..Counters::default() };
@@ -635,16 +626,5 @@ mod tests {
             "duplicated  3 messages (client traffic included)",
         ];
         assert_eq!(traffic(&totals, &[]), expected);
-    }
-
-    #[test]
-    fn crashes_within_a_step_are_no_fault_of_their_own() {
-        let mut numbers = [0; Family::ALL.len()];
-        assert_eq!(faults(numbers, 0), ["none"]);
-        numbers[Family::Crash as usize] = 10_000;
-        numbers[Family::Pause as usize] = 1;
-        assert_eq!(faults(numbers, 0), ["10,001 injected: crash 10,000", "pause 1"]);
-        let some = ["10,001 injected: crash 10,000 (997 mid-step)", "pause 1"];
-        assert_eq!(faults(numbers, 997), some);
     }
 }

@@ -68,7 +68,7 @@ impl Recorder {
     }
 
     pub(super) fn effect(&mut self, seat: Seat, effect: &Done<'_>) {
-        self.transcript.did_not_wait(seat, "writes are durable immediately");
+        self.transcript.did_not_wait(seat, "synced with no delay");
         let line = words::effect(&self.named, effect);
         let kind = match effect {
             Done::Send { message, .. } => names::message(self.kinds, message.kind),
@@ -118,14 +118,14 @@ impl Recorder {
 
     pub(super) fn durable(&mut self, time: Time, seat: Seat) {
         let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
-        let text = format!("synced; resumes the step begun at {}", state.since);
+        let text = format!("synced; the node was waiting since {}", state.since);
         let step = state.waiting.take();
         self.happens(time, me, What::Durable, step);
         self.write_cause(time, me, Line::new("disk", text, Sort::Disk, Tone::Plain));
     }
 
     pub(super) fn stepped(&mut self, seat: Seat, process: &Process<'_>) {
-        self.transcript.did_not_wait(seat, "writes are durable immediately");
+        self.transcript.did_not_wait(seat, "synced with no delay");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
         let printed = self.excerpt.has_states.then(|| self.named.state(process));
         self.printed += printed.as_ref().map_or(0, String::len);

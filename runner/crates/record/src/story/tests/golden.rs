@@ -26,20 +26,20 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
   5.000ms  c1         => A      c1#1 Put(41)
   5.000ms  A primary  <= c1#1   Put(41)
                       disk      Value(41)
-                      disk      waits for its writes to be durable
-  6.000ms  A primary  disk      synced; resumes the step begun at 5.000ms
+                      disk      sync started; the node waits for it
+  6.000ms  A primary  disk      synced; the node was waiting since 5.000ms
                       -> *      Copy { value: 41 }
                       timer     Again in 30ms
                       becomes   busy (previously primary)
   8.000ms  B backup   <- A      Copy { value: 41 }
                       disk      Value(41)
-                      disk      waits for its writes to be durable
+                      disk      sync started; the node waits for it
   8.000ms  C backup   <- A      Copy { value: 41 }
                       disk      Value(41)
-                      disk      waits for its writes to be durable
-  9.000ms  B backup   disk      synced; resumes the step begun at 8.000ms
+                      disk      sync started; the node waits for it
+  9.000ms  B backup   disk      synced; the node was waiting since 8.000ms
                       -> A      Copied { value: 41 }
-  9.000ms  C backup   disk      synced; resumes the step begun at 8.000ms
+  9.000ms  C backup   disk      synced; the node was waiting since 8.000ms
                       -> A      Copied { value: 41 }
  11.000ms  A busy     <- B      Copied { value: 41 }
                       note      a majority has it value=41
@@ -82,8 +82,8 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
  68.000ms  c1         => A      c1#1 Put(42)
  68.000ms  A primary  <= c1#1   Put(42)
                       disk      Value(42)
-                      disk      waits for its writes to be durable
- 69.000ms  A primary  disk      synced; resumes the step begun at 68.000ms
+                      disk      sync started; the node waits for it
+ 69.000ms  A primary  disk      synced; the node was waiting since 68.000ms
                       -> *      Copy { value: 42 }
                       timer     Again in 30ms
                       becomes   busy (previously primary)
@@ -92,8 +92,8 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
  71.000ms  B down     x  A      Copy { value: 42 }: B is down
  71.000ms  C backup   <- A      Copy { value: 42 }
                       disk      Value(42)
-                      disk      waits for its writes to be durable
- 72.000ms  C backup   disk      synced; resumes the step begun at 71.000ms
+                      disk      sync started; the node waits for it
+ 72.000ms  C backup   disk      synced; the node was waiting since 71.000ms
                       -> A      Copied { value: 42 }
  74.000ms  A busy     <- C      Copied { value: 42 }
                       note      a majority has it value=42
@@ -130,8 +130,8 @@ Legend: -> sends a message (* = to all), <- receives one, x = not delivered
   5.000ms  c1         => A      c1#1 Put(13)
   5.000ms  A primary  <= c1#1   Put(13)
                       disk      Value(13)
-                      disk      waits for its writes to be durable
-  6.000ms  A primary  disk      synced; resumes the step begun at 5.000ms
+                      disk      sync started; the node waits for it
+  6.000ms  A primary  disk      synced; the node was waiting since 5.000ms
                       -> *      Copy { value: 13 }
                       timer     Again in 30ms
                       becomes   busy (previously primary)
