@@ -10,7 +10,7 @@ fn a_sweep_in_which_all_holds_says_so_and_ends_with_0() {
     let said = place.sim(&["run", "scenarios/small/agree.yaml"]).ends_with(0);
     assert_eq!(said.last_line(), "PASSED: all expectations met in 10 runs");
     for part in [
-        "scenarios/small/agree.yaml: raft, 10 seeds in ",
+        "scenarios/small/agree.yaml (protocol raft): 10 seeds in ",
         "always      one_leader_per_term        held in 10 runs",
         "eventually  reply within 2s            held in 10 runs",
         "sometimes   leader_elected ",

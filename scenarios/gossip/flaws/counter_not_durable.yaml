@@ -1,5 +1,5 @@
-# versions_never_regress does not hold under the flaw counter_not_durable: A reverted z from deleted
-# (2/A) to an older version: deleted (1/A).
+# versions_never_regress does not hold under the flaw counter_not_durable: node A replaced version
+# 2/A of z with the older version 1/A.
 # Shrunk from seed 0 of scenarios/gossip/crashes.yaml with config.flaw=counter_not_durable:
 #   from 2 faults, 62 requests, 4 nodes, 779ms, 351 events
 #   to   1 fault, 3 requests, 1 node, 17.0ms, 14 events

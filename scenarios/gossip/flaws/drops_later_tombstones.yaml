@@ -1,5 +1,5 @@
-# versions_never_regress does not hold under the flaw drops_later_tombstones: A reverted z from
-# deleted (44/A) to an older version: 3000038 (43/C).
+# versions_never_regress does not hold under the flaw drops_later_tombstones: node A replaced
+# version 44/A of z with the older version 43/C.
 # Shrunk (stopped early) from seed 0 of scenarios/gossip/deletions.yaml with
 # config.flaw=drops_later_tombstones:
 #   from 1 fault, 144 requests, 5 nodes, 3.06s, 993 events

@@ -1,5 +1,5 @@
-# versions_never_regress does not hold under the flaw no_tombstone: A reverted z from deleted (2/A)
-# to an older version: 1 (1/B).
+# versions_never_regress does not hold under the flaw no_tombstone: node A replaced version 2/A of z
+# with the older version 1/B.
 # Shrunk from seed 0 of scenarios/gossip/deletions.yaml with config.flaw=no_tombstone:
 #   from 1 fault, 7 requests, 5 nodes, 158ms, 38 events
 #   to   0 faults, 3 requests, 2 nodes, 102ms, 16 events

@@ -6,8 +6,8 @@
 # It fails on every seed.
 #   sim replay scenarios/swim/flaws/no_suspicion.yaml --seed 0
 about: >-
-  Reproduces a known bug: a member that misses a single probe is declared dead, with no time to
-  refute it. This violates the `time_to_refute` property.
+  Reproduces a known bug: a member that misses a single probe is declared dead at once, with no
+  chance to show that it is alive. This violates the `time_to_refute` property.
 protocol: swim
 nodes: [A, B]
 config: { flaw: no_suspicion }

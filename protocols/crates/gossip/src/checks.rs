@@ -22,7 +22,8 @@ impl Invariant<Gossip> for VersionsNeverRegress {
             let latest = self.latest.entry((node, item)).or_insert(stored);
             if stored.version < latest.version {
                 return Err(format!(
-                    "{node} reverted {item:?} from {latest:?} to an older version: {stored:?}"
+                    "node {node} replaced version {:?} of {item:?} with the older version {:?}",
+                    latest.version, stored.version
                 ));
             }
             *latest = stored;
@@ -238,7 +239,7 @@ mod tests {
         let error = rise.observe(&step(0, &node, &writes(2, 0, None)));
         assert_eq!(
             error,
-            Err("n0 reverted x from 7 (2/n1) to an older version: deleted (2/n0)".into())
+            Err("node n0 replaced version 2/n1 of x with the older version 2/n0".into())
         );
         let error = one.observe(&step(1, &node, &writes(2, 1, Some(8))));
         assert_eq!(error, Err("n1 has x = 8 (2/n1), but another node has 7 (2/n1)".into()));

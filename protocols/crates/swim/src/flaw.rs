@@ -8,7 +8,8 @@ use sim_protocol_parts::prelude::*;
 #[flaw(swarm = "swim/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
-    /// A member that misses a single probe is declared dead, with no time to refute it.
+    /// A member that misses a single probe is declared dead at once, with no chance to show that
+    /// it is alive.
     #[breaks(time_to_refute)]
     #[flaw(trigger = "PingReq", scenario = "swim/lossy")]
     NoSuspicion,

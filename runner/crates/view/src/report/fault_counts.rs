@@ -33,8 +33,8 @@ pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<S
 const fn noun(family: Family) -> &'static str {
     match family {
         Family::Cut => "cut link",
-        Family::Clog => "clogged link",
-        Family::Link => "degraded link",
+        Family::Clog => "stalled link",
+        Family::Link => "slow or lossy link",
         Family::Resume => "resumed node",
         Family::Start => "late start",
         Family::Leave => "departure",
@@ -45,7 +45,7 @@ const fn noun(family: Family) -> &'static str {
         Family::DiskSlow => "slow disk",
         Family::DiskRots => "corrupted record",
         Family::DiskForgets => "wiped disk",
-        Family::Buggify => "buggify period",
+        Family::Buggify => "forced rare code path",
         Family::Corrupt => "Byzantine node",
         Family::Heal => "network repair",
         Family::Drop => "dropped message",

@@ -64,12 +64,12 @@ fn joined(lines: &[String]) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }
 
-/// The scenario and its seeds: `scenarios/partition.yaml: raft, 10,000 seeds in 12.3s`.
+/// The scenario and its seeds: `scenarios/partition.yaml (protocol raft): 10,000 seeds in 12.3s`.
 fn header(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
     let seeds = seeds_of(report.summary);
     let (path, protocol) = (visible(report.path), report.protocol);
     let elapsed = spent(session.elapsed);
-    let mut lines = vec![format!("{path}: {protocol}, {seeds} in {elapsed}")];
+    let mut lines = vec![format!("{path} (protocol {protocol}): {seeds} in {elapsed}")];
     for one in report.overrides {
         lines.push(format!("  with {one}"));
     }
@@ -156,7 +156,7 @@ fn standing(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cel
         }
         (Tense::Sometimes, _) => {
             let enough = grouped(summary.expectations.enough_seeds);
-            format!("missed (only enforced with {enough}+ seeds)").into()
+            format!("not reached (an error with {enough}+ seeds)").into()
         }
         (_, Standing::Undecided) => {
             let undecided = many(row.undecided, "run");
@@ -277,7 +277,7 @@ fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
     ];
     lines.extend(paragraph("dropped", &breakdown("messages, including client traffic", &dropped)));
     let others =
-        [("duplicated", "", totals.duplicated), ("held back", " on clogged links", totals.held)];
+        [("duplicated", "", totals.duplicated), ("held back", " on stalled links", totals.held)];
     for (label, place, count) in others.into_iter().filter(|(.., count)| *count > 0) {
         let messages = many(count, "message");
         lines.push(format!("{label:INDENT$}{messages}{place} (client traffic included)"));

@@ -69,8 +69,13 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
             let ScenarioReport { path, ran, elapsed, .. } = report;
             let path = visible(path);
             let line = format!("{style}{word:12}{style:#}  {path}: {ran} in {}\n", spent(*elapsed));
-            let caveats = report.ending.caveats.iter().flat_map(|it| wrapped(it, WIDTH - 14));
-            caveats.fold(line, |text, line| format!("{text}{:14}{line}\n", ""))
+            // These two words say little without their reasons.
+            let notes = match report.ending.word {
+                Word::Unmet | Word::Inconclusive => &report.ending.why,
+                _ => &report.ending.caveats,
+            };
+            let notes = notes.iter().flat_map(|it| wrapped(it, WIDTH - 14));
+            notes.fold(line, |text, line| format!("{text}{:14}{line}\n", ""))
         }
     }
 }
