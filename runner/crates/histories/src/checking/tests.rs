@@ -146,7 +146,7 @@ fn a_bank_is_compared_with_its_total() {
             expect(&format!("{transfer}; {full}; 1 read nil > {nothing}"), "", 1, "add up to 0");
         }
     }
-    expect(&format!("{transfer}; 1 read nil > {{0 95 1 5}}"), "", 0, "add up to 100");
+    expect(&format!("{transfer}; 1 read nil > {{0 95 1 5}}"), "", 0, "holds 100 in total");
     expect(
         &format!("{transfer}; 1 read nil > {{0 95 1 5}}; 1 read nil > {{0 95 9 5}}"),
         "",
