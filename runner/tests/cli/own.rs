@@ -48,7 +48,11 @@ fn a_new_crate_is_swept_and_its_flaws_are_found() {
             assert!(flawed.words().contains(&format!("FAILED: {property}")), "{}", flawed.out);
         }
         let said = sim(&["zoo", "--fast", "--searches=2"]).ends_with(0);
-        assert!(said.last_line().starts_with("PASSED: 2 flaws found"), "{}", said.out);
+        assert!(
+            said.last_line().starts_with("PASSED: every search found its flaw (2 flaws)"),
+            "{}",
+            said.out
+        );
     }
 }
 

@@ -246,7 +246,7 @@ fn a_sweep_that_judges_nothing_is_no_success() {
     let said = said.ends_with(3);
     let why = said.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
-        why.contains("INCONCLUSIVE: nothing was checked; coverage point went_round was not"),
+        why.contains("INCONCLUSIVE: nothing was checked; coverage point went_round was missed"),
         "{why}"
     );
     let said = place.ring(&[
