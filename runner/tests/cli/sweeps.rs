@@ -258,7 +258,7 @@ fn a_sweep_that_judges_nothing_is_no_success() {
         "expect={ always: [script] }",
     ]);
     let said = said.ends_with(0);
-    let rows = said.out.lines().filter(|line| line.contains("script  ")).count();
+    let rows = said.out.lines().filter(|line| line.contains("script expectations  ")).count();
     assert_eq!(rows, 1, "{}", said.out);
 }
 
