@@ -13,7 +13,7 @@ pub struct Config {
     /// The average time to find a block, with all the hash power.
     pub interval: Duration,
     /// The difficulty is adjusted after so many blocks, by the time that they took. Never, if not
-    /// given.
+    /// given or 0.
     pub retarget: Option<u32>,
     /// The confirmations that a payment needs, its own block included.
     pub confirmations: u32,

@@ -40,6 +40,8 @@ impl Subject for ProofOfWork {
 
     fn review(review: &mut Review<'_, Config>) {
         review.shared("retarget", |config| config.retarget);
+        let reason = "the difficulty is adjusted only with a period of at least one block";
+        review.ignored("retarget", |config| config.retarget == Some(0), reason);
     }
 }
 

@@ -34,7 +34,8 @@ impl Nakamoto {
     pub(super) fn work_after(&self, parent: BlockId) -> u64 {
         let Some(last) = self.tree.get(parent) else { return FIRST_WORK };
         let header = last.header();
-        let Some(period) = self.config.retarget.filter(|period| header.height % period == 0) else {
+        let is_due = |period: &u32| header.height.checked_rem(*period) == Some(0);
+        let Some(period) = self.config.retarget.filter(is_due) else {
             return header.work;
         };
         let before = self.tree.chain(parent).nth(period as usize);
@@ -86,5 +87,14 @@ mod tests {
             }
             assert_eq!(node.work_after(tip), work, "{minutes} minutes each");
         }
+    }
+
+    #[test]
+    fn a_period_of_zero_blocks_never_adjusts_the_difficulty() {
+        let mut node = node(Config { retarget: Some(0), ..Config::default() });
+        let found = block(&node, BlockId::GENESIS, 60, vec![]);
+        let tip = found.id();
+        node.tree.insert(found.into());
+        assert_eq!(node.work_after(tip), FIRST_WORK);
     }
 }
