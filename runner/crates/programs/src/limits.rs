@@ -6,6 +6,8 @@
 
 use std::fmt;
 
+use sim_text::words::grouped;
+
 const MIB: u64 = 1 << 20;
 
 /// Something that a program may use only so much of.
@@ -106,14 +108,6 @@ impl fmt::Display for Limit {
                 write!(f, "{count} open files; close those that it has finished with")
             }
         }
-    }
-}
-
-/// A number in groups of three digits.
-fn grouped(number: u64) -> String {
-    match number {
-        0..1_000 => number.to_string(),
-        _ => format!("{},{:03}", grouped(number / 1_000), number % 1_000),
     }
 }
 
