@@ -56,7 +56,8 @@ pub(super) fn check(
     if guesses.is_empty() && inferred.verdict != Verdict::Holds {
         return Ok(conventional);
     }
-    // Both are violated, and the check from 0 explains a late read of 0 as stale and not as never written.
+    // If both checks fail, report the one that starts from 0. It explains a late read of 0 as a stale read, and not as
+    // a read of a value that was never written.
     let are_zero = guesses.values().all(|value| *value == Symbol::ZERO);
     if let Some(zero) = from_zero.filter(|_| are_zero && inferred.is_violated()) {
         return Ok(zero);
