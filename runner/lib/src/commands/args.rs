@@ -1,5 +1,7 @@
 //! The grammar of the command line. It parses and rejects arguments, and does nothing else.
 
+mod failure;
+
 use std::ffi::OsStr;
 use std::marker::PhantomData;
 use std::num::NonZeroUsize;
@@ -25,6 +27,8 @@ use sim_text::words::listed;
 use sim_view::export::Notation;
 use sim_view::report::format::ReportFormat;
 use sim_view::terminal::Color;
+
+pub(crate) use failure::{Explain, Shrink};
 
 /// A deterministic simulator for distributed systems. It tests a protocol on thousands of seeds,
 /// with partitions, crashes and lost messages, and can replay any run exactly.
@@ -360,47 +364,6 @@ pub(crate) struct Replay {
 }
 
 #[derive(Args, Debug)]
-pub(crate) struct Shrink {
-    #[command(flatten)]
-    pub(crate) scenario: Scenario,
-
-    /// The failing seed; not needed for a saved failure
-    #[arg(long, value_name = "N", value_parser = seed)]
-    pub(crate) seed: Option<u64>,
-
-    /// The file to write [default: next to the saved failure, or
-    /// results/SCENARIO/failures/PROPERTY-SEED.yaml]
-    #[arg(long, value_name = "FILE")]
-    pub(crate) out: Option<PathBuf>,
-
-    /// Write a scenario that passes when the violation occurs. The property is listed under
-    /// `violated` instead of `always`
-    #[arg(long)]
-    pub(crate) lesson: bool,
-
-    /// Accept a smaller scenario only if it fails with its faults and passes without them. This
-    /// prevents the shrinker from switching to a different bug that occurs even without faults
-    #[arg(long)]
-    pub(crate) needs_faults: bool,
-
-    /// The maximum wall-clock time to spend
-    #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
-    pub(crate) budget: Duration,
-
-    /// The maximum number of runs to try
-    #[arg(long, value_name = "N", value_parser = seed)]
-    pub(crate) runs: Option<u64>,
-
-    /// The number of threads [default: one per core]
-    #[arg(long, short, value_name = "N", value_parser = jobs)]
-    pub(crate) jobs: Option<NonZeroUsize>,
-
-    /// Hide progress
-    #[arg(long, short)]
-    pub(crate) quiet: bool,
-}
-
-#[derive(Args, Debug)]
 pub(crate) struct Zoo {
     /// The flaws to search for. A protocol name selects all of its flaws [default: all flaws]
     #[arg(value_name = "FLAW")]
@@ -461,41 +424,6 @@ pub(crate) struct Explore {
     /// The number of threads. The result does not depend on it [default: one per core]
     #[arg(long, short, value_name = "N", value_parser = jobs)]
     pub(crate) jobs: Option<NonZeroUsize>,
-
-    /// Hide progress
-    #[arg(long, short)]
-    pub(crate) quiet: bool,
-}
-
-#[derive(Args, Debug)]
-pub(crate) struct Explain {
-    #[command(flatten)]
-    pub(crate) scenario: Scenario,
-
-    /// The failing seed; not needed for a saved failure
-    #[arg(long, value_name = "N", value_parser = seed)]
-    pub(crate) seed: Option<u64>,
-
-    /// The maximum wall-clock time to spend
-    #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
-    pub(crate) budget: Duration,
-
-    /// The number of threads [default: one per core]
-    #[arg(long, short, value_name = "N", value_parser = jobs)]
-    pub(crate) jobs: Option<NonZeroUsize>,
-
-    /// Show all details: the causal chains, the faults, the change that prevents the failure, and
-    /// how likely the failure was at each point in the run
-    #[arg(long)]
-    pub(crate) all: bool,
-
-    /// The format of the explanation
-    #[arg(long, value_name = "FORMAT", default_value = "human")]
-    pub(crate) format: Format,
-
-    /// Also write the run and its explanation as a self-contained HTML report
-    #[arg(long, value_name = "FILE")]
-    pub(crate) html: Option<PathBuf>,
 
     /// Hide progress
     #[arg(long, short)]
