@@ -4,6 +4,7 @@
 //! Messages, timers and flaws are declared once, as enums; [`Named`] and [`Flaws`] derive the lists from them. A
 //! property is declared by its checker: [`Described`](trait@Described).
 
+mod highlights;
 mod operations;
 mod quantity;
 mod review;
@@ -61,6 +62,7 @@ pub use sim_derive::Flaws;
 #[cfg(feature = "derive")]
 pub use sim_derive::Named;
 
+pub use self::highlights::Highlights;
 pub use self::operations::{NodeByName, Operations, Scope};
 pub use self::quantity::{Gauge, Law, Quantity, RunOf};
 pub use self::review::{Finding, Remark, Review};
@@ -164,6 +166,12 @@ pub trait Subject: 'static {
     /// [`engine::tracer`](crate::engine::tracer), for a protocol that says what an event means.
     #[cfg(feature = "serde")]
     const TRACER: Option<fn() -> Box<dyn Tracer>> = None;
+
+    /// Marks the fields of a process that matter, and its replicated log, for the HTML view of the
+    /// cluster. Without this, the view picks fields from the printed state. Sweeps never call it.
+    fn highlight(process: &Self::Protocol, highlights: &mut dyn Highlights) {
+        let _ = (process, highlights);
+    }
 
     /// Whether two nodes of a cluster are interchangeable: if they swapped names from the
     /// beginning, every run would be the same but for the names. [`EXPLORE`](Self::EXPLORE) then

@@ -1,7 +1,9 @@
 //! A description of a protocol that needs no run.
 
+use std::any::Any;
+
 use super::Tracer;
-use crate::subject::{Check, Flaw, Gauge, Point, Subject};
+use crate::subject::{Check, Flaw, Gauge, Highlights, Point, Subject};
 
 /// A description of a protocol: all names that a scenario can use and a table can list.
 ///
@@ -49,6 +51,8 @@ pub struct Facts {
     pub schedulers: Vec<[&'static str; 2]>,
     /// Judges the traces of other implementations, if it can.
     pub tracer: Option<fn() -> Box<dyn Tracer>>,
+    /// Calls [`Subject::highlight`] on the state of a process.
+    pub highlight: fn(&dyn Any, &mut dyn Highlights),
 }
 
 /// A property that a protocol can be judged by.
@@ -173,6 +177,11 @@ impl Facts {
             forgeries: S::FORGERIES.iter().map(|forgery| [forgery.name, forgery.about]).collect(),
             schedulers: S::SCHEDULERS.iter().map(|it| [it.name, it.about]).collect(),
             tracer: S::TRACER,
+            highlight: |state, highlights| {
+                if let Some(process) = state.downcast_ref() {
+                    S::highlight(process, highlights);
+                }
+            },
         }
     }
 }

@@ -47,6 +47,10 @@ impl Subject for GossipMap {
     const LAWS: &'static [Law<Self>] = LAWS;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
+    fn highlight(node: &Gossip, highlights: &mut dyn subject::Highlights) {
+        highlights.field("versions", &node.map.digest);
+    }
+
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }

@@ -45,6 +45,23 @@ impl Subject for PbftKv {
         tolerated(cluster.len())
     }
 
+    fn highlight(node: &Pbft<Kv>, highlights: &mut dyn subject::Highlights) {
+        let (stable, executed) = (node.stable.sequence().0, node.state.executed().0);
+        let changing = if node.entered { "" } else { " (changing)" };
+        highlights.field("view", &format_args!("{}{changing}", node.view));
+        highlights.field("executed", &executed);
+        highlights.field("checkpoint", &stable);
+        highlights.field("waiting", &node.waiting.len());
+        let last = node.slots.keys().next_back().map_or(stable, |sequence| sequence.0);
+        highlights.log(stable + 1..=last, Some(executed), &|index| {
+            let slot = node.slots.get(&super::statements::Sequence(index))?;
+            match (&slot.committed, &slot.proposal) {
+                (Some(proof), _) => Some((proof.about()?.view.0, &proof.batch as _)),
+                (None, proposal) => proposal.as_ref().map(|it| (it.vote.view.0, &it.batch as _)),
+            }
+        });
+    }
+
     fn review(review: &mut Review<'_, Config>) {
         review.shared("checkpoint_after", |config| config.checkpoint_after);
         review.shared("auth", |config| config.auth);

@@ -43,6 +43,17 @@ impl Subject for RaftKv {
         let is_voter = |node: &NodeId| cluster.config(*node).standing == Standing::Voter;
         (0..cluster.size()).map(NodeId).filter(is_voter).count() / 2 + 1
     }
+
+    fn highlight(node: &Raft<Kv>, highlights: &mut dyn subject::Highlights) {
+        highlights.field("term", &node.term);
+        highlights.field("voted for", &node.vote);
+        highlights.field("leader", &node.leader);
+        highlights.field("commit", &node.commit);
+        let indexes = node.log.base().index.0 + 1..=node.log.last().index.0;
+        highlights.log(indexes, Some(node.commit.0), &|index| {
+            node.log.entry(super::Index(index)).map(|entry| (entry.term.0, entry as _))
+        });
+    }
 }
 
 const POINTS: &[Point] = &[

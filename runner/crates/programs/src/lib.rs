@@ -69,6 +69,12 @@ impl Subject for Maelstrom {
     const POINTS: &'static [Point] = published::POINTS;
     const PROPERTIES: &'static [Property<Self>] = judge::PROPERTIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn highlight(node: &Node, highlights: &mut dyn subject::Highlights) {
+        if let Some(state) = node.state() {
+            state.highlight(highlights);
+        }
+    }
 }
 
 /// The engine, built for these nodes.

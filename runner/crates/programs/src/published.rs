@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use sim_core::subject::Point;
+use sim_core::subject::{Highlights, Point};
 
 /// The name of the receiver. No network lies in between.
 pub(crate) const SIM: &str = "sim";
@@ -96,6 +96,23 @@ fn known(
 }
 
 impl State {
+    /// Shows the fields in the HTML view of the cluster. A list named `log` is the replicated log.
+    pub(crate) fn highlight(&self, highlights: &mut dyn Highlights) {
+        for (name, value) in self.fields.iter() {
+            match (name.as_str(), value) {
+                ("role", _) => {}
+                ("log", Value::Array(entries)) => {
+                    let entries: Vec<_> = entries.iter().map(Json).collect();
+                    highlights.log(1..=entries.len() as u64, None, &|index| {
+                        let entry = &entries[index as usize - 1];
+                        Some((entry.0["term"].as_u64().unwrap_or(0), entry))
+                    });
+                }
+                _ => highlights.field(name, &Json(value)),
+            }
+        }
+    }
+
     /// A field that a property judges. A state without it is an error, so that a wrong name does not pass.
     pub(crate) fn field(&self, name: &str) -> Result<&Value, String> {
         self.fields.get(name).ok_or_else(|| {
@@ -106,6 +123,16 @@ impl State {
                 fields.join(", ")
             )
         })
+    }
+}
+
+/// A value that prints as JSON.
+#[derive(Hash)]
+struct Json<'a>(&'a Value);
+
+impl fmt::Debug for Json<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.0)
     }
 }
 
