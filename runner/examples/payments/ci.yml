@@ -9,9 +9,14 @@ jobs:
       - uses: Swatinem/rust-cache@v2
       - run: cargo test
       - name: Run 10,000 new seeds
-        run: cargo run --release -- run swarm --seeds ${{ github.run_number }}0000..${{ github.run_number }}9999
+        run: >
+          cargo run --release -- run swarm --seeds ${{ github.run_number }}0000..${{ github.run_number }}9999
+          --format html=results/report.html
       - name: Check that every known flaw is still found
         run: cargo run --release -- zoo --fast
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with: { name: report, path: results/report.html }
       - uses: actions/upload-artifact@v4
         if: failure()
         with: { name: results, path: results }

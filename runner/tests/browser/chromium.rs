@@ -113,9 +113,11 @@ impl Chromium {
     }
 
     fn leave(&mut self, go: impl FnOnce(&mut Self)) {
-        let from = self.text("location.href");
+        // A page changes its own fragment before it leaves.
+        let address = "location.pathname + location.search";
+        let from = self.text(address);
         go(self);
-        self.wait_until(&format!("location.href !== {from:?}"));
+        self.wait_until(&format!("{address} !== {from:?}"));
         self.load();
     }
 
@@ -163,6 +165,18 @@ impl Chromium {
         value.as_str().unwrap_or_else(|| panic!("{expression}: {value}")).into()
     }
 
+    /// The texts of all elements that match a selector.
+    pub(super) fn texts(&mut self, selector: &str) -> Value {
+        self.eval(&format!(
+            "[...document.querySelectorAll({selector:?})].map(it => it.textContent)"
+        ))
+    }
+
+    /// The name of the view that is shown.
+    pub(super) fn view(&mut self) -> String {
+        self.text("document.querySelector('#views [aria-pressed=true]').textContent")
+    }
+
     pub(super) fn is(&mut self, expression: &str) -> bool {
         self.eval(expression) == json!(true)
     }
@@ -187,6 +201,14 @@ impl Chromium {
 
     pub(super) fn click(&mut self, x: f64, y: f64) {
         self.press(x, y);
+        self.settle();
+    }
+
+    /// Drags the mouse from one point to another.
+    pub(super) fn drag(&mut self, from: (f64, f64), to: (f64, f64)) {
+        self.mouse("mousePressed", from.0, from.1, "left");
+        self.mouse("mouseMoved", to.0, to.1, "left");
+        self.mouse("mouseReleased", to.0, to.1, "left");
         self.settle();
     }
 
@@ -246,6 +268,10 @@ impl Chromium {
                               "deviceScaleFactor": pixels });
         self.call("Emulation.setDeviceMetricsOverride", &metrics);
         self.call("Emulation.setTouchEmulationEnabled", &json!({ "enabled": is_phone }));
+    }
+
+    pub(super) fn hide_scrollbars(&mut self) {
+        self.call("Emulation.setScrollbarsHidden", &json!({ "hidden": true }));
     }
 
     pub(super) fn prefers(&mut self, scheme: &str) {

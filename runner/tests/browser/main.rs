@@ -2,8 +2,11 @@
 //! Chromium, where it can be had, and runs them: `cargo test --test browser -- --ignored`.
 
 mod chromium;
+mod cluster;
+mod overview;
 mod pictures;
 mod played;
+mod report;
 mod site;
 
 use std::path::{Path, PathBuf};
@@ -22,16 +25,30 @@ impl Page {
         Self::by("replay", arguments)
     }
 
+    /// The report of a sweep.
+    fn of_sweep(arguments: &[&str]) -> Self {
+        Self::by("run", arguments)
+    }
+
+    /// Three nodes of Raft that answer nothing while two faults overlap.
+    fn partition() -> Self {
+        Self::of(&["partition", "--seed", "0"])
+    }
+
     /// The page of a run, as a command draws it.
     fn by(command: &str, arguments: &[&str]) -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("page.html");
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let (html, results) = (file.display(), folder.path().display());
+        let output = match command {
+            "run" => vec![format!("--format=html={html}"), format!("--out={results}")],
+            _ => vec![format!("--html={html}")],
+        };
         let sim = Command::new(env!("CARGO_BIN_EXE_sim"))
             .arg(command)
             .args(arguments)
-            .arg("--html")
-            .arg(&file)
+            .args(output)
             .current_dir(root)
             .output()
             .expect("it runs");
@@ -229,6 +246,7 @@ fn a_click_lights_what_an_event_depends_on_and_what_depends_on_it() {
 fn it_zooms_where_the_pointer_is_and_scrolls() {
     let page = Page::of(&["scenarios/raft/stale_leader_reads.yaml", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
+    browser.key("3");
     let under = "page.view.rowAt(page.view.top + 300 - page.canvas.getBoundingClientRect().y)";
     let (row, scale) = (browser.number(under), browser.number("page.view.perRow"));
     browser.wheel(400.0, 300.0, -100.0, true);
@@ -286,6 +304,7 @@ fn an_explanation_stands_beside_the_run_and_leads_into_it() {
     let red = browser.eval(red);
     let (before, after) = (red[0].as_u64().expect("a number"), red[1].as_u64().expect("a number"));
     assert!(after > before + 10, "{red}");
+    assert!(browser.is("page.run.texts.includes('@field term')"), "it has the highlights too");
     browser.click_on(".shares .lost .link");
     assert!(browser.is("page.view.selected === page.run.lostBetween()[1]"));
     browser.click_on("#tab-why");
@@ -341,10 +360,13 @@ fn on_a_phone_nothing_sticks_out_and_a_tap_chooses() {
         let mut browser = Chromium::start();
         browser.size(390, 844, true);
         browser.go(&page.file);
-        assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0);
         let out = "[...document.querySelectorAll('body *')].filter(it => it.getBoundingClientRect().right > 391 \
-                   && !it.closest('#kinds, .lane, #body')).map(it => it.outerHTML.slice(0, 80))";
-        assert_eq!(browser.eval(out), serde_json::json!([]));
+                   && !it.closest('#kinds, .lane, #body, #logs, #flying')).map(it => it.outerHTML.slice(0, 80))";
+        for view in ["overview", "cluster", "sequence"] {
+            browser.click_on(&format!("#show-{view}"));
+            assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0, "{view}");
+            assert_eq!(browser.eval(out), serde_json::json!([]), "{view}");
+        }
         let cut = "[...document.querySelectorAll('.lane')].filter(it => it.scrollWidth > it.clientWidth).length";
         assert_eq!(browser.number(cut), 0.0, "every name is whole");
         let some = first(&mut browser, "page.run.place[id] >= 0 && id > page.run.opens - 6");
@@ -382,6 +404,10 @@ fn a_hundred_thousand_events_are_not_too_many() {
             "(() => {{ const before = performance.now(); {what}; return performance.now() - before; }})()"
         )
     };
+    assert_eq!(browser.view(), "Overview");
+    browser.key("2");
+    browser.key("End");
+    browser.key("3");
     let near = browser.number(&timed("page.drawNow()"));
     let step = browser.number(&timed("page.step(1, false); page.drawNow()"));
     let filter = browser
@@ -424,10 +450,12 @@ fn what_a_scenario_says_is_text() {
     std::fs::write(&scenario, attack).expect("a file");
     let page = Page::of(&[scenario.to_str().expect("a name"), "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
+    browser.key("2");
+    browser.key("3");
     browser.click_on("#tab-why");
-    assert!(
-        browser.text("document.querySelector('.about').textContent").contains("onerror=alert(2)")
-    );
+    for about in ["#overview .about", "#body .about"] {
+        assert!(browser.texts(about).to_string().contains("onerror=alert(2)"), "{about}");
+    }
     assert_eq!(browser.number("document.images.length"), 0.0);
     assert_eq!(browser.complaints(), [""; 0]);
 }

@@ -15,38 +15,66 @@ struct Picture {
     height: u32,
     /// An expression that leads to the part of the page to be shown.
     then: &'static str,
+    /// The verdict that it shows.
+    verdict: &'static str,
 }
 
-const PICTURES: [Picture; 6] = [
+const PICTURES: [Picture; 9] = [
+    Picture {
+        name: "overview",
+        page: &["replay", "partition", "--seed", "0"],
+        height: 722,
+        then: "",
+        verdict: "passed",
+    },
+    Picture {
+        name: "cluster",
+        page: &["replay", "partition", "--seed", "4"],
+        height: 570,
+        then: "page.open('cluster', 3520e6)",
+        verdict: "passed",
+    },
+    Picture {
+        name: "report",
+        page: &["run", "partition", "--seeds", "50"],
+        height: 850,
+        then: "",
+        verdict: "passed",
+    },
     Picture {
         name: "stale_read",
         page: &["replay", "scenarios/raft/flaws/no_read_index.yaml", "--seed", "0"],
         height: 700,
         then: "",
+        verdict: "violated",
     },
     Picture {
         name: "figure_8",
         page: &["replay", "scenarios/raft/flaws/commits_old_terms.yaml", "--seed", "0"],
         height: 1_000,
         then: "",
+        verdict: "violated",
     },
     Picture {
         name: "two_liars",
         page: &["replay", "scenarios/bracha/two_liars.yaml", "--seed", "0"],
         height: 800,
         then: "",
+        verdict: "violated",
     },
     Picture {
         name: "equivocation",
         page: &["replay", "scenarios/pbft/one_liar_too_many.yaml", "--seed", "0"],
         height: 940,
         then: "",
+        verdict: "violated",
     },
     Picture {
         name: "double_spend",
         page: &["replay", "scenarios/double-spend.yaml", "--seed", "757"],
         height: 1_064,
         then: "",
+        verdict: "violated",
     },
     Picture {
         name: "decisive_step",
@@ -62,6 +90,7 @@ const PICTURES: [Picture; 6] = [
         then: "page.switchCone(); page.toLost(); page.panel.open = 'why'; page.panel.draw(); \
                [...document.querySelectorAll('#body h3')].find(it => it.textContent === 'The decisive step') \
                .scrollIntoView()",
+        verdict: "violated",
     },
 ];
 
@@ -71,21 +100,18 @@ const PIXELS: f64 = 1.4;
 
 #[test]
 #[ignore = "needs Chromium; .ci/run has it"]
-fn pictures_show_the_violations_of_todays_pages() {
+fn pictures_show_todays_pages() {
     let is_kept = std::env::var_os("BLESS").is_some();
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../.github/pages");
-    for Picture { name, page, height, then } in PICTURES {
+    for Picture { name, page, height, then, verdict } in PICTURES {
         let page = Page::by(page[0], &page[1..]);
         let mut browser = Chromium::start();
         browser.screen((WIDTH, height), PIXELS, false);
+        browser.hide_scrollbars();
         browser.go(&page.file);
         browser.eval(then);
         let picture = browser.picture();
-        assert_eq!(
-            browser.text("document.querySelector('.badge').textContent"),
-            "violated",
-            "{name}"
-        );
+        assert_eq!(browser.text("document.querySelector('.badge').textContent"), verdict, "{name}");
         assert_eq!(browser.complaints(), [""; 0], "{name}");
         assert!(picture.len() > 50_000, "{name} is nearly empty: {} bytes", picture.len());
         if is_kept {

@@ -4,7 +4,11 @@ use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
+use serde_json::json;
+
 use super::chromium::Chromium;
+
+const PLAYGROUND: &str = include_str!("../../../scenarios/raft/playground.yaml");
 
 /// Three nodes of Raft without drawn faults, whose leader is elected soon.
 const CALM: &str = "\
@@ -157,6 +161,7 @@ fn a_promise_of_a_flawed_raft_breaks_after_three_clicks() {
     let mut browser = played.open();
     assert_eq!(browser.text("page.run.verdict"), "passed");
     // The whole run, then a moment at its leader, then the button that cuts this one off.
+    browser.click_on("#show-sequence");
     browser.click_on("#whole");
     let moment = "page.run.role.findLastIndex((role, id) => \
                   page.run.text(role) === 'leader' && page.run.time[id] < 5e8)";
@@ -167,4 +172,79 @@ fn a_promise_of_a_flawed_raft_breaks_after_three_clicks() {
     browser.follow(cut);
     assert_eq!(browser.text("page.run.verdict"), "violated");
     assert_eq!(browser.text("page.run.property"), "linearizable");
+    assert_eq!(browser.texts(".badge, .notice"), json!(["violated"]));
+}
+
+#[test]
+#[ignore = "needs Chromium; .ci/run has it"]
+fn no_single_click_makes_correct_raft_fail() {
+    let played = Played::of(PLAYGROUND, &["--for", "4s"]);
+    let mut browser = played.open();
+    // The event of the first leader also offers its messages.
+    let leader = choose_leader(&mut browser);
+    let changes = browser.texts("#body .act:not(.node, .side, :disabled)");
+    let changes = changes.as_array().expect("a list").iter().filter_map(|it| it.as_str());
+    let mut changes: Vec<&str> = changes.filter(|it| !it.starts_with("save")).collect();
+    changes.sort_unstable();
+    changes.dedup();
+    let crash = format!("crash {leader}");
+    for wanted in [&crash, "partition A,B | C,D,E", "fire Heartbeat now"] {
+        assert!(changes.contains(&wanted), "{wanted}: {changes:?}");
+    }
+    for change in changes {
+        choose_leader(&mut browser);
+        let click = button(&mut browser, change);
+        browser.follow(click);
+        assert_eq!(browser.texts(".badge, .refused"), json!(["passed"]), "{change}");
+        browser.back();
+    }
+    assert_eq!(browser.complaints(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium; .ci/run has it"]
+fn a_permanent_fault_that_blocks_a_liveness_property_is_named() {
+    let played = Played::of(PLAYGROUND, &[]);
+    let mut browser = played.open();
+    browser.eval("page.open('cluster', 2e9)");
+    browser.click_on(".node-card:nth-child(2)");
+    browser.click_on("#permanent");
+    let pause = button(&mut browser, "pause B");
+    browser.follow(pause);
+    assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Cluster", 2e9));
+    assert_eq!(browser.texts(".badge"), json!(["blocked"]));
+    let notice = browser.texts(".notice").to_string();
+    assert!(
+        notice
+            .contains("stable_leader cannot be met because of your permanent fault pause: B at 2s"),
+        "{notice}"
+    );
+    assert_eq!(browser.complaints(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium; .ci/run has it"]
+fn any_partition_can_be_made_and_a_timer_fires_now() {
+    let played = Played::of(PLAYGROUND, &[]);
+    let mut browser = played.open();
+    browser.eval("page.open('cluster', 2e9)");
+    browser.click_on(".side:nth-child(2)");
+    browser.click_on(".side:nth-child(4)");
+    let partition = button(&mut browser, "partition A,D | B,C,E");
+    browser.follow(partition);
+    let faults =
+        "page.run.bands.map(it => [it.groups, page.run.time[it.from], page.run.time[it.until]])";
+    assert_eq!(
+        browser.eval(faults),
+        json!([[[[0, 3], [1, 2, 4]], 2_000_000_001_u64, 4_000_000_001_u64]])
+    );
+
+    browser.eval("page.open('cluster', 7e9)");
+    browser.eval("page.panel.hold(page.instant.nodes.findIndex(it => it.role === 'follower'))");
+    let fire = button(&mut browser, "fire Election now");
+    browser.follow(fire);
+    browser.key("ArrowRight");
+    assert_eq!(browser.text("page.words.event(page.event)"), "Election fires");
+    assert_eq!(browser.number("page.now"), 7e9 + 1.0);
+    assert_eq!(browser.complaints(), [""; 0]);
 }

@@ -106,7 +106,7 @@ fn every_link_of_the_front_page_and_its_form_open_a_run() {
     let links = site.browser.text("[...document.links].map(link => link.search).join(' ')");
     site.browser.follow("form button");
     assert_eq!(site.run().err(), None);
-    assert_eq!(links.split(' ').count(), 12);
+    assert_eq!(links.split(' ').count(), 13);
     for link in links.split(' ') {
         assert_eq!(site.open(link).err(), None, "{link}");
         let is_violated = site.browser.text("page.run.verdict") == "violated";

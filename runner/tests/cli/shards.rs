@@ -164,3 +164,35 @@ fn a_slurm_cluster_that_loses_a_node_has_the_result_of_one_machine() {
     let said = Said::by(Command::new(script).arg(SIM)).ends_with(0);
     assert_eq!(said.last_line(), "The files are those of one machine.");
 }
+
+/// The figures of the only scenario in an HTML report.
+fn details(place: &Place, file: &str) -> serde_json::Value {
+    let html = place.read(file);
+    let (_, data) = html.split_once(r#"id="data">"#).expect("it has data");
+    let (data, _) = data.split_once("</script>").expect("the data ends");
+    let mut data: serde_json::Value = serde_json::from_str(data).expect("it is JSON");
+    data["scenarios"][0]["details"].take()
+}
+
+#[test]
+fn merged_shards_have_the_html_report_of_one_machine() {
+    let place = Place::new();
+    let sweep = ["run", RING, "--seeds", "30", "--set", "config.flaw=keeps_a_copy"];
+    let _ = place.ring(&[&sweep[..], &["--format", "html=alone.html"]].concat()).ends_with(1);
+    run(&place, &sweep, &[1, 2, 3], 3, "night");
+    let merge = ["merge", "night", "--format", "html=merged.html"];
+    let _ = place.ring(&merge).ends_with(1);
+    let mut alone = details(&place, "alone.html");
+    assert!(alone["over_time"].is_object() && alone["violations"][0]["causes"][0].is_object());
+    assert_eq!(details(&place, "merged.html"), alone);
+
+    // A shard of an earlier release has no figures over time, and those of the others would mislead.
+    let path = place.at("night/ring/shards/2-of-3.shard");
+    let mut old = of_schema_1(&fs::read(&path).expect("a shard"));
+    let key = old.windows(9).position(|bytes| bytes == b"over_time").expect("it has the key");
+    old[key] = b'_';
+    fs::write(&path, old).expect("an old shard");
+    let _ = place.ring(&merge).ends_with(1);
+    alone["over_time"].take();
+    assert_eq!(details(&place, "merged.html"), alone);
+}

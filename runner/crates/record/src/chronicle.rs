@@ -10,6 +10,7 @@ mod causality;
 mod chain;
 mod forged;
 mod headline;
+mod highlights;
 mod in_flight;
 #[doc(hidden)]
 pub mod lines;
@@ -71,6 +72,9 @@ pub struct Excerpt {
     pub until: Time,
     /// Whether it has the states of processes, which take far longer to print than all the rest.
     pub has_states: bool,
+    /// Whether those states include the fields and the log that the protocol highlights. They are further
+    /// [parts](Part), whose paths begin with `@`.
+    pub has_highlights: bool,
     /// The most events that it may have.
     pub most_events: usize,
 }
@@ -78,7 +82,13 @@ pub struct Excerpt {
 impl Default for Excerpt {
     /// The whole run.
     fn default() -> Self {
-        Self { from: Time::ZERO, until: Time::MAX, has_states: true, most_events: usize::MAX }
+        Self {
+            from: Time::ZERO,
+            until: Time::MAX,
+            has_states: true,
+            has_highlights: false,
+            most_events: usize::MAX,
+        }
     }
 }
 

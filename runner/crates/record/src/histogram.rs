@@ -87,13 +87,13 @@ mod nanos {
 }
 
 /// The bucket of a value: its highest bit, and the five below it.
-const fn bucket(value: u64) -> usize {
+pub(crate) const fn bucket(value: u64) -> usize {
     let exponent = u64::BITS - 1 - SUB_BITS - (value | 1 << SUB_BITS).leading_zeros();
     (exponent << SUB_BITS) as usize + (value >> exponent) as usize
 }
 
 /// The largest value of a bucket.
-fn upper_end(bucket: usize) -> u64 {
+pub(crate) fn upper_end(bucket: usize) -> u64 {
     let bucket = bucket as u64;
     let exponent = (bucket >> SUB_BITS).saturating_sub(1);
     let sub = bucket - (exponent << SUB_BITS);

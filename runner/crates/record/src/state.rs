@@ -39,6 +39,11 @@ pub(crate) fn parts(printed: &str) -> Vec<(String, String)> {
     parts
 }
 
+/// A printed value on one line, as a part of a state would show it.
+pub(crate) fn on_one_line(printed: &str) -> String {
+    clipped(&Item::parse(printed).short(), MOST)
+}
+
 /// A value, with its name if it has one, and the values in it.
 struct Item<'a> {
     name: &'a str,

@@ -1,5 +1,6 @@
 //! The sums of a sweep.
 
+pub mod over_time;
 pub mod part;
 
 use std::cmp::Reverse;
@@ -13,6 +14,7 @@ use sim_core::fault::Family;
 use sim_core::hash::Fingerprint;
 use sim_core::time::Duration;
 
+use self::over_time::{OverTime, RunOverTime};
 use crate::anomaly;
 use crate::coverage::{Coverage, Reached};
 use crate::estimate::Estimate;
@@ -113,6 +115,8 @@ pub struct Summary {
     pub(crate) conditions: Conditions,
     /// By property, the seeds of each anomaly of a violated history.
     anomalies: BTreeMap<&'static str, BTreeMap<String, Way>>,
+    /// The requests and faults by simulated time, of those runs that recorded them.
+    over_time: OverTime,
 }
 
 /// The seeds that broke one property.
@@ -248,6 +252,7 @@ impl Summary {
             expected: Vec::new(),
             conditions: Conditions::default(),
             anomalies: BTreeMap::new(),
+            over_time: OverTime::default(),
         }
     }
 
@@ -312,6 +317,19 @@ impl Summary {
                 }
             }
         }
+    }
+
+    /// Adds the requests and faults of one run by simulated time.
+    #[doc(hidden)]
+    pub fn add_over_time(&mut self, run: &RunOverTime) {
+        self.over_time.add(run);
+    }
+
+    /// The requests and faults by simulated time; `None` unless every run recorded them, which the shards of earlier
+    /// releases did not.
+    #[doc(hidden)]
+    pub fn over_time(&self) -> Option<&OverTime> {
+        Some(&self.over_time).filter(|it| it.runs() == self.ran && self.ran > 0)
     }
 
     /// Adds the fingerprint of a run.

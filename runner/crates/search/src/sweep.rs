@@ -21,6 +21,7 @@ use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
 use sim_record::run::watch::{self, Pace, Position};
 use sim_record::summary::Summary;
+use sim_record::summary::over_time::RunOverTime;
 use sim_text::durations::rough;
 use sim_text::words::{listed, many};
 
@@ -38,6 +39,16 @@ pub struct Plan<'a> {
     pub notes: Notes,
     /// Set from outside to stop the sweep.
     pub stop: &'a AtomicBool,
+}
+
+/// How much the summary of a sweep says about simulated time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[doc(hidden)]
+pub enum Detail {
+    /// It has only the totals of whole runs.
+    Totals,
+    /// It also has the requests and faults of each interval, which costs a second pass over each history.
+    OverTime,
 }
 
 /// The number of seeds that a thread takes at a time: few enough that threads end together, and enough that handing
@@ -62,7 +73,7 @@ pub fn sweep(
     plan: &Plan<'_>,
     mut seen: impl FnMut(&Summary, &Outcome) -> ControlFlow<()>,
 ) -> Summary {
-    watched(scenario, plan, |summary, news| match news {
+    watched(scenario, plan, Detail::Totals, |summary, news| match news {
         SweepEvent::Counted(outcome) => seen(summary, outcome),
         SweepEvent::Waits(_) | SweepEvent::Overdue(_) => ControlFlow::Continue(()),
     })
@@ -122,9 +133,10 @@ pub fn taking_long(under_way: &[UnderWay]) -> String {
 pub fn watched(
     scenario: &dyn Prepared,
     plan: &Plan<'_>,
+    detail: Detail,
     on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
 ) -> Summary {
-    add_up(scenario, &Work::new(plan, false), on_event)
+    add_up(scenario, &Work::new(plan, detail, false), on_event)
 }
 
 /// Runs a sweep until its budget is over, and then stops the seeds that are still running. The first seed has
@@ -134,9 +146,10 @@ pub fn within(
     budget: Budget,
     scenario: &dyn Prepared,
     plan: &Plan<'_>,
+    detail: Detail,
     mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
 ) -> (Summary, Unfinished) {
-    let work = Work::new(plan, budget.left().is_some());
+    let work = Work::new(plan, detail, budget.left().is_some());
     let mut summary = add_up(scenario, &work, |summary, news| {
         on_event(summary, news);
         if budget.ends_after(summary.ran) {
@@ -187,9 +200,12 @@ fn add_up(
                 Err(RecvTimeoutError::Disconnected) => return,
             }
             while let Some(done) = early.remove(&work.counted()) {
-                for outcome in &done.outcomes {
+                for (outcome, over_time) in &done.outcomes {
                     let failed = matches!(outcome.verdict, Verdict::Violated(_));
                     summary.add(outcome);
+                    if let Some(run) = over_time {
+                        summary.add_over_time(run);
+                    }
                     let enough = on_event(&summary, SweepEvent::Counted(outcome)).is_break();
                     if enough || plan.fail_fast && failed && summary.has_failed() {
                         return;
@@ -225,6 +241,7 @@ fn add_up(
 /// The data that the threads of a sweep share.
 struct Work<'a> {
     plan: &'a Plan<'a>,
+    detail: Detail,
     clock: Stopwatch,
     /// The seed that each thread runs.
     running: Vec<Running>,
@@ -274,13 +291,13 @@ impl Running {
 struct Done {
     /// The position of its first seed in the sweep.
     first: u64,
-    outcomes: Vec<Outcome>,
+    outcomes: Vec<(Outcome, Option<RunOverTime>)>,
     /// Whether all its seeds ran.
     complete: bool,
 }
 
 impl<'a> Work<'a> {
-    fn new(plan: &'a Plan<'a>, has_budget: bool) -> Self {
+    fn new(plan: &'a Plan<'a>, detail: Detail, has_budget: bool) -> Self {
         let idle = |_| Running {
             seed: AtomicU64::new(Running::NONE),
             since: AtomicU64::new(0),
@@ -288,6 +305,7 @@ impl<'a> Work<'a> {
         };
         Self {
             plan,
+            detail,
             clock: Stopwatch::start(),
             running: (0..plan.jobs).map(idle).collect(),
             next: AtomicU64::new(0),
@@ -327,7 +345,11 @@ impl<'a> Work<'a> {
                     let _ = send.send(Done { first, outcomes, complete: false });
                     break 'blocks;
                 };
-                outcomes.push(outcome);
+                let over_time = match self.detail {
+                    Detail::Totals => None,
+                    Detail::OverTime => worker.over_time(),
+                };
+                outcomes.push((outcome, over_time));
                 // Outcomes of long runs do not wait for the rest of the block.
                 now = self.clock.elapsed();
                 if seed + 1 == end || now >= sent.saturating_add(TICK) {

@@ -6,6 +6,7 @@
 
 #[cfg(all(feature = "debugger", not(target_family = "wasm")))]
 pub mod debugger;
+mod document;
 #[cfg(not(target_family = "wasm"))]
 pub mod explanation;
 #[cfg(not(target_family = "wasm"))]

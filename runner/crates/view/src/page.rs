@@ -1,7 +1,8 @@
 //! One run as a page: the output of `sim replay --html`. The page is self-contained and needs no network. It is the
 //! same, byte by byte, for the same run.
 //!
-//! It contains the run as JSON (`data`), and the scripts that draw it, `page/*.js`.
+//! It contains the run as JSON (`data`), and the scripts that draw it, `page/*.js`. They offer three views: the overview
+//! (`overview.js`), the cluster at one instant (`cluster.js`), and the sequence diagram (`view.js`, `draw.js`).
 
 pub mod address;
 mod bands;
@@ -13,6 +14,7 @@ use std::io;
 
 use serde::Serialize;
 
+use crate::document::Document;
 use sim_record::chronicle::{Chronicle, Excerpt};
 
 /// The context of the run.
@@ -24,6 +26,8 @@ pub struct About<'a> {
     pub(crate) protocol: &'a str,
     /// The description of the violated property.
     pub promise: Option<&'a str>,
+    /// Whether the violated property is a liveness property.
+    pub(crate) is_liveness: bool,
     /// The flaw that the scenario activates, with its description.
     pub flaw: Option<(&'a str, &'a str)>,
     /// The command that replays the run.
@@ -46,6 +50,10 @@ pub(crate) struct Play {
     pub(crate) refused: Vec<String>,
     /// Whether the goals of the scenario cannot be judged any more.
     pub(crate) has_lost_goals: bool,
+    /// The changes that keep a liveness property from being met or checked.
+    pub(crate) blocking: Vec<String>,
+    /// How long a fault lasts unless it is permanent, in nanoseconds.
+    pub(crate) fault_duration: u64,
     /// The event at which the page opens.
     pub(crate) event: Option<usize>,
     /// The names of the operations that clients can ask for.
@@ -73,60 +81,22 @@ pub fn write(
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     let title = format!("{}, seed {}", about.scenario, chronicle.outcome.seed);
-    let mut rest = FRAME;
-    for name in ["title", "style", "data", "script"] {
-        let hole = format!("<!-- {name} -->");
-        let (before, after) = rest.split_once(&hole).expect("the frame has every hole, in order");
-        out.write_all(before.as_bytes())?;
-        match name {
-            "title" => out.write_all(escaped(&title).as_bytes())?,
-            "style" => out.write_all(STYLE.as_bytes())?,
-            "data" => {
-                let data = data::Data::new(chronicle, about, explanation);
-                serde_json::to_writer(WithinScript(out), &data)?;
-            }
-            _ => {
-                let played = about.play.as_ref().map(|_| PLAY);
-                let mut scripts = SCRIPTS.into_iter().chain(played);
-                scripts.try_for_each(|script| out.write_all(script.as_bytes()))?;
-            }
-        }
-        rest = after;
-    }
-    out.write_all(rest.as_bytes())
+    let mut scripts = SCRIPTS.to_vec();
+    scripts.extend(about.play.as_ref().map(|_| PLAY));
+    scripts.push("const page = new Page(readData());");
+    let document = Document { title: &title, styles: &STYLES, body: BODY, scripts: &scripts };
+    document.write(&data::Data::new(chronicle, about, explanation), out)
 }
 
-/// Writes JSON within a script element, where only `<` can end the element or begin another.
-struct WithinScript<'a>(&'a mut dyn io::Write);
-
-impl io::Write for WithinScript<'_> {
-    fn write(&mut self, text: &[u8]) -> io::Result<usize> {
-        let plain = text.iter().position(|byte| *byte == b'<').unwrap_or(text.len());
-        if plain > 0 {
-            return self.0.write(&text[..plain]);
-        }
-        if text.is_empty() {
-            return Ok(0);
-        }
-        self.0.write_all(b"\\u003c")?;
-        Ok(1)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.0.flush()
-    }
-}
-
-/// A text, escaped for HTML.
-pub(crate) fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
-}
-
-const FRAME: &str = include_str!("page/frame.html");
-const STYLE: &str = include_str!("page/style.css");
+const BODY: &str = include_str!("page/body.html");
+const STYLES: [&str; 3] = [
+    include_str!("page/style.css"),
+    include_str!("page/overview.css"),
+    include_str!("page/cluster.css"),
+];
 /// The script of a page that can change its run.
 const PLAY: &str = include_str!("page/play.js");
-const SCRIPTS: [&str; 9] = [
+const SCRIPTS: [&str; 16] = [
     include_str!("page/run.js"),
     include_str!("page/words.js"),
     include_str!("page/view.js"),
@@ -134,6 +104,13 @@ const SCRIPTS: [&str; 9] = [
     include_str!("page/marks.js"),
     include_str!("page/panel.js"),
     include_str!("page/explained.js"),
+    include_str!("page/service.js"),
+    include_str!("page/overview.js"),
+    include_str!("page/instant.js"),
+    include_str!("page/network.js"),
+    include_str!("page/logs.js"),
+    include_str!("page/cluster.js"),
+    include_str!("page/views.js"),
     include_str!("page/main.js"),
     include_str!("page/touch.js"),
 ];

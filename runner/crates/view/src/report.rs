@@ -5,6 +5,7 @@ pub mod figures;
 pub mod format;
 mod github;
 pub mod grid;
+pub mod html;
 pub mod human;
 pub mod json;
 mod junit;

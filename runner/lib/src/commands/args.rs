@@ -701,10 +701,10 @@ impl<F: ValueEnum> FromStr for Export<F> {
 
 /// Parses an [`Export`], and names its formats to the help and to the completions of shells.
 #[derive(Clone)]
-struct ExportParser<F>(PhantomData<F>);
+pub(crate) struct ExportParser<F>(PhantomData<F>);
 
 impl<F> ExportParser<F> {
-    const fn new() -> Self {
+    pub(crate) const fn new() -> Self {
         Self(PhantomData)
     }
 }

@@ -18,9 +18,23 @@ pub(super) fn draw(
     run: &Chronicle,
     explanation: Option<&Explanation>,
 ) -> anyhow::Result<String> {
+    let highlighted = with_highlights(origin, run);
+    let run = highlighted.as_ref().unwrap_or(run);
     let about = origin.about(run);
     let explanation = explanation.map(|it| it as &dyn erased_serde::Serialize);
     files::place_with(file, |file| page::write(run, &about, explanation, file))
         .with_context(|| format!("cannot write {}", file.display()))?;
     Ok(format!("{}: {}", file.display(), many(run.events.len() as u64, "event")))
+}
+
+/// The same run with the protocol's highlights, if it was recorded with states but without those.
+fn with_highlights(origin: &Origin<'_>, run: &Chronicle) -> Option<Chronicle> {
+    if origin.excerpt.has_highlights || run.events.iter().all(|event| event.changed.is_empty()) {
+        return None;
+    }
+    let mut excerpt = origin.excerpt.clone();
+    excerpt.has_highlights = true;
+    let again = origin.scenario.excerpt(run.outcome.seed, None, &excerpt)?;
+    let identity = |run: &Chronicle| (run.outcome.fingerprint, run.events.len());
+    (identity(&again) == identity(run)).then_some(again)
 }

@@ -14,7 +14,7 @@ use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Summary;
 use sim_scenario::{Matrix, Source};
 use sim_search::progress::{Tally, so_far};
-use sim_search::sweep::{SweepEvent, UnderWay, taking_long, within};
+use sim_search::sweep::{Detail, SweepEvent, UnderWay, taking_long, within};
 use sim_search::unfinished::Unfinished;
 use sim_text::paths;
 use sim_text::words::{listed, many};
@@ -84,22 +84,23 @@ pub(super) fn run(
             ))
         };
         let mut so_far = SoFar::default();
-        let (summary, unfinished) = within(budget, scenario, &plan, |summary, news| match news {
-            SweepEvent::Counted(_) => {
-                progress.is_at(|| about(&labels, summary, &[]));
-                if so_far.is_due() {
-                    let report = Report::new(&path, source, scenario, summary);
-                    results::write_so_far(&args.out, &Report { name: &folder, ..report });
+        let (summary, unfinished) =
+            within(budget, scenario, &plan, Detail::Totals, |summary, news| match news {
+                SweepEvent::Counted(_) => {
+                    progress.is_at(|| about(&labels, summary, &[]));
+                    if so_far.is_due() {
+                        let report = Report::new(&path, source, scenario, summary);
+                        results::write_so_far(&args.out, &Report { name: &folder, ..report });
+                    }
                 }
-            }
-            SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
-            SweepEvent::Overdue(seeds) => {
-                progress.over();
-                let ended =
-                    ended(summary, &Unfinished::default(), seeds).map(|cell| grid.add(cell));
-                task.leave(ended.and_then(|()| grid.report()));
-            }
-        });
+                SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
+                SweepEvent::Overdue(seeds) => {
+                    progress.over();
+                    let ended =
+                        ended(summary, &Unfinished::default(), seeds).map(|cell| grid.add(cell));
+                    task.leave(ended.and_then(|()| grid.report()));
+                }
+            });
         grid.add(ended(&summary, &unfinished, &[])?);
         grid.stopped.extend(unfinished.stopped().map(|seeds| format!("{seeds} ({labels})")));
         if tables.is_due() {
@@ -184,6 +185,7 @@ impl<'a> Grid<'a> {
             brief: format!("{said}{verdict}\n"),
             json,
             broken: broken.clone(),
+            details: None,
             ending,
             path,
         })

@@ -8,7 +8,8 @@ use anyhow::{Context as _, bail};
 use clap::Args;
 use sim_core::Duration;
 
-use super::print;
+use super::args::{Export, ExportParser};
+use super::reports::Reports;
 use super::run::WORTH_A_REPETITION;
 use crate::commands::results;
 use sim_record::run::catalogue::Catalogue;
@@ -18,6 +19,8 @@ use sim_record::run::signals;
 use sim_record::summary::Summary;
 use sim_scenario::Source;
 use sim_view::invocation::{Invocation, quoted};
+use sim_view::report::format::ReportFormat;
+use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{Determinism, Difference, Ending, Report, Session, Word, human};
 use sim_view::terminal::{Color, Out};
 
@@ -34,10 +37,16 @@ pub(crate) struct Merge {
     /// Accept shards from different binaries, provided that all were built from the same source
     #[arg(long)]
     any_build: bool,
+
+    /// The output format; may be repeated. Without a file name, the result goes to standard output
+    /// [default: human]
+    #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = ExportParser::<ReportFormat>::new())]
+    formats: Vec<Export<ReportFormat>>,
 }
 
 pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow::Result<u8> {
     let ends = signals::without_result(String::from("the merge"));
+    let reports = Reports::new(&args.formats, false, color, 1)?;
     let (sweep, files) = collect(args)?;
     let invocation = Invocation::of_this_process();
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
@@ -65,8 +74,9 @@ pub(super) fn merge(catalogue: &Catalogue, args: &Merge, color: Color) -> anyhow
     drop(ends);
     let results = results::write(&args.out, &report, scenario, sweep.max_failures)?;
     let session = Session { elapsed, jobs, invocation: &invocation, results };
-    print(&human::summary(&report, &session), color)?;
-    Ok(report.ending.word.exit_code())
+    let seeds = human::seeds_of(&summary);
+    reports.add(ScenarioReport::of_sweep(report, &session, &source.text, seeds)?)?;
+    reports.finish()
 }
 
 /// The sweep, and a file for each of its shards that has one.

@@ -209,7 +209,8 @@ fn drawn(
 ) -> anyhow::Result<(Outcome, Option<String>)> {
     files::find_room_for(file)?;
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
-    let excerpt = excerpt::excerpt(args, true);
+    let mut excerpt = excerpt::excerpt(args, true);
+    excerpt.has_highlights = true;
     let chronicle = excerpt::record(run, &excerpt)?;
     let difference = match (recording, &run.kept) {
         (Some((kept, recording)), _) => difference(kept, &retrace(run, recording)?),

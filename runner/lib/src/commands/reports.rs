@@ -1,4 +1,4 @@
-//! The results of `sim run`, in the formats that were asked for: printed as they come in, or written to files.
+//! The results of `sim run` and `sim merge`, in the formats that were asked for: printed as they come in, or written to files.
 
 use std::cell::RefCell;
 use std::fs;
@@ -7,8 +7,9 @@ use std::io::Write as _;
 use anyhow::Context as _;
 
 use super::{WRONG, check_files, print, refuse};
-use crate::commands::args::{Export, Run};
+use crate::commands::args::Export;
 use sim_record::run::stopwatch::Stopwatch;
+use sim_search::sweep::Detail;
 use sim_text::files::place_text;
 use sim_view::report::Word;
 use sim_view::report::format::ReportFormat;
@@ -18,7 +19,8 @@ use sim_view::terminal::Color;
 
 /// The results so far.
 pub(super) struct Reports<'a> {
-    args: &'a Run,
+    formats: &'a [Export<ReportFormat>],
+    is_quiet: bool,
     color: Color,
     /// The number of scenarios.
     scenarios: usize,
@@ -30,10 +32,23 @@ pub(super) struct Reports<'a> {
 
 impl<'a> Reports<'a> {
     /// Checks that the formats have their places.
-    pub(super) fn new(args: &'a Run, color: Color, scenarios: usize) -> anyhow::Result<Self> {
-        check_files(&args.formats)?;
+    pub(super) fn new(
+        formats: &'a [Export<ReportFormat>],
+        is_quiet: bool,
+        color: Color,
+        scenarios: usize,
+    ) -> anyhow::Result<Self> {
+        check_files(formats)?;
         let (reports, lost) = (RefCell::default(), RefCell::default());
-        Ok(Self { args, color, scenarios, clock: Stopwatch::start(), reports, lost })
+        Ok(Self { formats, is_quiet, color, scenarios, clock: Stopwatch::start(), reports, lost })
+    }
+
+    /// The detail in which a sweep must be summed up for these formats.
+    pub(super) fn detail(&self) -> Detail {
+        match self.formats.iter().any(|export| export.format == ReportFormat::Html) {
+            true => Detail::OverTime,
+            false => Detail::Totals,
+        }
     }
 
     /// Whether there is one scenario only.
@@ -61,10 +76,10 @@ impl<'a> Reports<'a> {
     }
 
     /// Whether the last scenario was interrupted, or failed where the first failure ends all.
-    pub(super) fn end_early(&self) -> bool {
+    pub(super) fn end_early(&self, fail_fast: bool) -> bool {
         let reports = self.reports.borrow();
         let last = reports.last().map(|report| report.ending.word);
-        last == Some(Word::Interrupted) || self.args.fail_fast && last == Some(Word::Failed)
+        last == Some(Word::Interrupted) || fail_fast && last == Some(Word::Failed)
     }
 
     /// Prints the end, and writes the files; returns the exit code of the worst.
@@ -72,7 +87,7 @@ impl<'a> Reports<'a> {
         let reports = self.reports.borrow();
         let suite = self.suite(&reports);
         let printed = print(&self.printed().of_all(&suite), self.color);
-        for Export { format, file } in &self.args.formats {
+        for Export { format, file } in self.formats {
             let Some(file) = file else { continue };
             let text = format.text(&suite);
             let written = match format {
@@ -96,7 +111,7 @@ impl<'a> Reports<'a> {
 
     /// The format for standard output.
     fn printed(&self) -> ReportFormat {
-        let printed = self.args.formats.iter().find(|export| export.file.is_none());
+        let printed = self.formats.iter().find(|export| export.file.is_none());
         printed.map_or(ReportFormat::Human, |export| export.format)
     }
 
@@ -104,7 +119,7 @@ impl<'a> Reports<'a> {
         Suite {
             reports,
             scenarios: self.scenarios,
-            is_quiet: self.args.quiet,
+            is_quiet: self.is_quiet,
             elapsed: self.clock.elapsed(),
             date: self.clock.date(),
         }

@@ -20,12 +20,11 @@ use sim_scenario::Source;
 use sim_search::budget::Budget;
 use sim_search::determinism::parting;
 use sim_search::progress::Progress;
-use sim_search::sweep::{Plan, SweepEvent, UnderWay, taking_long, watched, within};
+use sim_search::sweep::{Detail, Plan, SweepEvent, UnderWay, taking_long, watched, within};
 use sim_search::unfinished::Unfinished;
 use sim_text::paths;
 use sim_view::invocation::Invocation;
-use sim_view::report::json::Sweep;
-use sim_view::report::scenario_report::{ScenarioReport, broken};
+use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{Determinism, Difference, Ending, Report, Session, Word, human};
 use sim_view::terminal::Color;
 
@@ -50,7 +49,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
         };
         return shard::run(args, shard, (source, scenario.as_ref()), color);
     }
-    let reports = Reports::new(args, color, scenarios.len())?;
+    let reports = Reports::new(&args.formats, args.quiet, color, scenarios.len())?;
     let (stop, budget) = (signals::heed(), Budget::new(args.budget));
     let invocation = Invocation::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {
@@ -62,7 +61,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
             Work::Sweep(scenario) => sweep(&task, scenario.as_ref())?,
             Work::Grid(grid, cells) => matrix::run(&task, grid, cells)?,
         }
-        if reports.end_early() {
+        if reports.end_early(args.fail_fast) {
             break;
         }
     }
@@ -136,7 +135,8 @@ impl Sweeper<'_> {
         let seeds = self.plan.seeds.end - self.plan.seeds.start;
         let mut progress = Progress::new(what, seeds, args.quiet, budget);
         let (mut fingerprints, mut so_far) = (Vec::new(), SoFar::default());
-        let (summary, unfinished) = within(budget, self.scenario, &self.plan, |summary, news| {
+        let (plan, detail) = (&self.plan, reports.detail());
+        let (summary, unfinished) = within(budget, self.scenario, plan, detail, |summary, news| {
             progress.update(summary, &news);
             match news {
                 SweepEvent::Counted(outcome) => {
@@ -168,7 +168,7 @@ impl Sweeper<'_> {
         let is_quiet = self.task.args.quiet;
         let mut progress = Progress::new("rerun", count, is_quiet, Budget::new(None));
         let (mut first_time, mut differs) = (fingerprints.iter(), None);
-        let again = watched(self.scenario, &plan, |summary, news| {
+        let again = watched(self.scenario, &plan, Detail::Totals, |summary, news| {
             progress.update(summary, &news);
             match news {
                 SweepEvent::Counted(outcome) if first_time.next() != Some(&outcome.fingerprint) => {
@@ -216,27 +216,11 @@ impl Sweeper<'_> {
         // Only now, so that the files are those of a sweep of the same seeds without a budget.
         report.ending.why.extend(stopped(unfinished));
         let session = Session { elapsed, jobs: self.plan.jobs, invocation, results };
-        let json = serde_json::to_string_pretty(&Sweep::new(&report).here(&report, &session))?;
-        let brief = human::brief(&report, &session);
         let seeds = match unfinished.stopped() {
             Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
             None => human::seeds_of(summary),
         };
-        Ok(ScenarioReport {
-            name: source.name.clone(),
-            seeds: summary.ran,
-            ran: match summary.failures.keys().any(|property| summary.is_lesson(property)) {
-                true => format!("violated as expected, {seeds}"),
-                false => seeds,
-            },
-            elapsed,
-            summary: if args.quiet { brief.clone() } else { human::summary(&report, &session) },
-            brief,
-            json: json + "\n",
-            broken: broken(&report, &session, written),
-            ending: report.ending,
-            path: self.path.clone(),
-        })
+        Ok(ScenarioReport::of_sweep(report, &session, written, seeds)?)
     }
 }
 

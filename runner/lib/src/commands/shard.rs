@@ -15,7 +15,7 @@ use sim_record::summary::part::Part;
 use sim_scenario::Source;
 use sim_search::budget::Budget;
 use sim_search::progress::Progress;
-use sim_search::sweep::{Plan, SweepEvent, UnderWay, watched};
+use sim_search::sweep::{Detail, Plan, SweepEvent, UnderWay, watched};
 use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::words::many;
@@ -47,7 +47,8 @@ pub(super) fn run(
     };
     let seeds = plan.seeds.end - plan.seeds.start;
     let mut progress = Progress::new("run", seeds, args.quiet, Budget::new(None));
-    let summary = watched(scenario, &plan, |summary, news| {
+    // Only `sim merge` knows whether an HTML report is wanted, so a shard always has the data for one.
+    let summary = watched(scenario, &plan, Detail::OverTime, |summary, news| {
         progress.update(summary, &news);
         match news {
             SweepEvent::Counted(outcome) if !writer.add(outcome) => return ControlFlow::Break(()),

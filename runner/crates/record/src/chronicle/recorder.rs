@@ -14,6 +14,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use sim_core::check::Violation;
+use sim_core::engine::Facts;
 use sim_core::events::{Event as Happening, Follower, Input};
 use sim_core::id::ClientId;
 use sim_core::protocol::Tag;
@@ -23,6 +24,7 @@ use tracing::Level;
 
 use self::clients::OpenOperation;
 use super::forged::Honest;
+use super::highlights::{Highlight, Highlighted};
 use super::in_flight::{InFlight, Sent};
 use super::lines::{self, LineRecorder, Lines};
 use super::numbered::Numbered;
@@ -58,6 +60,8 @@ pub(crate) struct Recorder {
     open: BTreeMap<RequestId, OpenOperation>,
     lines: LineRecorder,
     excerpt: Excerpt,
+    /// The protocol's function that highlights a state, if the excerpt has highlights.
+    highlight: Option<Highlight>,
     /// Set when there are more events than the excerpt may have.
     is_full: Rc<Cell<bool>>,
     /// The length of all states that were printed, in bytes.
@@ -74,6 +78,7 @@ struct SeatState {
     /// When its last step began.
     since: Time,
     state: State,
+    highlighted: Highlighted,
     /// By name of a timer: the event that set it.
     timers: BTreeMap<Rc<str>, EventId>,
     /// The event that began each sync.
@@ -85,13 +90,10 @@ struct SeatState {
 }
 
 impl Recorder {
-    /// A recorder of a chronicle. The protocol's names for its kinds of messages are in the order of their numbers.
-    pub(crate) fn of_chronicle(
-        named: NamedWorld,
-        kinds: &'static [&'static str],
-        excerpt: &Excerpt,
-    ) -> Self {
-        Self::new(named, kinds, excerpt.clone(), None)
+    /// A recorder of a chronicle.
+    pub(crate) fn of_chronicle(named: NamedWorld, facts: &Facts, excerpt: &Excerpt) -> Self {
+        let highlight = excerpt.has_highlights.then_some(facts.highlight);
+        Self { highlight, ..Self::new(named, facts.messages, excerpt.clone(), None) }
     }
 
     /// A recorder of the transcript that these options select.
@@ -123,6 +125,7 @@ impl Recorder {
             open: BTreeMap::new(),
             lines: LineRecorder::default(),
             excerpt,
+            highlight: None,
             is_full: Rc::default(),
             printed: 0,
         }

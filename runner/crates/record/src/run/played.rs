@@ -1,15 +1,26 @@
 //! A run that a user changes while it is open: each change is an entry of its scenario, and the run begins anew.
 
+use sim_core::Duration;
+use sim_core::check::builtin;
+use sim_core::fault::Family;
+use sim_yaml::{Node, in_brackets, scalar};
+
 use crate::chronicle::Chronicle;
+use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::Prepared;
 use sim_scenario::{Added, ScenarioErrors, Source};
+
+/// How long a fault lasts unless the user makes it permanent.
+pub const FAULT_DURATION: Duration = Duration::from_secs(2);
 
 /// A run that can be changed.
 pub struct Playable<'a> {
     catalogue: &'a Catalogue,
     /// The scenario, with the world that the seed drew written out.
     written: Source,
+    /// The longest time limit of the scenario's liveness properties, if it has any.
+    recovery: Option<Duration>,
     /// The seed of the run.
     pub seed: u64,
 }
@@ -32,7 +43,8 @@ impl<'a> Playable<'a> {
         seed: u64,
     ) -> Self {
         let text = scenario.as_scenario(&source.text, seed, None);
-        Self { catalogue, written: Source { text, ..source.clone() }, seed }
+        let recovery = scenario.expectations().eventually.iter().map(|(_, within)| *within).max();
+        Self { catalogue, written: Source { text, ..source.clone() }, recovery, seed }
     }
 
     /// The run with these changes.
@@ -42,7 +54,7 @@ impl<'a> Playable<'a> {
     pub fn with(&self, changes: &[Added]) -> Result<Played, ScenarioErrors> {
         let source = match changes {
             [] => self.written.clone(),
-            changes => self.written.with_added(changes)?,
+            changes => self.with_time_to_recover(self.written.with_added(changes)?, changes)?,
         };
         let refused = match self.catalogue.prepare(&source) {
             Ok(scenario) => return Ok(Played { source, scenario, has_lost_goals: false }),
@@ -54,11 +66,196 @@ impl<'a> Playable<'a> {
             Err(_) => Err(refused),
         }
     }
+
+    /// The faults among the changes that keep a liveness property from being met, given the run that they led to.
+    ///
+    /// A fault is blamed only if the property is met once that fault ends. A protocol that does not recover even then
+    /// has a bug of its own. `answered_within` must hold during faults too, so for it the fault is left out instead.
+    pub fn blocking<'c>(
+        &self,
+        changes: &'c [Added],
+        played: &Played,
+        verdict: &Verdict,
+    ) -> Vec<&'c Added> {
+        let goals = played.scenario.expectations().eventually;
+        let property = match verdict {
+            Verdict::Violated(violation) => Some(violation.property),
+            Verdict::Passed | Verdict::Inconclusive { .. } => None,
+        };
+        let is_removed = match property {
+            Some(builtin::ANSWERED_WITHIN) => true,
+            Some(property) if goals.iter().any(|(goal, _)| *goal == property) => false,
+            None if played.has_lost_goals => false,
+            Some(_) | None => return Vec::new(),
+        };
+        let is_met_without = |faults: &[&Added]| {
+            let relieve = |change: &Added| match faults.contains(&change) {
+                true => ending(change).filter(|_| !is_removed),
+                false => Some(change.clone()),
+            };
+            let changes: Vec<Added> = changes.iter().filter_map(relieve).collect();
+            self.with(&changes).is_ok_and(|other| {
+                let verdict = other.scenario.worker().run(self.seed).verdict;
+                let is_same =
+                    matches!(verdict, Verdict::Violated(it) if Some(it.property) == property);
+                !other.has_lost_goals && !is_same
+            })
+        };
+        let is_suspect = |change: &&Added| match is_removed {
+            true => change.to == "faults",
+            false => ending(change).is_some(),
+        };
+        let mut blamed: Vec<&Added> = changes.iter().filter(is_suspect).collect();
+        if blamed.is_empty() || !is_met_without(&blamed) {
+            return Vec::new();
+        }
+        // The oldest faults are cleared first, so that of two that matter only together, the later one is blamed.
+        for fault in blamed.clone() {
+            let others: Vec<&Added> = blamed.iter().copied().filter(|it| *it != fault).collect();
+            if !others.is_empty() && is_met_without(&others) {
+                blamed = others;
+            }
+        }
+        blamed
+    }
+
+    /// Lengthens a run in which a change comes so late that the liveness properties could no longer be checked.
+    fn with_time_to_recover(
+        &self,
+        source: Source,
+        changes: &[Added],
+    ) -> Result<Source, ScenarioErrors> {
+        let last_effect = |change| {
+            let entry = entry_of(change)?;
+            time_of(&entry, "until").or_else(|| time_of(&entry, "at"))
+        };
+        let tree = sim_yaml::read(&source.text).ok();
+        let length = tree.and_then(|tree| time_of(tree.get("run")?, "for"));
+        let last = changes.iter().filter_map(last_effect).max();
+        let (Some(last), Some(recovery), Some(length)) = (last, self.recovery, length) else {
+            return Ok(source);
+        };
+        let needed = last.saturating_add(recovery);
+        if needed < length {
+            return Ok(source);
+        }
+        let seconds = needed.as_nanos() / 1_000_000_000 + 1;
+        let overrides = source.overrides.clone();
+        Ok(Source { overrides, ..source.with_overrides(&[format!("run.for={seconds}s")])? })
+    }
+}
+
+/// The entry of a change, if it can be read.
+fn entry_of(change: &Added) -> Option<Node> {
+    sim_yaml::read(&format!("{{ {change} }}")).ok()
+}
+
+/// The time or duration under a key.
+fn time_of(entry: &Node, key: &str) -> Option<Duration> {
+    entry.get(key)?.text()?.parse().ok()
+}
+
+/// The same fault with an end; `None` unless the change is a fault that could end but does not.
+fn ending(change: &Added) -> Option<Added> {
+    let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
+    let is_instant = |family: &Family| !family.has_an_end() && entry.get(family.name()).is_some();
+    if entry.get("until").is_some() || Family::ALL.iter().any(is_instant) {
+        return None;
+    }
+    let until = time_of(&entry, "at")?.saturating_add(FAULT_DURATION);
+    entry.set("until", Some(scalar(format!("{}ns", until.as_nanos()))));
+    Some(Added { to: change.to, entry: in_brackets(&entry) })
 }
 
 impl Played {
     /// Runs it and records all events with their causes.
     pub fn chronicle(&self, seed: u64) -> Chronicle {
         self.scenario.chronicle(seed, None)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use super::*;
+
+    /// Calls `test` with seed 0 of a shipped scenario.
+    fn play(name: &str, test: impl FnOnce(&Playable<'_>)) {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
+        let source = Source::read(folder.join(name).with_extension("yaml")).unwrap();
+        let catalogue = Catalogue::from_iter(sim_protocols::engines());
+        let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
+        test(&Playable::new(&catalogue, (&source, &*scenario), 0));
+    }
+
+    /// The property that is violated after these faults, whether liveness was checked, and the faults that are blamed.
+    fn result(
+        playable: &Playable<'_>,
+        faults: &[&str],
+    ) -> (Option<&'static str>, bool, Vec<String>) {
+        let added = |entry: &&str| Added { to: "faults", entry: (*entry).into() };
+        let changes: Vec<Added> = faults.iter().map(added).collect();
+        let played = playable.with(&changes).unwrap_or_else(|errors| panic!("{errors}"));
+        let verdict = played.scenario.worker().run(0).verdict;
+        let blamed = playable.blocking(&changes, &played, &verdict);
+        let property = match verdict {
+            Verdict::Violated(violation) => Some(violation.property),
+            Verdict::Passed | Verdict::Inconclusive { .. } => None,
+        };
+        (property, !played.has_lost_goals, blamed.into_iter().map(Added::to_string).collect())
+    }
+
+    #[test]
+    fn correct_raft_recovers_from_any_fault_that_ends_however_late_it_comes() {
+        let scenarios = [
+            ("raft/playground", ["A", "B", "C,D,E"], 12_000),
+            ("partition", ["A", "B", "C"], 20_000),
+            ("raft/leader_dies", ["node1", "node2", "node3,node4,node5"], 9_000),
+        ];
+        for (name, [one, other, rest], end) in scenarios {
+            let faults = [
+                format!("crash: {one}"),
+                format!("pause: {other}"),
+                format!("clock_stops: {one}"),
+                format!("cut: {other} -> {one}"),
+                format!("partition: '{one},{other} | {rest}'"),
+            ];
+            play(name, |playable| {
+                for at in [0, 2_001, 4_500, end - 1] {
+                    for fault in &faults {
+                        let entry = format!("{fault}, at: {at}ms, until: {}ms", at + 2_000);
+                        let expected = (None, true, Vec::new());
+                        assert_eq!(result(playable, &[&entry]), expected, "{name}: {entry}");
+                    }
+                }
+            });
+        }
+    }
+
+    #[test]
+    fn only_the_permanent_fault_that_blocks_a_liveness_property_is_blamed() {
+        play("raft/playground", |playable| {
+            let pause = "pause: A, at: 3s";
+            let faults =
+                ["crash: B, at: 1s, until: 2s", pause, "crash: C, at: 4s", "restart: C, at: 5s"];
+            assert_eq!(result(playable, &faults), (Some("same_log"), true, vec![pause.into()]));
+        });
+    }
+
+    #[test]
+    fn the_fault_that_takes_the_quorum_away_is_blamed() {
+        play("raft/playground", |playable| {
+            let split = "partition: 'A,B | C,D | E', at: 3s";
+            assert_eq!(result(playable, &[split]), (None, false, vec![split.into()]));
+        });
+    }
+
+    #[test]
+    fn no_fault_is_blamed_for_a_safety_violation() {
+        play("raft/flaws/no_read_index", |playable| {
+            let (property, _, blamed) = result(playable, &["cut: C -> B, at: 250ms"]);
+            assert_eq!((property, blamed), (Some("linearizable"), Vec::new()));
+        });
     }
 }

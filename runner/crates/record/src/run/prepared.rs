@@ -12,6 +12,7 @@ use crate::outcome::{Outcome, Verdict};
 use crate::recording::{Recording, Retraced};
 use crate::spelt_out::SpeltOut;
 use crate::story_options::StoryOptions;
+use crate::summary::over_time::RunOverTime;
 use crate::summary::{Expectations, Summary};
 use crate::variation::{Decision, Variation};
 
@@ -168,6 +169,11 @@ pub trait Worker {
     /// too, if there was another reply.
     fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
         (self.run(seed), None)
+    }
+    /// The requests and faults of the last run by simulated time, if this worker still has them.
+    #[doc(hidden)]
+    fn over_time(&self) -> Option<RunOverTime> {
+        None
     }
     /// Runs a seed with a variation.
     fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome;

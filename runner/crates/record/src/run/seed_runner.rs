@@ -23,6 +23,7 @@ use crate::run::meter::{Known, Meter};
 use crate::run::prepared::{Notes, Worker};
 use crate::run::{panics, watch};
 use crate::signature::{Signature, SignatureRecorder};
+use crate::summary::over_time::RunOverTime;
 use crate::variation::Variation;
 
 /// Runs seeds one after another in the same buffers.
@@ -69,6 +70,10 @@ impl Worker for SeedRunner<'_> {
             outcome.signature = Some(self.signature(seed, violation));
         }
         outcome
+    }
+
+    fn over_time(&self) -> Option<RunOverTime> {
+        Some(RunOverTime::of(&*self.simulation))
     }
 
     fn run_otherwise(&mut self, seed: u64, variation: &Variation) -> Outcome {

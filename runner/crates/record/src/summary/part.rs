@@ -13,6 +13,7 @@ use sim_core::counters::Counters;
 use sim_core::fault::Family;
 use sim_core::time::Time;
 
+use super::over_time::OverTime;
 use super::{Failure, Summary, Way, add_way};
 use crate::coverage::{Coverage, Reached};
 use crate::file_parts::Violation;
@@ -38,6 +39,9 @@ pub struct Part {
     served: Served,
     failures: BTreeMap<Name, Failed>,
     undecided: BTreeMap<Name, (u64, Vec<(u64, String)>)>,
+    /// Shards of earlier releases lack it.
+    #[serde(default)]
+    over_time: OverTime,
 }
 
 /// The data of a run that must be added in the order of the seeds.
@@ -138,6 +142,7 @@ impl Part {
             undecided: undecided
                 .map(|(&name, found)| (Name(name), (found.count, found.lowest.clone())))
                 .collect(),
+            over_time: summary.over_time.clone(),
         }
     }
 
@@ -185,6 +190,7 @@ impl Part {
         summary.unknown += self.unknown;
         summary.served.of += self.served.of;
         summary.served.tenths += self.served.tenths;
+        summary.over_time.merge(self.over_time);
         for (Name(property), (count, lowest)) in self.undecided {
             let undecided = summary.undecided.entry(property).or_default();
             undecided.count += count;

@@ -5,7 +5,7 @@ use sim_histories::{Explanation, Shown, Verdict};
 
 use super::Judged;
 use super::wording::{capitalised, title, weaker};
-use crate::page::escaped;
+use crate::document::escaped;
 use sim_text::words::many;
 
 /// The page, complete.

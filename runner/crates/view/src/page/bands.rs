@@ -7,6 +7,7 @@ use sim_core::fault::{Fault, FaultKind, Targets};
 use sim_core::world::Endpoint;
 
 use sim_record::chronicle::{Chronicle, EventId, What};
+use sim_record::summary::over_time::is_ended_by;
 
 /// A period.
 #[derive(Serialize)]
@@ -16,6 +17,8 @@ pub(super) struct Band {
     text: String,
     /// The places that it concerns. Each side of a partition is a list of its own.
     groups: Vec<Vec<usize>>,
+    /// For a fault of links in one direction: the senders and the receivers.
+    direction: Option<[Vec<usize>; 2]>,
     /// The events at which it begins and ends; `None` for the end of the run.
     from: usize,
     until: Option<usize>,
@@ -29,6 +32,7 @@ pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
             kind: "down",
             text: "down".into(),
             groups: vec![chronicle.index(event.place?).into_iter().collect()],
+            direction: None,
             from: id.0,
             until: first(chronicle, id, |_, later, what| {
                 later == event.place && matches!(what, What::Start { .. })
@@ -38,12 +42,28 @@ pub(super) fn bands(chronicle: &Chronicle) -> Vec<Band> {
             kind: fault.kind.family().name(),
             text: text.clone(),
             groups: groups(chronicle, fault),
+            direction: match fault.kind.targets() {
+                Targets::Link { from, to } => Some([from, to].map(|ends| places(chronicle, ends))),
+                _ => None,
+            },
             from: id.0,
             until: first(chronicle, id, |_, _, what| ends(fault, what)),
         }),
         _ => None,
     });
     bands.collect()
+}
+
+/// The events of faults that take no time, such as a jump of a clock. Those that only end another fault are left out.
+pub(super) fn instants(chronicle: &Chronicle) -> Vec<usize> {
+    let is_instant = |what: &What| match what {
+        What::FaultBegins { fault, .. } => match &fault.kind {
+            FaultKind::Restart { .. } | FaultKind::Resume { .. } | FaultKind::Heal => false,
+            kind => !kind.has_an_end(),
+        },
+        _ => false,
+    };
+    (0..chronicle.events.len()).filter(|id| is_instant(&chronicle.events[*id].what)).collect()
 }
 
 /// Whether a fault lasts and is drawn as a band. Crashes are drawn as nodes that are down.
@@ -54,15 +74,7 @@ const fn is_drawn(kind: &FaultKind) -> bool {
 fn ends(fault: &Fault, what: &What) -> bool {
     match what {
         What::FaultEnds { fault: over, .. } => **over == *fault,
-        What::FaultBegins { fault: other, .. } => match (&fault.kind, &other.kind) {
-            (FaultKind::Pause { seats }, FaultKind::Resume { seats: awake }) => {
-                seats.iter().all(|seat| awake.contains(seat))
-            }
-            (kind, FaultKind::Heal) => {
-                matches!(kind.targets(), Targets::Sides(_) | Targets::Link { .. })
-            }
-            _ => false,
-        },
+        What::FaultBegins { fault: later, .. } => is_ended_by(&fault.kind, &later.kind),
         _ => false,
     }
 }
@@ -87,7 +99,9 @@ fn groups(chronicle: &Chronicle, fault: &Fault) -> Vec<Vec<usize>> {
         Targets::Nodes(seats) => vec![seats.iter().copied().map(Endpoint::Seat).collect()],
         Targets::Site(_) | Targets::All => Vec::new(),
     };
-    let places =
-        |group: Vec<Endpoint>| group.into_iter().filter_map(|end| chronicle.index(end)).collect();
-    groups.into_iter().map(places).collect()
+    groups.iter().map(|group| places(chronicle, group)).collect()
+}
+
+fn places(chronicle: &Chronicle, ends: &[Endpoint]) -> Vec<usize> {
+    ends.iter().filter_map(|end| chronicle.index(*end)).collect()
 }

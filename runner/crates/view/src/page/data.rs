@@ -8,7 +8,7 @@ use sim_core::world::Endpoint;
 use sim_core::{RequestId, Time};
 
 use super::About;
-use super::bands::{Band, bands};
+use super::bands::{Band, bands, instants};
 use sim_record::chronicle::{self, Chronicle, Effect, End, Event, EventId, Message, What};
 use sim_record::outcome::Verdict;
 use sim_text::words::hex;
@@ -37,6 +37,8 @@ pub(super) struct Data<'a> {
     messages: Messages,
     operations: Vec<Operation>,
     bands: Vec<Band>,
+    /// The events of faults that take no time.
+    instants: Vec<usize>,
     violation: Option<usize>,
     /// The causal chains that led to the violation.
     chains: Vec<Chain>,
@@ -144,6 +146,7 @@ impl<'a> Data<'a> {
             messages,
             operations: operations(chronicle),
             bands: bands(chronicle),
+            instants: instants(chronicle),
             violation: chronicle.violation.map(|id| id.0),
             chains: chains(chronicle),
             explanation,

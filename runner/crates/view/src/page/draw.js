@@ -20,11 +20,14 @@ class Painter {
     const style = getComputedStyle(document.documentElement);
     const names = ["ink", "soft", "faint", "line", "paper", "bad", "good", "past", "future", "fault", "shade"];
     this.colour = Object.fromEntries(names.map((name) => [name, style.getPropertyValue("--" + name).trim()]));
+    // A property that the user's own fault blocks is no bug, and is not drawn in red.
+    this.colour.verdict = this.run.isBlocked ? this.colour.fault : this.colour.bad;
     this.isDark = style.getPropertyValue("--dark").trim() === "1";
   }
 
   /** The colours of roles. The role that most nodes begin with is plain. */
   roles() {
+    /** @type {Map<string, string>} */
     const hues = new Map();
     for (const { role } of this.run.turns.flat().sort((a, b) => a.id - b.id)) {
       const name = this.run.text(role);
@@ -94,7 +97,7 @@ class Painter {
         const hue = nth % 2 ? this.colour.future : this.colour.fault;
         context.fillStyle = `color-mix(in srgb, ${hue} ${share}, transparent)`;
         for (const { place, left, slot } of this.lanes) {
-          if (group.includes(place)) context.fillRect(left - 6, top, slot - 2, bottom - top);
+          if (group.includes(place) && !view.isShared(place)) context.fillRect(left - 6, top, slot - 2, bottom - top);
         }
       });
     }
@@ -211,8 +214,8 @@ class Painter {
     if (run.violation === null) return;
     const y = view.y(run.violation);
     const height = view.toScale ? 22 : Math.max(8, view.perRow - 2);
-    context.fillStyle = `color-mix(in srgb, ${this.colour.bad} 10%, transparent)`;
-    context.strokeStyle = this.colour.bad;
+    context.fillStyle = `color-mix(in srgb, ${this.colour.verdict} 10%, transparent)`;
+    context.strokeStyle = this.colour.verdict;
     context.lineWidth = 2;
     context.beginPath();
     context.roundRect(4, y - height / 2, view.width - MAP - 8, height, 6);
@@ -223,7 +226,7 @@ class Painter {
   /** The causal chains that led to the violation: a broad band below everything else. */
   chains() {
     const { context, view, run } = this;
-    context.strokeStyle = this.colour.bad;
+    context.strokeStyle = this.colour.verdict;
     context.lineJoin = "round";
     context.lineWidth = 10;
     context.globalAlpha = 0.2;
@@ -253,12 +256,7 @@ class Painter {
 
   arrows() {
     const { view, run } = this;
-    let [low, high] = [0, view.messages.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (view.reach[middle] < this.first) low = middle + 1;
-      else high = middle;
-    }
+    const low = firstIndex(view.messages.length, (index) => view.reach[index] >= this.first);
     this.drawn = [];
     const seen = [];
     for (let i = low; i < view.messages.length; i++) {

@@ -95,7 +95,7 @@ Object.assign(Panel.prototype, {
     return explanation ? [...this.whenLost(explanation), ...this.averted(explanation)] : [];
   },
 
-  whenLost({ futures, is_complete }) {
+  whenLost({ futures }) {
     const heading = make("h3", {}, "The decisive step");
     if (!futures) return [heading, make("p", {}, "The search was stopped before it finished.")];
     const { of_each, until_ns, points, lost } = futures;
@@ -147,9 +147,9 @@ Object.assign(Panel.prototype, {
 /** The outcome of a decision, with durations in three digits: `delay 1.03ms`, or `175ms` if the key is `is`. */
 function outcome(entry) {
   const units = { ns: 1, us: 1e3, ms: 1e6, s: 1e9 };
-  const rough = (value) => {
+  const rounded = (value) => {
     const [, number, unit] = value.match(/^([\d.]+)(ns|us|ms|s)$/) ?? [];
-    return unit ? length(+(number * units[unit]).toPrecision(3)) : value;
+    return unit ? rough(number * units[unit]) : value;
   };
-  return entry.slice(1).map(([key, value]) => (key === "is" ? "" : key + " ") + rough(value)).join(", ");
+  return entry.slice(1).map(([key, value]) => (key === "is" ? "" : key + " ") + rounded(value)).join(", ");
 }

@@ -10,9 +10,14 @@ class Page {
     this.view = new View(this.run, this.words);
     this.canvas = at("canvas");
     this.painter = new Painter(this.canvas, this.view, this.words);
-    this.map = new Overview(at("map"), this.view, this.painter);
+    this.map = new Minimap(at("map"), this.view, this.painter);
     this.tip = at("tip");
-    this.panel = new Panel(this.run, this.words, this.painter, (id) => this.choose(id, true));
+    /** The current time, which all views share, and the last event until then. */
+    this.now = 0;
+    this.event = -1;
+    this.instant = new Instant(this.run);
+    this.panel = new Panel(this);
+    this.views = new Views(this);
     at("lanes").dataset.unit = this.run.isSlow ? "h" : this.run.isLong ? "s" : "ms";
     at("lanes").dataset.share = this.run.explanation?.futures ? "fails" : "";
     this.tools();
@@ -25,7 +30,6 @@ class Page {
       this.filters();
       this.redraw();
     });
-    this.measure();
     this.begin();
     addEventListener("beforeprint", () => this.print(true));
     addEventListener("afterprint", () => this.print(false));
@@ -34,15 +38,44 @@ class Page {
   /** The event that is chosen at first highlights no cone, so that the whole run is visible. */
   begin() {
     const first = Math.min(this.run.about.play?.event ?? this.run.opens, this.run.count - 1);
-    this.view.settle();
-    this.view.selected = first;
-    this.view.center(first);
-    this.panel.shown = first;
+    this.view.selected = this.panel.shown = this.event = first;
+    this.now = this.run.time[first] ?? 0;
     this.panel.draw();
-    this.redraw();
+    this.views.begin();
+  }
+
+  /** Sets the current time, without the costly update of the selection and the panel. */
+  moveTo(time) {
+    this.now = Math.round(Math.max(this.run.from, Math.min(this.run.until, time)));
+    this.event = this.run.at(this.now + 1) - 1;
+  }
+
+  /** Sets the current time, and selects the last event until then. */
+  seek(time) {
+    this.moveTo(time);
+    this.view.selected = this.event;
+    if (!this.view.onlyCone) this.view.cone = null;
+    this.panel.show(this.event);
+  }
+
+  /** Opens a view at a time. The sequence diagram can be made to show everything up to a later one.
+      @param {string} name @param {number} time @param {number} [until] */
+  open(name, time, until) {
+    this.seek(time);
+    this.view.settle();
+    this.views.show(name);
+    if (until !== undefined) this.view.frame(time, until);
+  }
+
+  showSequence() {
+    const isFirst = !this.view.height;
+    this.measure();
+    if (isFirst) this.view.settle();
+    if (this.event >= 0) this.view.center(this.event);
   }
 
   measure() {
+    if (document.getElementById("diagram").hidden) return;
     const box = document.getElementById("diagram").getBoundingClientRect();
     const lanes = document.getElementById("lanes");
     const middle = this.view.height ? this.view.nearest(this.view.top + this.view.height / 2) : -1;
@@ -63,6 +96,7 @@ class Page {
   }
 
   drawNow() {
+    if (!this.view.height) return;
     const before = performance.now();
     this.painter.draw();
     this.map.draw();
@@ -76,25 +110,28 @@ class Page {
     const key = lanes.map(({ place, left, slot }) => [place, left, slot]).join() + this.view.selected;
     if (key === this.headsDrawn) return;
     this.headsDrawn = key;
-    const isCrowd = ({ place, slot }) => this.run.places[place].client && slot < NAMED;
+    const isCrowd = ({ place, slot }) => this.run.places[place].client && (slot < NAMED || this.view.sharesLane);
     const crowd = lanes.filter(isCrowd);
     const heads = lanes.filter((lane) => !isCrowd(lane)).map((lane) => this.head([lane], this.run.places[lane.place].name));
     if (crowd.length) heads.push(this.head(crowd, crowd.length + " clients"));
     document.getElementById("lanes").replaceChildren(...heads);
   }
 
-  /** The name above some lanes. A tap hides them, and the filter shows them again; of a run that can be changed, it chooses the node. */
+  /** The name above some lanes. A tap hides them, and the filter shows them again. It expands the shared lane of the
+      clients instead, and in a run that can be changed, it chooses a node. */
   head(lanes, name) {
     const [{ place, left }] = lanes;
     const { client } = this.run.places[place];
     const isChosen = this.run.about.play && !client;
-    const width = lanes.reduce((sum, { slot }) => sum + slot, 0);
-    const head = make("button", { type: "button", className: client ? "lane client" : "lane", title: (isChosen ? "Select " : "Hide ") + name }, name);
+    const isShared = this.view.isShared(place);
+    const width = isShared ? lanes[0].slot : lanes.reduce((sum, { slot }) => sum + slot, 0);
+    const head = make("button", { type: "button", className: client ? "lane client" : "lane", title: (isChosen ? "Select " : isShared ? "Expand " : "Hide ") + name }, name);
     head.style.left = left + "px";
     head.style.width = width - 4 + "px";
     head.classList.toggle("narrow", width < WIDE);
     head.onclick = () => {
       if (isChosen) return this.panel.hold(place);
+      if (isShared) return this.switchClients();
       for (const { place } of lanes) this.view.hiddenPlaces.add(place);
       this.refilter();
     };
@@ -103,8 +140,10 @@ class Page {
 
   choose(id, reveals) {
     this.view.select(id);
+    if (id >= 0) [this.event, this.now] = [id, this.run.time[id]];
     if (id >= 0 && reveals) this.view.reveal(id);
     this.panel.show(id);
+    this.views.refresh();
     this.redraw();
   }
 
@@ -124,6 +163,7 @@ class Page {
     const at = (id) => document.getElementById(id);
     const on = (id, act) => (at(id).onclick = () => { act(); this.redraw(); });
     at("to-violation").hidden = this.run.violation === null;
+    if (this.run.isBlocked) Object.assign(at("to-violation"), { textContent: "not met", className: "" });
     on("to-violation", () => this.choose(this.run.opens, true));
     at("to-lost").hidden = !this.run.lostBetween();
     on("to-lost", () => this.toLost());
@@ -135,6 +175,8 @@ class Page {
     on("scale", () => this.switchScale());
     on("cone", () => this.switchCone());
     on("only", () => this.switchOnly());
+    at("clients").parentElement.hidden = !view.sharesLane;
+    on("clients", () => this.switchClients());
     let due;
     at("query").oninput = (event) => {
       clearTimeout(due);
@@ -172,6 +214,12 @@ class Page {
     this.redraw();
   }
 
+  switchClients() {
+    this.view.sharesLane = !this.view.sharesLane;
+    this.press("clients", !this.view.sharesLane);
+    this.redraw();
+  }
+
   switchCone() {
     const { view } = this;
     view.lightsCone = !view.lightsCone;
@@ -197,7 +245,8 @@ class Page {
   }
 
   keys() {
-    const acts = {
+    const everywhere = Object.fromEntries(VIEWS.map((name, index) => [index + 1, () => this.views.show(name)]));
+    const inSequence = {
       ArrowDown: () => this.step(1, false), ArrowUp: () => this.step(-1, false),
       ArrowRight: () => this.step(1, true), ArrowLeft: () => this.step(-1, true),
       PageDown: () => this.view.scroll(this.view.top + this.view.height * 0.9),
@@ -205,16 +254,20 @@ class Page {
       Home: () => this.view.scroll(-24), End: () => this.view.scroll(this.view.whole),
       "+": () => this.view.zoom(1.5), "=": () => this.view.zoom(1.5), "-": () => this.view.zoom(1 / 1.5),
       0: () => this.view.fit(), v: () => this.choose(this.run.opens, true), l: () => this.toLost(), t: () => this.switchScale(),
-      c: () => this.switchCone(), o: () => this.switchOnly(), "/": () => document.getElementById("query").focus(),
+      c: () => this.switchCone(), o: () => this.switchOnly(), x: () => this.switchClients(),
+      "/": () => document.getElementById("query").focus(),
       Escape: () => { if (this.view.onlyCone) this.switchOnly(); this.choose(-1); },
     };
     addEventListener("keydown", (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
-      if (event.target.matches("input")) {
+      if (event.target.matches("input[type=search], input[type=text]")) {
         if (event.key === "Escape" || event.key === "Enter") event.target.blur();
         return;
       }
-      const act = acts[event.key];
+      // A control that has the focus keeps the keys that operate it.
+      if ([" ", "Enter"].includes(event.key) && event.target.matches("button, summary, input[type=checkbox], select")) return;
+      if (event.key.startsWith("Arrow") && event.target.matches("select, input[type=range]")) return;
+      const act = everywhere[event.key] ?? (this.views.shown()?.keys() ?? inSequence)[event.key];
       if (!act || (event.target.closest("#body") && event.key.startsWith("Page"))) return;
       event.preventDefault();
       act();
@@ -224,6 +277,7 @@ class Page {
 
   /** A copy of the canvas for printing, around the chosen event or the violation. */
   print(begins) {
+    if (this.views.current !== "sequence") return;
     document.documentElement.classList.toggle("printed", begins);
     this.painter.readColours();
     if (!begins) {

@@ -118,7 +118,7 @@ Object.assign(Painter.prototype, {
   caption(id) {
     const { run, words } = this;
     let text = words.event(id) + this.follows(id);
-    if (run.what[id] === VIOLATION && !run.says.includes("\n")) text = "violated: " + run.says;
+    if (run.what[id] === VIOLATION && !run.says.includes("\n")) text = (run.isBlocked ? "not met: " : "violated: ") + run.says;
     const effects = run.effects[id];
     for (let i = 0; i < effects.length; i += 2) {
       if (effects[i] !== COMPLETED) continue;
@@ -148,9 +148,9 @@ Object.assign(Painter.prototype, {
     const row = view.toScale ? 13 : view.perRow;
     const place = run.place[id];
     if (row < 13 && !isChosen) return;
-    const last = view.toScale ? labelled.get(place) ?? -Infinity : -Infinity;
+    const last = view.toScale ? labelled.get(x) ?? -Infinity : -Infinity;
     if (y - last < 14 && !isChosen) return;
-    labelled.set(place, y);
+    labelled.set(x, y);
     context.font = "12px system-ui, sans-serif";
     const caption = this.caption(id);
     const [right, isRight] = this.roomFor(x, place, context.measureText(caption).width);
@@ -212,7 +212,7 @@ Object.assign(Painter.prototype, {
   banner(id, y, labelled) {
     const { context, view, run } = this;
     const isViolation = run.what[id] === VIOLATION;
-    const hue = isViolation ? this.colour.bad : this.colour.fault;
+    const hue = isViolation ? this.colour.verdict : this.colour.fault;
     context.globalAlpha = this.isFar && !isViolation ? 0.3 : this.alphaOf(id);
     context.strokeStyle = hue;
     context.lineWidth = view.selected === id ? 2.5 : 1.2;

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use sim_core::check::builtin;
+
 use super::About;
 use crate::invocation::Invocation;
 use sim_record::chronicle::{Chronicle, Excerpt};
@@ -31,14 +33,17 @@ impl<'a> Origin<'a> {
     pub fn about(&self, run: &Chronicle) -> About<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
         let path = paths::anywhere(path);
-        let promise = match &run.outcome.verdict {
-            Verdict::Violated(violation) => promise(catalogue, scenario, violation.property),
+        let violated = match &run.outcome.verdict {
+            Verdict::Violated(violation) => Some(violation.property),
             Verdict::Passed | Verdict::Inconclusive { .. } => None,
         };
+        let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
+        let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
         About {
             about: scenario.about(),
             protocol: scenario.protocol(),
-            promise,
+            promise: violated.and_then(|property| promise(catalogue, scenario, property)),
+            is_liveness: liveness.any(|property| Some(property) == violated),
             flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
             replay: Invocation::installed().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,

@@ -3,40 +3,33 @@
 // The panel beside the diagram: the verdict, one event in words, the history. Texts of the run are inserted as text
 // only, never as HTML.
 
-/** Creates an element. Strings are inserted as text. */
-function make(tag, properties = {}, ...inside) {
-  const element = Object.assign(document.createElement(tag), properties);
-  for (const [name, value] of Object.entries(properties)) {
-    if (name.includes("-")) element.setAttribute(name, value);
-  }
-  element.append(...inside.filter((it) => it !== null && it !== undefined));
-  return element;
-}
-
 class Panel {
-  constructor(run, words, painter, go) {
-    Object.assign(this, { run, words, painter, go });
+  constructor(page) {
+    const { run, words, painter } = page;
+    Object.assign(this, { page, run, words, painter });
     // Only a page that can change its run has the first one.
     const play = run.about.play ? { play: "Change" } : {};
     this.tabs = { ...play, why: "Why", event: "Event", history: "History", key: "Legend" };
     this.open = run.about.play ? "play" : run.violation === null ? "event" : "why";
     this.shown = -1;
     this.head();
-    this.show(-1);
   }
 
   head() {
     const { run } = this;
-    const badge = { violated: "violated", passed: "passed", inconclusive: "undecided" }[run.verdict];
-    const copy = make("button", { className: "copy", type: "button", title: "Copy" }, run.about.replay);
-    copy.onclick = () => navigator.clipboard?.writeText(run.about.replay).then(() => flash(copy));
+    // With liveness properties left unchecked, a run without a violation has not passed.
+    const verdict = run.isBlocked ? "blocked" : run.verdict === "passed" && run.about.play?.has_lost_goals ? "inconclusive" : run.verdict;
+    const badge = verdict === "inconclusive" ? "undecided" : verdict;
+    const copy = copyButton(run.about.replay);
     document.getElementById("head").append(
       make("h1", {},
-        make("span", { className: "badge " + run.verdict }, badge),
-        make("span", { className: "property" }, run.property || run.about.protocol)),
+        make("span", { className: "badge " + verdict }, badge),
+        make("span", { className: "property" }, run.property || run.about.protocol),
+        run.about.is_liveness ? make("span", { className: "kind" }, "liveness property") : null),
       make("p", { className: "whence" },
         make("b", {}, run.about.scenario), " · seed " + run.seed + " · " + this.size()),
       copy,
+      ...(run.isBlocked ? [this.blockedNotice()] : []),
     );
     // The command gives another run than this one, once that is changed.
     copy.hidden = !run.about.replay;
@@ -46,7 +39,7 @@ class Panel {
   size() {
     const { run } = this;
     const events = run.event_count.toLocaleString("en") + (run.event_count === 1 ? " event" : " events");
-    return events + (run.is_whole ? " in " : " in total · showing " + length(run.began) + " to ") + length(run.ended);
+    return events + (run.is_whole ? " in " : " in total · showing " + precise(run.began) + " to ") + precise(run.ended);
   }
 
   show(id) {
@@ -70,7 +63,7 @@ class Panel {
   /** A button that leads to an event. */
   link(id, ...inside) {
     const link = make("button", { type: "button", className: "link" }, ...inside);
-    link.onclick = () => this.go(id);
+    link.onclick = () => this.page.choose(id, true);
     return link;
   }
 
@@ -89,11 +82,11 @@ class Panel {
     const parts = [];
     if (run.violation !== null) {
       const { promise, flaw } = run.about;
-      parts.push(make("h2", {}, run.property + " was violated"));
+      parts.push(make("h2", {}, run.property + (run.isBlocked ? " is blocked by a fault that you added" : " was violated")));
       if (promise) parts.push(make("p", {}, "The property: " + promise + "."));
       parts.push(this.verdict());
       if (flaw) parts.push(make("p", {}, "The flaw ", make("b", {}, flaw[0]), " is enabled: " + flaw[1] + "."));
-      parts.push(make("p", {}, this.link(run.opens, "Go to the violation")));
+      parts.push(make("p", {}, this.link(run.opens, run.isBlocked ? "Go to that point" : "Go to the violation")));
     } else {
       parts.push(make("h2", {}, run.verdict === "passed" ? "All checked properties held" : "The result is undecided"));
       if (run.says) parts.push(this.verdict());
@@ -115,7 +108,7 @@ class Panel {
   /** The message of the checker: a sentence or a table. */
   verdict() {
     const { says } = this.run;
-    return make("pre", { className: says.includes("\n") ? "verdict table" : "verdict" }, says);
+    return make("pre", { className: "verdict" + (says.includes("\n") ? " table" : "") + (this.run.isBlocked ? " blocked" : "") }, says);
   }
 
   event() {
@@ -211,9 +204,9 @@ class Panel {
   key() {
     const { painter, run } = this;
     const swatch = (hue, text) => make("li", {}, make("i", { style: "background:" + hue }), text);
-    const keys = [["↑ ↓", "previous or next event"], ["← →", "previous or next event on the same node"], ["+ −", "zoom (or use Ctrl and the mouse wheel, or pinch)"],
+    const keys = [["1 2 3", "show the overview, the cluster or the sequence diagram"], ["↑ ↓", "previous or next event"], ["← →", "previous or next event on the same node"], ["+ −", "zoom (or use Ctrl and the mouse wheel, or pinch)"],
       ["0", "show the whole run"], ["v", "go to the violation"], ["l", "go to the decisive step, if it is known"], ["t", "switch between linear time and one row per event"], ["c", "highlight the causes and consequences of the selected event"],
-      ["o", "hide unrelated events"], ["/", "find"], ["Esc", "clear the selection"]];
+      ["o", "hide unrelated events"], ["x", "give each client a lane of its own"], ["/", "find"], ["Esc", "clear the selection"]];
     return [
       make("h3", {}, "Messages"), make("ul", { className: "swatches" }, ...run.kinds.map((kind) => swatch(painter.hue(kind), kind))),
       make("h3", {}, "Roles"), make("ul", { className: "swatches" }, ...[...painter.hueOfRole].map(([role, hue]) => swatch(hue, role))),
@@ -222,9 +215,4 @@ class Panel {
       make("h3", {}, "Keyboard shortcuts"), make("dl", { className: "keys" }, ...keys.flatMap(([key, text]) => [make("dt", {}, key), make("dd", {}, text)])),
     ];
   }
-}
-
-function flash(element) {
-  element.classList.add("done");
-  setTimeout(() => element.classList.remove("done"), 900);
 }

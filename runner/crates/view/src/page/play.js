@@ -6,17 +6,22 @@
 /** The keys by which an address names its scenario, where no server knows it. */
 const SCENARIO_KEYS = ["scenario", "yaml", "set"];
 
-/** Opens the page of the run with these changes, at this event. */
+/** Opens the page of the run with these changes, at this event and in the current view. */
 function visit(changes, seed, event) {
   const scenario = [...new URLSearchParams(location.search)].filter(([key]) => SCENARIO_KEYS.includes(key));
   const query = new URLSearchParams([...scenario, ...changes]);
   if (seed !== null) query.set("seed", seed);
   if (event >= 0) query.set("event", event);
-  location.search = query;
+  // The Back button then returns to this view and time too.
+  history.replaceState(null, "", page.views.fragment());
+  location.href = "?" + query + (event >= 0 ? page.views.fragment() : "#" + page.views.current);
 }
 
 /** The seed of the address; null for that of the command. */
 const seedHere = () => new URLSearchParams(location.search).get("seed");
+
+/** A time as a scenario writes it, to the nanosecond. */
+const exactly = (nanos) => `${Math.floor(nanos / 1e9)}.${String(nanos % 1e9).padStart(9, "0")}`.replace(/\.?0*$/, "") + "s";
 
 Object.assign(Panel.prototype, {
   /** The changes on offer now: to the node that is held, or else to the one of the shown event. */
@@ -27,19 +32,44 @@ Object.assign(Panel.prototype, {
     const parts = [];
     if (refused.length) parts.push(make("ul", { className: "refused" }, ...refused.map((why) => make("li", {}, why))));
     if (sweep) parts.push(make("p", { className: "card" }, "Saved. To run it with 10,000 seeds: ", make("code", {}, sweep)));
-    parts.push(make("p", { className: "hint" }, id < 0 ? "Changes apply from the start of the run." : "Changes apply after " + words.clock(run.time[id]) + ", " + words.place(run.place[id]) + ": " + words.origin(id)));
-    parts.push(this.nodes(), ...this.links(), ...this.messages(id), ...this.request());
+    parts.push(make("p", { className: "hint" }, "Changes apply at " + precise(this.page.now) + (id < 0 ? "." : ", after " + words.place(run.place[id]) + ": " + words.origin(id))));
+    parts.push(this.nodes(), ...this.timers(), ...this.links(), ...this.partition(), ...this.messages(id), ...this.request());
     parts.push(...this.following(id));
     parts.push(make("h3", {}, changes.length ? "Changes" : "No changes yet"),
       make("ol", { className: "changes" }, ...changes.map(([, entry]) => make("li", {}, make("code", {}, entry)))));
-    if (hasLostGoals) parts.push(make("p", { className: "fine" }, "No quorum remains, so liveness properties are not checked."));
+    if (hasLostGoals) parts.push(make("p", { className: "fine" }, "After these changes, the liveness properties are not checked."));
     parts.push(this.ways());
     return parts;
   },
 
-  /** The time of the next change: right after the shown event. */
+  /** Says that the user's own faults block a liveness property, and names them. */
+  blockedNotice() {
+    const { run } = this;
+    const { blocking } = run.about.play;
+    const faults = blocking.flatMap((entry, index) => [index ? " and " : "", make("b", { className: "fault-name" }, entry.replace(/, at: ([\d.]+)s.*/, (_, at) => " at " + rough(at * 1e9)))]);
+    const [noun, ending] = blocking.length > 1 ? ["faults", "these faults end"] : ["fault", "that fault ends"];
+    const why = run.violation === null
+      ? ["The liveness properties cannot be checked, because no quorum remains after your permanent " + noun + " ", ...faults, "."]
+      : run.property === "answered_within"
+        ? ["Requests are not answered in time because of your " + noun + " ", ...faults, "."]
+        : [run.property + " cannot be met because of your permanent " + noun + " ", ...faults, ". It is met if " + ending + "."];
+    return make("p", { className: "notice", role: "status" }, ...why, " This is not a safety violation.");
+  },
+
+  /** The time of the next change: right after the current time. */
   moment() {
-    return (this.shown < 0 ? 0 : this.run.time[this.shown]) + 1 + "ns";
+    return ", at: " + exactly(this.page.now + 1);
+  },
+
+  /** A button that adds a fault, which ends by itself unless the user has asked for permanent ones. */
+  fault(text, entry) {
+    const end = () => (this.isPermanent ? "" : ", until: " + exactly(this.page.now + 1 + this.run.about.play.fault_duration));
+    return button(text, () => this.change("faults", entry + this.moment() + end()));
+  },
+
+  /** A button that ends a fault. */
+  repair(text, entry) {
+    return button(text, () => this.change("faults", entry + this.moment()));
   },
 
   /** Whether a node is `down` or in a `pause` after the shown event; else an empty text. */
@@ -47,12 +77,6 @@ Object.assign(Panel.prototype, {
     const { shown } = this;
     const holds = ({ kind, groups, from, until }) => ["down", "pause"].includes(kind) && groups.flat().includes(place) && from <= shown && (until === null || shown < until);
     return this.run.bands.find(holds)?.kind ?? "";
-  },
-
-  act(text, ...change) {
-    const act = make("button", { type: "button", className: "act" }, text);
-    act.onclick = () => this.change(...change);
-    return act;
   },
 
   /** Adds an entry to a list of the scenario. */
@@ -79,32 +103,67 @@ Object.assign(Panel.prototype, {
     const { run } = this;
     const node = this.heldNode();
     const { name } = run.places[node];
-    const at = ", at: " + this.moment();
-    const fault = (text, kind) => this.act(text, "faults", kind + ": " + name + at);
+    const fault = (text, kind) => this.fault(text, kind + ": " + name);
     const state = this.stateOf(node);
     const acts = {
-      down: () => [fault("restart " + name, "restart")],
-      pause: () => [fault("resume " + name, "resume")],
+      down: () => [this.repair("restart " + name, "restart: " + name)],
+      pause: () => [this.repair("resume " + name, "resume: " + name)],
       "": () => [fault("crash " + name, "crash"), fault("pause " + name, "pause"), fault("stop its clock", "clock_stops")],
     };
+    const permanent = make("input", { id: "permanent", type: "checkbox", checked: this.isPermanent, onchange: () => (this.isPermanent = permanent.checked) });
+    const lasting = make("label", {}, permanent, `make faults permanent (otherwise they last ${precise(run.about.play.fault_duration)})`);
     const choose = run.places.flatMap((it, place) => {
       if (it.client) return [];
       const chip = make("button", { type: "button", className: "act node", "aria-pressed": place === node }, it.name);
       chip.onclick = () => this.hold(place);
       return [chip];
     });
-    return make("div", { className: "hand" }, make("p", {}, ...choose), make("p", {}, ...acts[state]()));
+    return make("div", { className: "hand" }, make("p", {}, ...choose), make("p", {}, ...acts[state]()), lasting);
+  },
+
+  /** The running timers of the held node. One fires now if the schedule gives it the delay that has passed. */
+  timers() {
+    const { page } = this;
+    const node = this.heldNode();
+    const { name } = this.run.places[node];
+    const { timers } = page.instant.seek(page.event, page.now).nodes[node];
+    const fire = ([timer, { since, nth }]) =>
+      button(`fire ${timer} now`, () => this.change("schedule", `choice: ${JSON.stringify(`${name} ${timer}#${nth}`)}, is: ${exactly(page.now + 1 - since)}`));
+    return timers.size ? [make("h3", {}, "Timers of " + name), make("p", { className: "hand" }, ...[...timers].slice(0, 12).map(fire))] : [];
+  },
+
+  /** Any partition into two sides: the user picks the nodes of one. */
+  partition() {
+    const { run } = this;
+    if (run.nodes.length < 3) return [];
+    const side = (this.side ??= new Set(run.nodes.slice(0, run.nodes.length >> 1)));
+    const apply = make("p", {});
+    const offer = () => {
+      const sides = [true, false].map((isIn) => run.nodes.filter((node) => side.has(node) === isIn).map((node) => run.places[node].name).join());
+      const text = sides.join(" | ");
+      apply.replaceChildren(sides.includes("") ? make("span", { className: "hint" }, "Each side needs a node.") : this.fault("partition " + text, `partition: '${text}'`));
+    };
+    const chips = run.nodes.map((node) => {
+      const toggle = () => {
+        if (!side.delete(node)) side.add(node);
+        chip.setAttribute("aria-pressed", side.has(node));
+        offer();
+      };
+      const chip = button(run.places[node].name, toggle, { className: "act side", "aria-pressed": side.has(node) });
+      return chip;
+    });
+    offer();
+    return [make("h3", {}, "Partition: pick the nodes of one side"), make("div", { className: "hand" }, make("p", {}, ...chips), apply)];
   },
 
   links() {
     const { run } = this;
     const from = this.heldNode();
     const { name } = run.places[from];
-    const at = ", at: " + this.moment();
     const others = run.places.filter((it, place) => !it.client && place !== from);
-    const cuts = others.map((it) => this.act(name + " → " + it.name, "faults", "cut: " + name + " -> " + it.name + at));
-    if (others.length > 1) cuts.push(this.act("isolate " + name, "faults", "partition: '" + name + " | " + others.map((it) => it.name).join() + "'" + at));
-    if (run.about.play.changes.some(([, entry]) => /^(cut|partition)/.test(entry))) cuts.push(this.act("heal all links", "faults", "heal: all" + at));
+    const cuts = others.map((it) => this.fault(name + " → " + it.name, "cut: " + name + " -> " + it.name));
+    if (others.length > 1) cuts.push(this.fault("isolate " + name, "partition: '" + name + " | " + others.map((it) => it.name).join() + "'"));
+    if (run.about.play.changes.some(([, entry]) => /^(cut|partition)/.test(entry))) cuts.push(this.repair("heal all links", "heal: all"));
     return cuts.length ? [make("h3", {}, "Cut a link"), make("p", { className: "hand" }, ...cuts)] : [];
   },
 
@@ -114,8 +173,8 @@ Object.assign(Panel.prototype, {
     if (id < 0) return [];
     const items = words.effects(id).filter(([, , message]) => message >= 0 && !run.message.copies.has(message)).map(([to, text, message]) => make("li", {},
       make("span", {}, to + " " + text), " ",
-      this.act("drop", "schedule", this.decide(message) + ", drop: true"),
-      this.act("delay by 1s", "schedule", this.decide(message) + ", delay: 1s")));
+      button("drop", () => this.change("schedule", this.decide(message) + ", drop: true")),
+      button("delay by 1s", () => this.change("schedule", this.decide(message) + ", delay: 1s"))));
     return items.length ? [make("h3", {}, "Messages sent by this event"), make("ul", { className: "effects" }, ...items)] : [];
   },
 
@@ -143,7 +202,7 @@ Object.assign(Panel.prototype, {
     const form = make("form", { className: "request" }, input, send);
     form.onsubmit = (event) => {
       event.preventDefault();
-      this.change("script", "through: " + name + ", do: " + JSON.stringify(input.value) + ", at: " + this.moment());
+      this.change("script", "through: " + name + ", do: " + JSON.stringify(input.value) + this.moment());
     };
     return [make("h3", {}, "Send a request"), form];
   },
@@ -153,8 +212,7 @@ Object.assign(Panel.prototype, {
     const { run, words } = this;
     const next = [];
     for (let it = id + 1; it < run.count && next.length < 12; it++) {
-      const what = run.what[it];
-      if (what === FAULT || what === FAULT_OVER || what === CRASH || what === VIOLATION || words.turns(it)) next.push(it);
+      if (words.isMilestone(it)) next.push(it);
     }
     return next.length ? [make("h3", {}, "What happens next"), make("ul", { className: "chain" }, ...next.map((it) => make("li", {}, this.line(it))))] : [];
   },

@@ -5,7 +5,28 @@
 const START = 0, RECEIVED = 1, TIMER = 2, DISK = 3, DURABLE = 4, CRASH = 5;
 const FAULT = 6, FAULT_OVER = 7, INVOKED = 8, WAITED = 9, VIOLATION = 10;
 const END = { received: 0, lost: 1, cut: 2, down: 3, forgotten: 4, held: 5, underWay: 6 };
-const SENT = 0, WRITE = 3, CHECKPOINT = 4, SYNC = 5, FLUSH = 6, REACHED = 7, BECOMES = 8, COMPLETED = 9, NOTE = 10;
+const SENT = 0, SET_TIMER = 1, CANCEL_TIMER = 2, WRITE = 3, CHECKPOINT = 4, SYNC = 5, FLUSH = 6, REACHED = 7, BECOMES = 8, COMPLETED = 9, NOTE = 10;
+
+/** The prefixes of the paths that a protocol highlights. `chronicle/highlights.rs` describes them. */
+const FIELD_PATH = "@field ", LOG_PATH = "@log ";
+
+function isHighlight(path) {
+  return path.startsWith(FIELD_PATH) || path.startsWith(LOG_PATH);
+}
+
+/**
+ * The first index below `count` that passes a test, or else `count`. All later indexes must pass it too.
+ * @param {number} count @param {(index: number) => boolean} passes
+ */
+function firstIndex(count, passes) {
+  let [low, high] = [0, count];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (passes(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
 
 /** The running sums of a column that has differences. */
 function sums(steps, Kind) {
@@ -26,7 +47,9 @@ class Run {
     this.aboutWhat = Int32Array.from(events.about);
     this.cause = Int32Array.from(events.cause, (ago, id) => (ago ? id - ago : -1));
     this.role = Int32Array.from(events.role);
+    /** @type {number[][]} */
     this.effects = events.effects;
+    /** @type {number[][]} */
     this.changed = events.changed;
     this.message = {
       count: messages.kind.length,
@@ -41,6 +64,13 @@ class Run {
       copies: new Set(messages.copies),
       lies: new Map(messages.lies),
     };
+    /** The places of the nodes, which come before those of the clients. @type {number[]} */
+    this.nodes = [...this.places.keys()].filter((place) => !this.places[place].client);
+    /** Whether the user's own faults keep a liveness property from being met or checked. */
+    this.isBlocked = data.about.play?.blocking.length > 0;
+    /** The period of which the page has every event. */
+    this.from = data.began;
+    this.until = data.ended;
     // Faults before a part of a run are on its page too.
     this.began = this.count ? Math.min(data.began, this.time[0]) : data.began;
     this.ended = this.count ? Math.max(data.ended, this.time[this.count - 1]) : data.ended;
@@ -58,7 +88,9 @@ class Run {
   /** For each event the one before it at its place; for each place its events and its role changes. */
   findOrder() {
     this.before = new Int32Array(this.count).fill(-1);
+    /** @type {number[][]} */
     this.ofPlace = this.places.map(() => []);
+    /** @type {{ id: number, role: number }[][]} */
     this.turns = this.places.map(() => []);
     for (let id = 0; id < this.count; id++) {
       const place = this.place[id];
@@ -80,7 +112,8 @@ class Run {
     return first.reduce((most, role) => (count(role) > count(most) ? role : most), first[0]);
   }
 
-  /** The event at which the page opens: the violation, or else the first fault or crash. */
+  /** The event at which the page opens: the violation, or else the first fault or crash, or else a time at which the
+      cluster has probably settled. */
   opening() {
     if (this.violation !== null) {
       // A history is judged after the run. It is wrong from the last answer on.
@@ -88,7 +121,7 @@ class Run {
       return this.place[this.violation] < 0 && cause >= 0 ? cause : this.violation;
     }
     const odd = this.what.findIndex((what, id) => (what === FAULT || what === CRASH) && this.time[id] > 0);
-    return odd >= 0 ? odd : 0;
+    return odd >= 0 ? odd : Math.min(this.at(this.from + (this.until - this.from) / 8), this.count - 1);
   }
 
   /** The message that an event receives, or -1. */
@@ -96,6 +129,7 @@ class Run {
     return this.what[id] === RECEIVED ? this.aboutWhat[id] : -1;
   }
 
+  /** @returns {string} */
   text(number) {
     return number < 0 ? "" : this.texts[number];
   }
@@ -106,13 +140,7 @@ class Run {
 
   /** The first event at this time or later. */
   at(time) {
-    let [low, high] = [0, this.count];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.time[middle] < time) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(this.count, (id) => this.time[id] >= time);
   }
 
   /** The end of a message that was not received; its sending, if the end is unknown. */
@@ -149,6 +177,7 @@ class Run {
       if (this.what[at] === START || this.what[at] === CRASH) state.clear();
       const changed = this.changed[at];
       for (let i = 0; i < changed.length; i += 2) {
+        if (isHighlight(this.text(changed[i]))) continue;
         if (changed[i + 1] < 0) state.delete(changed[i]);
         else state.set(changed[i], changed[i + 1]);
       }
@@ -163,6 +192,7 @@ class Run {
     const before = this.what[id] === START || this.before[id] < 0 ? new Map() : this.state(this.before[id]);
     const changes = [];
     for (let i = 0; i < changed.length; i += 2) {
+      if (isHighlight(this.text(changed[i]))) continue;
       const was = before.has(changed[i]) ? this.text(before.get(changed[i])) : null;
       const is = changed[i + 1] < 0 ? null : this.text(changed[i + 1]);
       changes.push({ path: this.text(changed[i]), was, is });

@@ -10,7 +10,7 @@ use super::{Download, Play};
 use crate::invocation::Invocation;
 use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::played::{Playable, Played};
+use sim_record::run::played::{FAULT_DURATION, Playable, Played};
 use sim_record::run::prepared::Prepared;
 use sim_scenario::{Added, Source};
 use sim_text::words::grouped;
@@ -61,6 +61,7 @@ impl Stage<'_> {
         let Changed { seed, played, changes, refused } = changed;
         let mut excerpt = Excerpt::default();
         excerpt.most_events = MOST_EVENTS;
+        excerpt.has_highlights = true;
         let Some(chronicle) = played.scenario.excerpt(seed, None, &excerpt) else {
             bail!(
                 "this run has more than {} events, too many for the HTML timeline: shorten it, for example with --for 5s",
@@ -80,7 +81,10 @@ impl Stage<'_> {
             about.replay.clear();
         }
         let entry = self.catalogue.entry_of(self.scenario);
+        let blocking = self.playable(seed).blocking(&changes, &played, &chronicle.outcome.verdict);
         about.play = Some(Play {
+            blocking: blocking.into_iter().map(Added::to_string).collect(),
+            fault_duration: FAULT_DURATION.as_nanos(),
             changes: changes.into_iter().map(|change| (change.to, change.to_string())).collect(),
             refused,
             has_lost_goals: played.has_lost_goals,
@@ -97,7 +101,7 @@ impl Stage<'_> {
     /// The run at this address.
     pub fn change(&self, address: &Address) -> anyhow::Result<Changed> {
         let seed = address.seed.unwrap_or(self.seed);
-        let playable = Playable::new(self.catalogue, (self.source, self.scenario), seed);
+        let playable = self.playable(seed);
         let (mut changes, mut refused) = (address.changes.clone(), Vec::new());
         loop {
             match playable.with(&changes) {
@@ -108,6 +112,10 @@ impl Stage<'_> {
                 },
             }
         }
+    }
+
+    fn playable(&self, seed: u64) -> Playable<'_> {
+        Playable::new(self.catalogue, (self.source, self.scenario), seed)
     }
 }
 

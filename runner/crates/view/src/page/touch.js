@@ -143,7 +143,7 @@ function offset({ x1, y1, x2, y2, share }, x, y) {
 }
 
 /** The whole run in a strip: the density of events, and the visible part. */
-class Overview {
+class Minimap {
   constructor(canvas, view, painter) {
     Object.assign(this, { canvas, view, painter, run: view.run });
     const go = (event) => {

@@ -5,6 +5,8 @@
 const GUTTER = 64, MAP = 22, LINE_IN_SLOT = 18;
 /** The least width of a lane with room for its name and captions, and of one with a name at all. */
 const WIDE = 72, NAMED = 22;
+/** With more clients than this, they share one lane until the user expands it. */
+const MOST_CLIENT_LANES = 3;
 /** Events other than received messages, by their names in the filter. */
 const OTHERS = { timers: [TIMER], disk: [DISK, DURABLE], clients: [INVOKED, WAITED] };
 
@@ -14,6 +16,7 @@ class View {
     this.words = words;
     // A place without events needs no lane.
     this.hiddenPlaces = new Set([...run.places.keys()].filter((place) => !run.ofPlace[place].length));
+    this.sharesLane = run.places.filter(({ client }, place) => client && !this.hiddenPlaces.has(place)).length > MOST_CLIENT_LANES;
     this.hiddenKinds = new Set();
     this.query = "";
     this.toScale = false;
@@ -115,13 +118,7 @@ class View {
   /** The first shown row at this vertical position or below it. */
   rowAt(y) {
     if (!this.toScale) return Math.max(0, Math.min(this.rows.length, Math.floor(y / this.perRow)));
-    let [low, high] = [0, this.rows.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.y(this.rows[middle]) < y) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(this.rows.length, (row) => this.y(this.rows[row]) >= y);
   }
 
   nearest(y) {
@@ -135,18 +132,26 @@ class View {
     return this.width < 600 ? 34 : 56;
   }
 
+  /** Whether a place is in the lane that clients share. */
+  isShared(place) {
+    return this.sharesLane && this.run.places[place].client;
+  }
+
   /** The places with a lane, and the horizontal position of each. Where room is short, clients leave it to nodes. */
   lanes() {
     const places = this.run.places.map((_, place) => place).filter((place) => !this.hiddenPlaces.has(place));
-    const clients = places.filter((place) => this.run.places[place].client).length, nodes = places.length - clients;
+    const nodes = places.filter((place) => !this.run.places[place].client).length;
+    const clients = Math.min(places.length - nodes, this.sharesLane ? 1 : Infinity);
     let left = GUTTER + this.strip;
-    const room = this.width - left - MAP, equal = room / Math.max(1, places.length);
-    const ofNode = clients && nodes ? Math.max(equal, Math.min(2 * WIDE, (room * 2) / 3 / nodes)) : equal;
+    const room = this.width - left - MAP, equal = room / Math.max(1, nodes + clients);
+    const preferred = Math.max(equal, Math.min(2 * WIDE, (room * 2) / 3 / nodes));
+    // Among many nodes, the shared lane still has room for its name.
+    const ofNode = clients && nodes ? Math.min(preferred, this.sharesLane ? (room - WIDE) / nodes : Infinity) : equal;
     const ofClient = clients ? (room - nodes * ofNode) / clients : 0;
     return places.map((place) => {
       const slot = this.run.places[place].client ? ofClient : ofNode;
       const lane = { place, x: left + (slot < WIDE ? slot / 2 : LINE_IN_SLOT), slot, left };
-      left += slot;
+      if (!this.isShared(place)) left += slot;
       return lane;
     });
   }
@@ -179,6 +184,12 @@ class View {
   fit() {
     this.zoom((this.height - 48) / Math.max(1, this.whole));
     this.scroll(-24);
+  }
+
+  /** Fills the window with a period. */
+  frame(start, end) {
+    this.zoom((this.height - 48) / Math.max(1, this.yOfTime(end) - this.yOfTime(start)));
+    this.scroll(this.yOfTime(start) - 24);
   }
 
   /** Makes a short run fill the window, and the rows of a long run high enough to be read. */

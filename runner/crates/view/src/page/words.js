@@ -2,21 +2,9 @@
 
 // Events in words.
 
-/** A time as `1:20:37`, with this many decimals of a second. */
-function dial(nanos, digits) {
-  const two = (number) => String(number).padStart(2, "0");
-  const whole = Math.floor(nanos / 1e9), rest = Math.floor((nanos % 1e9) / 10 ** (9 - digits));
-  const [hours, minutes, seconds] = [Math.floor(whole / 3600), Math.floor(whole / 60) % 60, whole % 60];
-  return hours + ":" + two(minutes) + ":" + two(seconds) + (digits ? "." + String(rest).padStart(digits, "0") : "");
-}
-
-/** A duration in a suitable unit. */
-function length(nanos) {
-  if (nanos >= 6e11) return dial(nanos, 0) + " h";
-  if (nanos >= 1e9) return +(nanos / 1e9).toFixed(3) + "s";
-  if (nanos >= 1e6) return +(nanos / 1e6).toFixed(3) + "ms";
-  if (nanos >= 1e3) return +(nanos / 1e3).toFixed(3) + "µs";
-  return nanos + "ns";
+/** The name of a role. A node whose protocol has no roles is just up. */
+function roleName(role) {
+  return role && role !== "node" ? role : "up";
 }
 
 class Words {
@@ -55,7 +43,7 @@ class Words {
       case WAITED:
         return this.waited(id);
       case VIOLATION:
-        return "violated: " + run.text(about);
+        return (run.isBlocked ? "not met: " : "violated: ") + run.text(about);
       default:
         return run.text(about);
     }
@@ -79,6 +67,11 @@ class Words {
     const turns = [];
     for (let i = 0; i < effects.length; i += 2) if (effects[i] === BECOMES) turns.push(run.text(effects[i + 1]));
     return turns.length ? "  ▸ " + turns.join(", ") : "";
+  }
+
+  /** Whether an event is a fault, a crash, a change of role or the violation. */
+  isMilestone(id) {
+    return [FAULT, FAULT_OVER, CRASH, VIOLATION].includes(this.run.what[id]) || this.turns(id) !== "";
   }
 
   /** An event for a heading: a message by its kind and sender. */
@@ -106,8 +99,8 @@ class Words {
         if (at[message] === sent[message]) return "was sent before the time range shown";
         const took = run.time[at[message]] - run.time[sent[message]];
         const waited = took - latency[message];
-        const late = waited > 0 ? ", then waited " + length(waited) + " to be handled" : "";
-        const after = latency[message] > 0 ? "after " + length(latency[message]) : "immediately";
+        const late = waited > 0 ? ", then waited " + precise(waited) + " to be handled" : "";
+        const after = latency[message] > 0 ? "after " + precise(latency[message]) : "immediately";
         return "arrived " + after + late;
       }
       case END.lost:
@@ -121,7 +114,7 @@ class Words {
       case END.held:
         return "held by the clogged link";
       default:
-        return "still in flight when the run ended, after " + length(run.ended - run.time[sent[message]]);
+        return "still in flight when the run ended, after " + precise(run.ended - run.time[sent[message]]);
     }
   }
 
@@ -142,8 +135,8 @@ class Words {
           told.push(["→ " + this.place(to[about]), plain + copy + forgery, about]);
           break;
         }
-        case 1: told.push(["timer", text(), -1]); break;
-        case 2: told.push(["timer", text() + " cancelled", -1]); break;
+        case SET_TIMER: told.push(["timer", text(), -1]); break;
+        case CANCEL_TIMER: told.push(["timer", text() + " cancelled", -1]); break;
         case WRITE: told.push(["disk", "writes " + text(), -1]); break;
         case CHECKPOINT: told.push(["disk", text(), -1]); break;
         case SYNC: told.push(["disk", text(), -1]); break;

@@ -30,7 +30,7 @@ pub(super) fn faults(numbers: [u64; Family::ALL.len()], cut_steps: u64) -> Vec<S
 }
 
 /// One fault of a family. The name of the others is a noun already.
-const fn noun(family: Family) -> &'static str {
+pub(super) const fn noun(family: Family) -> &'static str {
     match family {
         Family::Cut => "cut link",
         Family::Clog => "stalled link",

@@ -4,7 +4,7 @@ use anstream::adapter::strip_str;
 
 use super::scenario_report::ScenarioReport;
 use super::suite::Suite;
-use super::{github, junit, markdown, suite};
+use super::{github, html, junit, markdown, suite};
 
 /// A format of the results.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -19,6 +19,8 @@ pub enum ReportFormat {
     Github,
     /// A Markdown report for a CI job summary. It is appended to the file
     Markdown,
+    /// A self-contained HTML report, with charts of availability and latency over simulated time
+    Html,
 }
 
 impl ReportFormat {
@@ -28,7 +30,7 @@ impl ReportFormat {
             Self::Human => suite::of_one(report, among),
             Self::Github => suite::of_one(report, among) + &github::annotations(report),
             Self::Json => report.json.clone(),
-            Self::Junit | Self::Markdown => String::new(),
+            Self::Junit | Self::Markdown | Self::Html => String::new(),
         }
     }
 
@@ -39,6 +41,7 @@ impl ReportFormat {
             Self::Json => String::new(),
             Self::Junit => junit::text(suite),
             Self::Markdown => markdown::text(suite),
+            Self::Html => html::text(suite),
         }
     }
 

@@ -2,6 +2,8 @@
 
 use sim_core::Duration;
 
+use super::html::Details;
+use super::json::Sweep;
 use super::{Ending, Report, Session, Word, human};
 use sim_record::property_results::{groups, property_results};
 use sim_scenario::lines::line_of;
@@ -29,6 +31,37 @@ pub struct ScenarioReport {
     pub json: String,
     /// The expectations that were not met.
     pub broken: Vec<Broken>,
+    /// The figures for the HTML report. A grid has none, and is shown as its `summary`.
+    pub details: Option<Details>,
+}
+
+impl ScenarioReport {
+    /// The result of a sweep. `written` is the scenario as its file has it, and `seeds` describes the seeds that ran.
+    pub fn of_sweep(
+        report: Report<'_>,
+        session: &Session<'_>,
+        written: &str,
+        seeds: String,
+    ) -> serde_json::Result<Self> {
+        let summary = report.summary;
+        let json = serde_json::to_string_pretty(&Sweep::new(&report).here(&report, session))?;
+        Ok(Self {
+            path: report.path.into(),
+            name: report.name.into(),
+            seeds: summary.ran,
+            ran: match summary.failures.keys().any(|property| summary.is_lesson(property)) {
+                true => format!("violated as expected, {seeds}"),
+                false => seeds,
+            },
+            elapsed: session.elapsed,
+            summary: human::summary(&report, session),
+            brief: human::brief(&report, session),
+            json: json + "\n",
+            broken: broken(&report, session, written),
+            details: Some(Details::of(&report, session)),
+            ending: report.ending,
+        })
+    }
 }
 
 /// An expectation that was not met.

@@ -62,6 +62,9 @@ impl Suite<'_> {
 /// The summary of a scenario that runs alone, and a line about one of several.
 pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
     match among {
+        Suite { scenarios: 1, is_quiet: true, .. } if report.details.is_some() => {
+            report.brief.clone()
+        }
         Suite { scenarios: 1, .. } => report.summary.clone(),
         Suite { is_quiet: true, .. } if report.ending.word == Word::Passed => String::new(),
         _ => {

@@ -129,7 +129,10 @@ impl Recorder {
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
         let printed = self.excerpt.has_states.then(|| self.named.state(process));
         self.printed += printed.as_ref().map_or(0, String::len);
-        let changed = printed.map(|printed| state.state.becomes(printed));
+        let mut changed = printed.map(|printed| state.state.becomes(printed));
+        if let Some((changed, highlight)) = changed.as_mut().zip(self.highlight) {
+            changed.extend(state.highlighted.update(highlight, process, &self.named));
+        }
         let was = std::mem::replace(&mut state.role, role);
         if was != role {
             let text = match own_name(was) {

@@ -301,5 +301,5 @@ fn chronicle(
 }
 
 fn recorder(runs: &Runs, seed: u64, excerpt: &Excerpt) -> Recorder {
-    Recorder::of_chronicle(runs.named_world(seed), runs.facts.messages, excerpt)
+    Recorder::of_chronicle(runs.named_world(seed), &runs.facts, excerpt)
 }

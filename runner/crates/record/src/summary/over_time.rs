@@ -1,0 +1,311 @@
+//! The requests and faults of a sweep by simulated time, in a bounded number of intervals.
+//!
+//! All intervals have the same width. Whenever a run is too long for them, neighbours are joined and the width doubles.
+//! Every figure is a sum of integers, so the result does not depend on the order of the runs or on how they are sharded.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+use sim_core::engine::Simulator;
+use sim_core::fault::{Family, Fault, FaultKind, Targets};
+use sim_core::history::Outcome;
+use sim_core::{Duration, Time};
+
+use crate::histogram::{bucket, upper_end};
+
+/// The largest number of intervals.
+const MOST_INTERVALS: u64 = 160;
+
+/// The smallest width in nanoseconds: 1/512 of a second, so that whole seconds lie on the boundaries of intervals.
+const NARROWEST: u64 = 1_953_125;
+
+/// This many buckets of a histogram are counted together, which leaves a precision of one eighth.
+const JOINED_BUCKETS: usize = 4;
+
+/// The requests and faults of one run.
+#[derive(Clone, Debug)]
+pub struct RunOverTime {
+    ended: Time,
+    /// Each request with the time of its arrival.
+    requests: Vec<(Time, Outcome<Duration>)>,
+    /// The periods in which a fault of a family was in force. Those of one family do not overlap.
+    faults: Vec<(Family, Range<Time>)>,
+}
+
+/// The requests and faults of many runs.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct OverTime {
+    runs: u64,
+    /// How often the width has doubled.
+    doublings: u8,
+    intervals: Vec<Interval>,
+}
+
+/// The sums of one interval of simulated time.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Interval {
+    /// The time that the runs spent in it, in nanoseconds. A run that has ended adds nothing.
+    pub simulated_ns: u128,
+    /// The requests that arrived in it and were refused.
+    pub refused: u64,
+    /// The requests that arrived in it, and whose clients gave up waiting.
+    pub unknown: u64,
+    /// By family, the part of `simulated_ns` during which a fault with a fixed time was in force.
+    pub faulty_ns: BTreeMap<String, u128>,
+    /// The requests that arrived in it and were answered, by the bucket of their latency.
+    latencies: BTreeMap<u16, u64>,
+}
+
+impl RunOverTime {
+    /// Reads a run that has ended.
+    pub(crate) fn of(run: &dyn Simulator) -> Self {
+        let mut requests = Vec::new();
+        run.operations(&mut |operation| {
+            // A request that is still open says nothing about the service, and would show as an outage at every end.
+            let Some(ended) = operation.ended else { return };
+            let outcome = match operation.outcome {
+                Outcome::Ok(_) => Outcome::Ok(ended.time.since(operation.arrived)),
+                Outcome::Refused => Outcome::Refused,
+                Outcome::Unknown => Outcome::Unknown,
+            };
+            requests.push((operation.arrived, outcome));
+        });
+        Self { ended: run.now(), requests, faults: periods(&run.world().faults, run.now()) }
+    }
+}
+
+/// Whether a later fault ends an earlier one, as `heal` ends a partition.
+pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
+    match (earlier, later) {
+        (FaultKind::Pause { seats }, FaultKind::Resume { seats: back })
+        | (FaultKind::Crash { seats, .. }, FaultKind::Restart { seats: back }) => {
+            seats.iter().all(|seat| back.contains(seat))
+        }
+        (_, FaultKind::Heal) => {
+            matches!(earlier.targets(), Targets::Sides(_) | Targets::Link { .. })
+        }
+        _ => false,
+    }
+}
+
+/// The periods of the lasting faults until the end of a run, joined where those of one family overlap.
+fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
+    let is_repair = |fault: &&Fault| !fault.kind.has_an_end();
+    let repairs: Vec<&Fault> = faults.iter().filter(is_repair).collect();
+    let mut periods = Vec::new();
+    for fault in faults.iter().filter(|fault| fault.kind.has_an_end()) {
+        let ends =
+            repairs.iter().filter(|it| it.at >= fault.at && is_ended_by(&fault.kind, &it.kind));
+        let is_instant = matches!(fault.kind, FaultKind::Upgrade { .. });
+        let until = fault.until.unwrap_or(if is_instant { fault.at } else { ended });
+        let until = ends.map(|repair| repair.at).fold(until.min(ended), Time::min);
+        periods.push((fault.kind.family(), fault.at..until));
+    }
+    periods.retain(|(_, period)| !period.is_empty());
+    periods.sort_by_key(|(family, period)| (*family as usize, period.start));
+    periods.dedup_by(|(family, period), (kept_family, kept)| {
+        let overlaps = family == kept_family && period.start <= kept.end;
+        if overlaps {
+            kept.end = kept.end.max(period.end);
+        }
+        overlaps
+    });
+    periods
+}
+
+impl OverTime {
+    /// The number of runs.
+    pub const fn runs(&self) -> u64 {
+        self.runs
+    }
+
+    /// The width of each interval.
+    pub fn width(&self) -> Duration {
+        Duration::from_nanos(NARROWEST.saturating_mul(2_u64.saturating_pow(self.doublings.into())))
+    }
+
+    /// The intervals, from the start of a run until the end of the longest one.
+    pub fn intervals(&self) -> &[Interval] {
+        &self.intervals
+    }
+
+    pub(super) fn add(&mut self, run: &RunOverTime) {
+        self.runs += 1;
+        // A request that arrives at the very end belongs to the last interval.
+        let last = run.ended.as_nanos().saturating_sub(1);
+        while last / self.width().as_nanos() >= MOST_INTERVALS {
+            self.double();
+        }
+        let width = self.width().as_nanos();
+        self.grow_to((last / width) as usize + 1);
+        self.spread(Time::ZERO..run.ended, |interval, nanos| interval.simulated_ns += nanos);
+        for (family, period) in &run.faults {
+            self.spread(period.clone(), |interval, nanos| {
+                *interval.faulty_ns.entry(family.name().into()).or_default() += nanos;
+            });
+        }
+        for (arrived, outcome) in &run.requests {
+            let interval = &mut self.intervals[(arrived.as_nanos().min(last) / width) as usize];
+            match outcome {
+                Outcome::Ok(latency) => {
+                    let bucket = bucket(latency.as_nanos()) / JOINED_BUCKETS;
+                    *interval.latencies.entry(bucket as u16).or_default() += 1;
+                }
+                Outcome::Refused => interval.refused += 1,
+                Outcome::Unknown => interval.unknown += 1,
+            }
+        }
+    }
+
+    pub(super) fn merge(&mut self, mut other: Self) {
+        while self.doublings < other.doublings {
+            self.double();
+        }
+        while other.doublings < self.doublings {
+            other.double();
+        }
+        self.runs += other.runs;
+        self.grow_to(other.intervals.len());
+        self.intervals.iter_mut().zip(&other.intervals).for_each(|(sum, more)| sum.add(more));
+    }
+
+    /// Calls `add` for each interval that a period overlaps, with the length of the overlap in nanoseconds.
+    fn spread(&mut self, period: Range<Time>, add: impl Fn(&mut Interval, u128)) {
+        let (width, end) = (self.width().as_nanos(), period.end.as_nanos());
+        let mut from = period.start.as_nanos();
+        while from < end {
+            let until = (from - from % width).saturating_add(width).min(end);
+            add(&mut self.intervals[(from / width) as usize], (until - from).into());
+            from = until;
+        }
+    }
+
+    fn grow_to(&mut self, intervals: usize) {
+        self.intervals.resize_with(intervals.max(self.intervals.len()), Interval::default);
+    }
+
+    fn double(&mut self) {
+        let join = |pair: &[Interval]| {
+            let mut sum = Interval::default();
+            pair.iter().for_each(|interval| sum.add(interval));
+            sum
+        };
+        self.intervals = self.intervals.chunks(2).map(join).collect();
+        self.doublings += 1;
+    }
+}
+
+impl Interval {
+    /// The requests that arrived in it and were answered.
+    pub fn answered(&self) -> u64 {
+        self.latencies.values().sum()
+    }
+
+    /// The latency that this many of a thousand answered requests do not exceed, rounded up by at most an eighth; `None`
+    /// if none was answered.
+    pub fn permille(&self, permille: u64) -> Option<Duration> {
+        let rank = (self.answered() * permille).div_ceil(1_000).max(1);
+        let mut below = 0;
+        let (&joined, _) = self.latencies.iter().find(|(_, count)| {
+            below += **count;
+            below >= rank
+        })?;
+        // The longest duration has the last bucket, and a file could name a later one.
+        let last = ((usize::from(joined) + 1) * JOINED_BUCKETS - 1).min(bucket(u64::MAX) - 1);
+        Some(Duration::from_nanos(upper_end(last)))
+    }
+
+    fn add(&mut self, other: &Self) {
+        self.simulated_ns += other.simulated_ns;
+        self.refused += other.refused;
+        self.unknown += other.unknown;
+        for (family, nanos) in &other.faulty_ns {
+            *self.faulty_ns.entry(family.clone()).or_default() += nanos;
+        }
+        for (bucket, count) in &other.latencies {
+            *self.latencies.entry(*bucket).or_default() += count;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::Seat;
+    use sim_core::rng::Key;
+
+    use super::*;
+
+    fn at(millis: u64) -> Time {
+        Time::ZERO + Duration::from_millis(millis)
+    }
+
+    /// A run of up to 17 minutes, with a crash and some requests.
+    fn run(seed: u64) -> RunOverTime {
+        let mut draw = Key::new(seed).draw();
+        let scale = draw.below(21);
+        let end = draw.below(1 << scale);
+        let request = |_| {
+            let outcome = match draw.below(3) {
+                0 => Outcome::Ok(Duration::from_nanos(draw.below(1 << 30))),
+                1 => Outcome::Refused,
+                _ => Outcome::Unknown,
+            };
+            (at(draw.below(end + 1)), outcome)
+        };
+        let requests = (0..20).map(request).collect();
+        RunOverTime {
+            ended: at(end),
+            requests,
+            faults: vec![(Family::Crash, at(end / 3)..at(end))],
+        }
+    }
+
+    fn sum(seeds: Range<u64>) -> OverTime {
+        let mut sum = OverTime::default();
+        seeds.for_each(|seed| sum.add(&run(seed)));
+        sum
+    }
+
+    #[test]
+    fn shards_add_up_to_the_whole_in_a_bounded_number_of_intervals() {
+        let whole = sum(0..60);
+        assert!((80..=160).contains(&whole.intervals.len()), "{}", whole.intervals.len());
+        let requests = whole.intervals.iter().map(|it| it.answered() + it.refused + it.unknown);
+        assert_eq!(requests.sum::<u64>(), 60 * 20);
+        for cut in 0..=60 {
+            let mut merged = sum(cut..60);
+            let file = serde_json::to_string(&sum(0..cut)).unwrap();
+            merged.merge(serde_json::from_str(&file).unwrap());
+            assert_eq!(merged, whole, "cut at {cut}");
+        }
+    }
+
+    #[test]
+    fn requests_count_where_they_arrive_and_faults_where_they_last() {
+        let answered = |millis| (at(5_010), Outcome::Ok(Duration::from_millis(millis)));
+        let requests = (1..=100).map(answered).chain([(at(20_000), Outcome::Refused)]).collect();
+        let faults = vec![(Family::Crash, at(5_100)..at(8_000))];
+        let mut sum = OverTime::default();
+        sum.add(&RunOverTime { ended: at(20_000), requests, faults });
+        assert_eq!((sum.width(), sum.intervals.len()), (Duration::from_millis(125), 160));
+        let interval = &sum.intervals[40];
+        assert_eq!((interval.answered(), interval.faulty_ns["crash"]), (100, 25_000_000));
+        let median = interval.permille(500).unwrap().as_nanos();
+        assert!((50_000_000..=56_250_000).contains(&median), "{median}");
+        assert_eq!((sum.intervals[64].faulty_ns.len(), sum.intervals[159].refused), (0, 1));
+    }
+
+    #[test]
+    fn overlapping_faults_count_once_and_a_restart_ends_a_crash() {
+        let crash = |seat, from, until: Option<u64>| {
+            let kind = FaultKind::Crash { seats: vec![Seat(seat)], mid_step: false };
+            Fault { at: at(from), until: until.map(at), kind }
+        };
+        let kind = FaultKind::Restart { seats: vec![Seat(1)] };
+        let restart = Fault { at: at(40), until: None, kind };
+        let faults = [crash(0, 10, Some(30)), crash(1, 20, None), restart, crash(2, 70, None)];
+        let expected = [(Family::Crash, at(10)..at(40)), (Family::Crash, at(70)..at(100))];
+        assert_eq!(periods(&faults, at(100)), expected);
+    }
+}

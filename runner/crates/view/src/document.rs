@@ -1,0 +1,70 @@
+//! A self-contained HTML file: styles, data as JSON, and the scripts that draw that data. It needs no network, and its
+//! content security policy forbids using one.
+//!
+//! The scripts insert the data as text only, so nothing that a user wrote is ever parsed as HTML.
+
+use std::io;
+
+use serde::Serialize;
+
+/// The parts of an HTML file other than its data.
+pub(crate) struct Document<'a> {
+    /// The title, as plain text.
+    pub(crate) title: &'a str,
+    /// The style sheets, after those that all documents share.
+    pub(crate) styles: &'a [&'a str],
+    /// The HTML of the body.
+    pub(crate) body: &'a str,
+    /// The scripts, after those that all documents share. They find the data with `readData()`.
+    pub(crate) scripts: &'a [&'a str],
+}
+
+const HEAD: &str = include_str!("document/head.html");
+const STYLES: [&str; 2] =
+    [include_str!("document/uplot/uPlot.min.css"), include_str!("document/base.css")];
+const SCRIPTS: [&str; 4] = [
+    include_str!("document/base.js"),
+    concat!("/*\n", include_str!("document/uplot/LICENSE"), "\n*/\n"),
+    include_str!("document/uplot/uPlot.iife.min.js"),
+    include_str!("document/charts.js"),
+];
+
+impl Document<'_> {
+    /// Writes the file with this data.
+    pub(crate) fn write(&self, data: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
+        writeln!(out, "{HEAD}<title>{}</title>\n<style>", escaped(self.title))?;
+        STYLES.iter().chain(self.styles).try_for_each(|style| writeln!(out, "{style}"))?;
+        write!(out, "</style>\n</head>\n<body>\n{}", self.body)?;
+        write!(out, r#"<script type="application/json" id="data">"#)?;
+        serde_json::to_writer(WithinScript(out), data)?;
+        writeln!(out, "</script>\n<script>")?;
+        SCRIPTS.iter().chain(self.scripts).try_for_each(|script| writeln!(out, "{script}"))?;
+        writeln!(out, "</script>\n</body>\n</html>")
+    }
+}
+
+/// Writes JSON within a script element, where only `<` can end the element or begin another.
+struct WithinScript<'a>(&'a mut dyn io::Write);
+
+impl io::Write for WithinScript<'_> {
+    fn write(&mut self, text: &[u8]) -> io::Result<usize> {
+        let plain = text.iter().position(|byte| *byte == b'<').unwrap_or(text.len());
+        if plain > 0 {
+            return self.0.write(&text[..plain]);
+        }
+        if text.is_empty() {
+            return Ok(0);
+        }
+        self.0.write_all(b"\\u003c")?;
+        Ok(1)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.0.flush()
+    }
+}
+
+/// A text, escaped for HTML.
+pub(crate) fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}

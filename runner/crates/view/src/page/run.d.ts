@@ -1,0 +1,25 @@
+// The members that `Run` and `Panel` get through `Object.assign`, which the type checker cannot follow. The data is that
+// of `data.rs`.
+
+interface Band {
+  kind: string;
+  text: string;
+  groups: number[][];
+  direction: [number[], number[]] | null;
+  from: number;
+  until: number | null;
+}
+
+interface Run {
+  about: { about: string; play: object | null };
+  places: { name: string; client: boolean }[];
+  operations: { from: number; until: number | null; ok: boolean; told: string | null }[];
+  texts: string[];
+  bands: Band[];
+  instants: number[];
+  violation: number | null;
+}
+
+interface Panel {
+  hold(place: number): void;
+}

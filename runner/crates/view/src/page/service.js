@@ -1,0 +1,113 @@
+// @ts-check
+"use strict";
+
+// The service that clients received during a run: their requests, the outages, and the faults around each outage.
+
+/**
+ * @typedef {{ start: number, end: number, outcome: "answered" | "refused" | "unknown" | "open" }} ClientRequest
+ * @typedef {{ start: number, end: number }} Period
+ * @typedef {Period & { text: string, kind: string, event: number }} FaultPeriod
+ */
+
+/** Waiting counts as an outage once it lasts this many times the median latency, and at least `SHORTEST_OUTAGE`. */
+const OUTAGE_FACTOR = 5, SHORTEST_OUTAGE = 50e6;
+
+class Service {
+  /** @param {Run} run */
+  constructor(run) {
+    this.run = run;
+    /** In the order in which they began. @type {ClientRequest[]} */
+    this.requests = run.operations.map(({ from, until, ok, told }) => ({
+      start: run.time[from],
+      end: until === null ? run.until : run.time[until],
+      outcome: ok ? "answered" : until === null ? "open" : told === "refused" ? "refused" : "unknown",
+    }));
+    this.answered = this.requests.filter(({ outcome }) => outcome === "answered");
+    this.latencies = Float64Array.from(this.answered, ({ start, end }) => end - start).sort();
+    this.patience = Math.max(SHORTEST_OUTAGE, OUTAGE_FACTOR * (this.latency(0.5) ?? 0));
+    this.faults = faultPeriods(run);
+    this.outages = this.findOutages();
+  }
+
+  /** The latency that this share of the answered requests does not exceed. @param {number} share @returns {number | undefined} */
+  latency(share) {
+    return this.latencies[Math.ceil(this.latencies.length * share) - 1];
+  }
+
+  /** The periods in which clients wanted service. An idle system has no outage. */
+  demand() {
+    // Once a later request has been answered, a request that still waits is a straggler, and says nothing about the service.
+    let overtaken = Infinity;
+    const waits = this.requests.toReversed().map(({ start, end, outcome }) => {
+      const wait = { start, end: Math.min(end, overtaken), hasFailed: outcome !== "answered" && end < overtaken };
+      if (outcome === "answered") overtaken = wait.end;
+      return wait;
+    });
+    /** @type {Period[]} */
+    const periods = [];
+    let reach = -1;
+    for (const { start, end, hasFailed } of waits.reverse()) {
+      const last = periods.at(-1);
+      if (last && start <= reach) last.end = Math.max(last.end, end);
+      else periods.push({ start, end });
+      // A short pause after a failed request does not end the period.
+      reach = Math.max(reach, hasFailed ? end + this.patience : end);
+    }
+    return periods;
+  }
+
+  /** The periods in which requests were waiting and none was answered, the longest first. */
+  findOutages() {
+    const replies = Float64Array.from(this.answered, ({ end }) => end).sort();
+    /** @type {Period[]} */
+    const outages = [];
+    let next = 0;
+    for (const period of this.demand()) {
+      let start = period.start;
+      for (; next < replies.length && replies[next] <= period.end; next++) {
+        if (replies[next] - start > this.patience) outages.push({ start, end: replies[next] });
+        start = replies[next];
+      }
+      if (period.end - start > this.patience) outages.push({ start, end: period.end });
+    }
+    return outages.sort((a, b) => lengthOf(b) - lengthOf(a));
+  }
+
+  /**
+   * The faults around an outage. This goes by time alone: it is evidence of a cause, and no proof.
+   * @param {Period} outage
+   */
+  faultsAround({ start, end }) {
+    // The last reply may come just before the fault, or may still be on its way when the fault begins.
+    const isNear = (/** @type {number} */ time) => time > this.run.from && time < end && Math.abs(time - start) <= this.patience;
+    const began = this.faults.filter((fault) => isNear(fault.start));
+    const inForce = this.faults.filter((fault) => !began.includes(fault) && fault.start <= start && fault.end > start);
+    const ended = this.faults.filter((fault) => fault.end > fault.start && fault.end <= start && isNear(fault.end));
+    const repaired = [...began, ...inForce].filter((fault) => fault.end > fault.start && fault.end <= end && fault.end < this.run.until);
+    const repair = Math.max(...repaired.map((fault) => fault.end));
+    return { began, inForce, ended, repaired: repaired.filter((fault) => fault.end === repair) };
+  }
+}
+
+/** @param {Period} period */
+function lengthOf({ start, end }) {
+  return end - start;
+}
+
+/** @param {Run} run @param {Band} band */
+function faultText(run, { kind, text, groups }) {
+  return kind === "down" ? "crash " + run.places[groups[0][0]].name : text;
+}
+
+/** All faults of a run in the order in which they began. Some take no time. @param {Run} run @returns {FaultPeriod[]} */
+function faultPeriods(run) {
+  const lasting = run.bands.map((band) => ({
+    kind: band.kind,
+    text: faultText(run, band),
+    event: band.from,
+    start: run.time[band.from],
+    end: band.until === null ? run.ended : run.time[band.until],
+  }));
+  const instants = run.instants.map((event) => ({ kind: "instant", text: run.text(run.aboutWhat[event]), event, start: run.time[event], end: run.time[event] }));
+  return [...lasting, ...instants].filter(({ start, end }) => end >= run.from && start <= run.until).sort((a, b) => a.event - b.event);
+}

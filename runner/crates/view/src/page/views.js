@@ -1,0 +1,59 @@
+// @ts-check
+"use strict";
+
+// Switches between the three views. The fragment of the address, such as `#cluster@2500000000`, names a view and a time
+// in nanoseconds, so that a changed run opens where the user was.
+
+const VIEWS = ["overview", "cluster", "sequence"];
+
+class Views {
+  /** @param {Page} page */
+  constructor(page) {
+    this.page = page;
+    this.current = "";
+    /** Built when it is first shown. @type {Overview | undefined} */
+    this.overview = undefined;
+    /** Built when it is first shown. @type {Cluster | undefined} */
+    this.cluster = undefined;
+    for (const name of VIEWS) byId("show-" + name).onclick = () => this.show(name);
+  }
+
+  /** Shows the view that the address names. Otherwise a violation opens in the sequence diagram, and any other run in the overview. */
+  begin() {
+    const { page } = this;
+    const [name, time] = location.hash.slice(1).split("@");
+    if (Number(time) >= 0 && Math.round(Number(time)) !== page.now) page.seek(Number(time));
+    this.show(VIEWS.includes(name) ? name : page.run.violation === null || page.run.isBlocked ? "overview" : "sequence");
+  }
+
+  /** The fragment that leads back to the current view and time. */
+  fragment() {
+    return `#${this.current}@${this.page.now}`;
+  }
+
+  /** @param {string} name */
+  show(name) {
+    const { page } = this;
+    this.cluster?.pause();
+    this.current = name;
+    for (const view of VIEWS) byId("show-" + view).setAttribute("aria-pressed", String(view === name));
+    byId("overview").hidden = name !== "overview";
+    byId("cluster").hidden = name !== "cluster";
+    byId("diagram").hidden = byId("tools").hidden = name !== "sequence";
+    byId("panel").hidden = name !== "sequence" && !page.run.about.play;
+    if (name === "overview") this.overview ??= new Overview(byId("overview"), page);
+    if (name === "cluster") this.cluster ??= new Cluster(byId("cluster"), page);
+    if (name === "sequence") page.showSequence();
+    this.refresh();
+  }
+
+  /** The overview or the cluster, if one of them is shown. */
+  shown() {
+    return { overview: this.overview, cluster: this.cluster }[this.current];
+  }
+
+  /** Shows that the current time has changed. */
+  refresh() {
+    this.shown()?.refresh();
+  }
+}

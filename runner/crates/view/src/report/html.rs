@@ -1,0 +1,86 @@
+//! The HTML report of one or more sweeps. `html/report.js` draws it.
+//!
+//! It is made of the summaries alone, so its size does not depend on the number of seeds.
+
+mod details;
+
+use anstream::adapter::strip_str;
+use serde::Serialize;
+
+use super::Ending;
+use super::scenario_report::ScenarioReport;
+use super::suite::{self, Suite};
+use crate::document::{Document, escaped};
+use sim_record::file_parts::Build;
+use sim_text::durations::spent;
+
+pub use details::Details;
+
+const STYLES: [&str; 1] = [include_str!("html/report.css")];
+const SCRIPTS: [&str; 3] =
+    [include_str!("html/over_time.js"), include_str!("html/report.js"), "showReport(readData());"];
+
+/// The data of a report. `html/report.d.ts` declares the same.
+#[derive(Serialize)]
+struct Data<'a> {
+    verdict: Verdict<'a>,
+    build: String,
+    scenarios: Vec<Scenario<'a>>,
+}
+
+#[derive(Serialize)]
+struct Verdict<'a> {
+    word: &'static str,
+    why: &'a [String],
+}
+
+#[derive(Serialize)]
+struct Scenario<'a> {
+    path: &'a str,
+    verdict: Verdict<'a>,
+    ran: &'a str,
+    elapsed: String,
+    /// The report as a terminal shows it.
+    text: String,
+    details: Option<&'a Details>,
+}
+
+pub(super) fn text(suite: &Suite<'_>) -> String {
+    let ending = suite.ending();
+    let data = Data {
+        verdict: Verdict::of(&ending),
+        build: Build::this().to_string(),
+        scenarios: suite.reports.iter().map(Scenario::of).collect(),
+    };
+    let title = match suite.reports {
+        [alone] => format!("{}: {}", alone.path, ending.word.name()),
+        reports => format!("{} scenarios: {}", reports.len(), ending.word.name()),
+    };
+    // Some CI systems serve artifacts with scripts disabled. The script replaces this text.
+    let each = suite.reports.iter().map(|report| suite::of_one(report, suite));
+    let plain = each.collect::<String>() + &suite::of_all(suite);
+    let body = format!("<pre id=\"plain\">{}</pre>\n", escaped(&strip_str(&plain).to_string()));
+    let document = Document { title: &title, styles: &STYLES, body: &body, scripts: &SCRIPTS };
+    let mut file = Vec::new();
+    document.write(&data, &mut file).expect("writing to memory cannot fail");
+    String::from_utf8(file).expect("all parts are UTF-8")
+}
+
+impl<'a> Verdict<'a> {
+    fn of(ending: &'a Ending) -> Self {
+        Self { word: ending.word.name(), why: &ending.why }
+    }
+}
+
+impl<'a> Scenario<'a> {
+    fn of(report: &'a ScenarioReport) -> Self {
+        Self {
+            path: &report.path,
+            verdict: Verdict::of(&report.ending),
+            ran: &report.ran,
+            elapsed: spent(report.elapsed),
+            text: strip_str(&report.summary).to_string(),
+            details: report.details.as_ref(),
+        }
+    }
+}

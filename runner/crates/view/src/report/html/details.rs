@@ -1,0 +1,233 @@
+//! The figures that the HTML report shows about one sweep.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use sim_core::Duration;
+use sim_core::fault::Family;
+
+use crate::report::fault_counts::noun;
+use crate::report::{Report, Session, human};
+use sim_record::property_results::{PropertyResult, Tense, groups, property_results};
+use sim_record::summary::over_time::{Interval, OverTime};
+use sim_record::summary::{Failure, Failures, Summary};
+
+/// The number of causes that are shown for each property. `summary.json` has all of them.
+const MOST_CAUSES: usize = 10;
+
+/// The figures of one sweep. Durations are in nanoseconds.
+#[derive(Serialize)]
+pub struct Details {
+    protocol: &'static str,
+    about: String,
+    overrides: Vec<String>,
+    runs: u64,
+    answered: u64,
+    refused: u64,
+    unknown: u64,
+    p50: Option<u64>,
+    p99: Option<u64>,
+    violations: Vec<Violated>,
+    properties: Vec<Property>,
+    /// `None` if some shards were written by a release that did not record it.
+    over_time: Option<Series>,
+    /// The number of injected faults of each family.
+    faults: Vec<(&'static str, u64)>,
+    /// The number of runs that reached each coverage point.
+    points: Vec<(&'static str, u64)>,
+    /// The number of messages of each type that were sent.
+    messages: Vec<(&'static str, u64)>,
+    /// With `--coverage`: a role, an input, and how often that role handled it.
+    handled: Vec<(&'static str, String, u64)>,
+    /// What no run exercised: a heading, and the names under it.
+    never: Vec<(&'static str, Vec<&'static str>)>,
+}
+
+/// The runs that violated one property.
+#[derive(Serialize)]
+struct Violated {
+    property: &'static str,
+    is_expected: bool,
+    runs: u64,
+    causes: Vec<Cause>,
+}
+
+/// The runs that violated a property in the same way.
+#[derive(Serialize)]
+struct Cause {
+    name: String,
+    runs: u64,
+    /// The violation in the shortest of these runs.
+    example: String,
+    replay: String,
+}
+
+#[derive(Serialize)]
+struct Property {
+    name: String,
+    tense: &'static str,
+    result: &'static str,
+    /// The runs in which it held, or in which a coverage point was reached.
+    runs: u64,
+    violated: u64,
+    undecided: u64,
+}
+
+/// A column for each figure, with a row for each interval of simulated time.
+#[derive(Serialize)]
+struct Series {
+    width: u64,
+    answered: Vec<u64>,
+    unanswered: Vec<u64>,
+    p50: Vec<Option<u64>>,
+    p99: Vec<Option<u64>>,
+    /// By family: the thousandths of the runs' time in which such a fault was in force, rounded up.
+    faults: BTreeMap<String, Vec<u128>>,
+}
+
+impl Details {
+    pub(crate) fn of(report: &Report<'_>, session: &Session<'_>) -> Self {
+        let summary = report.summary;
+        let (words, totals) = (&summary.expectations.words, &summary.totals);
+        let violated = |(property, failures): (&'static str, &Failures)| Violated {
+            property,
+            is_expected: summary.is_lesson(property),
+            runs: failures.count,
+            causes: causes(report, session, property, failures),
+        };
+        let faults = Family::ALL.map(|family| (noun(family), totals.faults[family as usize]));
+        let reached = |point| summary.reached.get(point).map_or(0, |reached| reached.seeds);
+        let sent = totals.kinds.iter().copied().chain(std::iter::repeat(0));
+        let messages: Vec<_> = words.messages.iter().copied().zip(sent).collect();
+        let points: Vec<_> = words.points.iter().map(|point| (*point, reached(point))).collect();
+        let handled = summary.coverage.iter().flat_map(|coverage| &coverage.handled);
+        Self {
+            protocol: report.protocol,
+            about: report.about.into(),
+            overrides: report.overrides.to_vec(),
+            runs: summary.ran,
+            answered: summary.latencies.count(),
+            refused: summary.refused,
+            unknown: summary.unknown,
+            p50: summary.latencies.permille(500).map(Duration::as_nanos),
+            p99: summary.latencies.permille(990).map(Duration::as_nanos),
+            violations: groups(summary).into_iter().map(violated).collect(),
+            properties: property_results(summary).iter().map(|it| property(it, summary)).collect(),
+            over_time: summary.over_time().map(Series::of),
+            handled: handled.map(|((role, input), it)| (*role, input.clone(), it.times)).collect(),
+            never: never(summary, &messages, &points),
+            faults: occurring(&faults),
+            points: occurring(&points),
+            messages: occurring(&messages),
+        }
+    }
+}
+
+/// The violations of a property by anomaly if their histories have one, and otherwise by signature.
+fn causes(
+    report: &Report<'_>,
+    session: &Session<'_>,
+    property: &str,
+    failures: &Failures,
+) -> Vec<Cause> {
+    let cause = |name: String, runs, failure: &Failure| {
+        let lines = human::example(failure);
+        let lines = lines.iter().map(|line| line.strip_prefix("  ").unwrap_or(line));
+        let example = lines.collect::<Vec<_>>().join("\n");
+        Cause { name, runs, example, replay: session.replay(report, failure.seed) }
+    };
+    let anomalies = report.summary.anomalies(property).into_iter();
+    let mut ways: Vec<_> = anomalies.map(|(name, way)| (format!("anomaly: {name}"), way)).collect();
+    if ways.is_empty() {
+        ways.extend(failures.ways().into_iter().map(|(it, way)| (it.in_words(), way)));
+    }
+    let ways = ways.into_iter().take(MOST_CAUSES);
+    ways.map(|(name, way)| cause(name, way.count, &way.cheapest)).collect()
+}
+
+fn property(result: &PropertyResult, summary: &Summary) -> Property {
+    let name = result.property;
+    Property {
+        name: match (result.within, result.tense) {
+            (Some(within), _) => format!("{name} within {within}"),
+            (None, Tense::Often) => format!("{name} in {}", summary.least(name)),
+            (None, Tense::Measured) => {
+                let (expected, found) = summary.compared(name);
+                format!("{name} in {expected} (measured: {found})")
+            }
+            (None, _) => name.into(),
+        },
+        tense: result.tense.name(),
+        result: result.how.name(),
+        runs: result.runs,
+        violated: result.broken,
+        undecided: result.undecided,
+    }
+}
+
+/// The counts that are not zero, the largest first.
+fn occurring(counts: &[(&'static str, u64)]) -> Vec<(&'static str, u64)> {
+    let mut counts: Vec<_> = counts.iter().copied().filter(|(_, count)| *count > 0).collect();
+    counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+    counts
+}
+
+/// What no run exercised, under headings. Roles and timers are known only with `--coverage`.
+fn never(
+    summary: &Summary,
+    messages: &[(&'static str, u64)],
+    points: &[(&'static str, u64)],
+) -> Vec<(&'static str, Vec<&'static str>)> {
+    let missing = |counts: &[(&'static str, u64)]| {
+        counts.iter().filter(|(_, count)| *count == 0).map(|(name, _)| *name).collect()
+    };
+    let is_repair = |it: &Family| matches!(it, Family::Restart | Family::Resume | Family::Heal);
+    let families = Family::ALL.into_iter().filter(|family| !is_repair(family));
+    let faults: Vec<_> =
+        families.map(|it| (it.name(), summary.totals.faults[it as usize])).collect();
+    let mut never: Vec<(&str, Vec<&str>)> = vec![
+        ("Faults that were never injected", missing(&faults)),
+        ("Coverage points that were never reached", missing(points)),
+        ("Messages that were never sent", missing(messages)),
+    ];
+    let words = &summary.expectations.words;
+    for (sort, names) in summary.coverage.iter().flat_map(|it| it.never(words, &summary.reached)) {
+        match sort {
+            "roles" => never.push(("Roles that no node had", names)),
+            "messages" => {
+                let is_sent = |name: &&str| !messages.contains(&(*name, 0));
+                let names = names.into_iter().filter(is_sent).collect();
+                never.push(("Messages that were sent but never handled", names));
+            }
+            "timers" => never.push(("Timers that never fired", names)),
+            _ => {}
+        }
+    }
+    never.retain(|(_, names)| !names.is_empty());
+    never
+}
+
+impl Series {
+    fn of(over_time: &OverTime) -> Self {
+        let intervals = over_time.intervals();
+        let latencies = |permille| {
+            intervals.iter().map(|it| it.permille(permille).map(Duration::as_nanos)).collect()
+        };
+        let mut faults = BTreeMap::new();
+        for (row, interval) in intervals.iter().enumerate() {
+            for (family, nanos) in &interval.faulty_ns {
+                let column =
+                    faults.entry(family.clone()).or_insert_with(|| vec![0; intervals.len()]);
+                column[row] = (nanos * 1_000).div_ceil(interval.simulated_ns.max(1));
+            }
+        }
+        Self {
+            width: over_time.width().as_nanos(),
+            answered: intervals.iter().map(Interval::answered).collect(),
+            unanswered: intervals.iter().map(|it| it.refused + it.unknown).collect(),
+            p50: latencies(500),
+            p99: latencies(990),
+            faults,
+        }
+    }
+}

@@ -1,0 +1,68 @@
+// The data of a report, as `html.rs` and `html/details.rs` write it. Durations are in nanoseconds.
+
+interface SweepReport {
+  verdict: Verdict;
+  build: string;
+  scenarios: Scenario[];
+}
+
+interface Verdict {
+  word: string;
+  why: string[];
+}
+
+interface Scenario {
+  path: string;
+  verdict: Verdict;
+  ran: string;
+  elapsed: string;
+  text: string;
+  details: Details | null;
+}
+
+type Counts = [name: string, count: number][];
+
+interface Details {
+  protocol: string;
+  about: string;
+  overrides: string[];
+  runs: number;
+  answered: number;
+  refused: number;
+  unknown: number;
+  p50: number | null;
+  p99: number | null;
+  violations: Violated[];
+  properties: Property[];
+  over_time: Series | null;
+  faults: Counts;
+  points: Counts;
+  messages: Counts;
+  handled: [role: string, input: string, count: number][];
+  never: [heading: string, names: string[]][];
+}
+
+interface Violated {
+  property: string;
+  is_expected: boolean;
+  runs: number;
+  causes: { name: string; runs: number; example: string; replay: string }[];
+}
+
+interface Property {
+  name: string;
+  tense: string;
+  result: "held" | "broken" | "unmet" | "not_judged" | "undecided";
+  runs: number;
+  violated: number;
+  undecided: number;
+}
+
+interface Series {
+  width: number;
+  answered: number[];
+  unanswered: number[];
+  p50: (number | null)[];
+  p99: (number | null)[];
+  faults: Record<string, number[]>;
+}

@@ -1,0 +1,130 @@
+// @ts-check
+"use strict";
+
+// The report of one or more sweeps. Texts are inserted as text only, never as HTML.
+
+const WORST_FIRST = ["interrupted", "failed", "unmet", "inconclusive", "passed"];
+
+/** @param {SweepReport} report */
+function showReport({ verdict, build, scenarios }) {
+  const isAlone = scenarios.length === 1;
+  const sorted = scenarios.toSorted((a, b) => WORST_FIRST.indexOf(a.verdict.word) - WORST_FIRST.indexOf(b.verdict.word));
+  const failed = scenarios.filter((scenario) => scenario.verdict.word !== "passed");
+  const main = make("main", {},
+    make("header", {},
+      make("h1", {}, badge(verdict), isAlone ? scenarios[0].path : counted(scenarios.length, "scenario")),
+      make("p", { className: "why" }, verdict.why.join("; "))));
+  byId("plain").replaceWith(main);
+  if (isAlone) showScenario(main, scenarios[0]);
+  else main.append(...sorted.map((scenario) => collapsible(scenario, failed.length === 1 && scenario === failed[0])));
+  main.append(make("footer", { className: "fine" }, build));
+}
+
+/** @param {Verdict} verdict */
+function badge({ word }) {
+  return make("span", { className: "badge " + word }, word);
+}
+
+/** One of several scenarios. It is drawn when it is first opened. @param {Scenario} scenario @param {boolean} open */
+function collapsible(scenario, open) {
+  const body = make("div");
+  const summary = make("summary", {}, badge(scenario.verdict), make("b", {}, scenario.path), make("span", { className: "hint" }, scenario.verdict.why.join("; ")));
+  const ontoggle = () => body.hasChildNodes() || showScenario(body, scenario);
+  return make("details", { className: "scenario", ontoggle, open }, summary, body);
+}
+
+/** @param {HTMLElement} parent @param {Scenario} scenario */
+function showScenario(parent, { ran, elapsed, text, details }) {
+  if (!details) return parent.append(make("pre", { className: "text" }, text));
+  const { over_time: overTime } = details;
+  const charts = make("div", { className: "over-time" });
+  const section = (/** @type {string} */ title, /** @type {(Node | null)[]} */ ...inside) => make("section", {}, make("h2", {}, title), ...inside);
+  const hint = (/** @type {string} */ words) => make("p", { className: "hint" }, words);
+  parent.append(
+    hint([`Protocol ${details.protocol}, ${ran} in ${elapsed}`, ...details.overrides].join(" · ")),
+    make("p", { className: "about" }, details.about),
+    tiles(headlineFigures(details)),
+    ...(details.violations.length ? [section("Violations by cause", ...details.violations.map((it) => violated(it, details.runs)))] : []),
+    section("Over simulated time, across all seeds", ...(overTime
+      ? [make("p", {}, worstInterval(overTime)), charts, hint("A run ends at its first violation. Faults that a role or an event triggers have no fixed time. They are only counted below.")]
+      : [hint(details.runs ? "Some of these runs come from shards of an earlier release, which did not record this." : "No run has finished.")])),
+    make("div", { className: "pair" },
+      section("Properties", propertyTable(details)),
+      make("div", {},
+        section("Faults injected", details.faults.length ? bars(details.faults, grouped) : hint("None.")),
+        section("Messages sent between nodes", details.messages.length ? bars(details.messages, grouped) : hint("None.")))),
+    make("div", { className: "pair" },
+      section("Coverage: runs that reached each point",
+        details.points.length ? bars(details.points, (runs) => percent(runs, details.runs), details.runs) : hint("No run reached a coverage point."),
+        details.handled.length ? handledTable(details.handled) : hint("With --coverage, this also shows which role handled which message and timer.")),
+      section("Never varied or reached", hint("This sweep says nothing about the following."), ...details.never.flatMap(([heading, names]) =>
+        [make("h3", {}, heading), make("ul", { className: "names" }, ...names.map((name) => make("li", {}, name)))]))),
+    make("details", {}, make("summary", {}, "The report as text"), make("pre", { className: "text" }, text)));
+  if (overTime) drawOverTime(charts, overTime);
+}
+
+/** @param {Details} details */
+function headlineFigures({ runs, violations, faults, answered, refused, unknown, p50, p99 }) {
+  const requests = answered + refused + unknown;
+  /** @type {[string, string][]} */
+  const figures = [
+    [grouped(runs), runs === 1 ? "run" : "runs"],
+    [grouped(violations.reduce((sum, it) => sum + it.runs, 0)), "with a violation"],
+    [grouped(faults.reduce((sum, [, count]) => sum + count, 0)), "faults injected"],
+  ];
+  if (requests) figures.push([percent(answered, requests), `of ${counted(requests, "request")} answered`]);
+  if (p50 !== null && p99 !== null) figures.push([rough(p50), "p50"], [rough(p99), "p99"]);
+  return figures;
+}
+
+/** @param {Violated} violation @param {number} all */
+function violated({ property, is_expected: isExpected, runs, causes }, all) {
+  const rest = runs - causes.reduce((sum, cause) => sum + cause.runs, 0);
+  return make("article", { className: isExpected ? "violation expected" : "violation" },
+    make("h3", {}, `${property} was violated in ${grouped(runs)} of ${counted(all, "run")}${isExpected ? ", as expected" : ""}`),
+    ...causes.map((cause, rank) => make("div", { className: "cause" },
+      make("details", { open: rank === 0 }, make("summary", {}, make("b", {}, counted(cause.runs, "run")), " " + cause.name), make("pre", {}, cause.example)),
+      copyButton(cause.replay))),
+    rest ? make("p", { className: "hint" }, `Rarer causes account for ${counted(rest, "more run")}. summary.json lists them.`) : null);
+}
+
+/** @param {Details} details */
+function propertyTable({ properties, runs: all }) {
+  const row = (/** @type {Property} */ property) => {
+    const sign = { held: "✓", broken: "✗", unmet: "✗", not_judged: "?", undecided: "?" }[property.result];
+    return make("tr", { className: property.result },
+      make("td", { className: "hint" }, property.tense), make("th", { scope: "row" }, property.name), make("td", { className: "result" }, sign + " " + resultOf(property, all)));
+  };
+  return make("table", {}, ...properties.map(row));
+}
+
+/** @param {Property} property @param {number} all */
+function resultOf({ tense, result, runs, violated: broken, undecided }, all) {
+  if (result === "undecided") return "undecided in " + counted(undecided, "run");
+  if (tense === "measured") return result === "held" ? "in range" : result === "unmet" ? "out of range" : "not checked";
+  if (tense === "sometimes" || tense === "often") return `reached in ${counted(runs, "run")}${result === "not_judged" ? "; too few seeds to tell" : ""}`;
+  if (broken) return `violated in ${counted(broken, "run")}${tense === "violated" ? ", as expected" : ""}`;
+  if (result === "not_judged") return "not checked";
+  if (tense === "violated") return "never violated";
+  return `held in ${runs < all ? grouped(runs) + " of " : ""}${counted(all, "run")}`;
+}
+
+/** @param {Counts} counts @param {(count: number) => string} format @param {number} whole The count of a full bar. */
+function bars(counts, format, whole = counts[0][1]) {
+  return make("table", { className: "bars" }, ...counts.map(([name, count]) => make("tr", {},
+    make("th", { scope: "row" }, name),
+    make("td", { className: "bar" }, make("i", { style: `width: ${(100 * count) / whole}%` })),
+    make("td", { className: "number", title: grouped(count) }, format(count)))));
+}
+
+/** How often each role handled each message and timer. @param {Details["handled"]} handled */
+function handledTable(handled) {
+  const roles = [...new Set(handled.map(([role]) => role))], inputs = [...new Set(handled.map(([, input]) => input))].sort();
+  const cell = (/** @type {string} */ role, /** @type {string} */ input) => {
+    const count = handled.find((it) => it[0] === role && it[1] === input)?.[2];
+    return make("td", { className: count ? "number" : "number hint" }, count ? grouped(count) : "never");
+  };
+  return make("div", { className: "handled" }, make("table", {},
+    make("tr", {}, make("td", { className: "hint" }, "handled by"), ...roles.map((role) => make("th", { scope: "col", className: "number" }, role))),
+    ...inputs.map((input) => make("tr", {}, make("th", { scope: "row" }, input), ...roles.map((role) => cell(role, input))))));
+}

@@ -1,0 +1,84 @@
+//! The overview of a run.
+
+use serde_json::json;
+
+use super::Page;
+use super::chromium::Chromium;
+
+/// The position in the window of a time on the overview's axis, for a run of 20 seconds.
+fn position_of(browser: &mut Chromium, seconds: f64) -> (f64, f64) {
+    let at = browser.eval(&format!(
+        "(() => {{ const box = document.querySelector('.overlay').getBoundingClientRect(); \
+         return [box.x + box.width * {seconds} / 20, box.y + 150]; }})()"
+    ));
+    (at[0].as_f64().expect("a number"), at[1].as_f64().expect("a number"))
+}
+
+#[test]
+#[ignore = "needs Chromium; .ci/run has it"]
+fn it_says_when_service_stopped_and_why_and_leads_there() {
+    let page = Page::partition();
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    assert_eq!(browser.view(), "Overview");
+    let outages = browser.text("document.querySelector('.outages').innerText");
+    assert!(
+        outages.starts_with("No request was answered for 3.32s, from 5.02s to 8.34s"),
+        "{outages}"
+    );
+    assert!(outages.contains("It began with crash B, during partition A,B | C."), "{outages}");
+    // The other one is the first election. The scripted write through C, which never gets a reply, causes none.
+    assert_eq!(
+        browser.eval("page.views.overview.service.outages.map(it => Math.round(it.start / 1e9))"),
+        json!([5, 0])
+    );
+    assert_eq!(browser.texts(".band"), json!(["partition A,B | C", "crash B"]));
+    assert_eq!(browser.texts(".track-name"), json!(["A", "B", "C"]));
+    assert!(
+        browser.is("document.querySelector('.segment.down').title === 'B: down from 5s to 8s'")
+    );
+    assert_eq!(browser.number("document.querySelectorAll('#tracks canvas').length"), 3.0);
+    // The charts and the tracks have the same time axis.
+    assert!(browser.is(
+        "[...document.querySelectorAll('.u-over, .track')].map(it => it.getBoundingClientRect()) \
+         .every((it, _, [first]) => Math.abs(it.left - first.left) < 1 && Math.abs(it.right - first.right) < 1)"
+    ));
+
+    let (x, y) = position_of(&mut browser, 12.0);
+    browser.click(x, y);
+    assert_eq!(browser.view(), "Sequence diagram");
+    let middle = "page.run.time[page.view.nearest(page.view.top + page.view.height / 2)] / 1e9";
+    assert!((11.9..12.1).contains(&browser.number(middle)), "{}", browser.number(middle));
+    assert_eq!(browser.texts(".lane"), json!(["A", "B", "C", "75 clients"]));
+    let lanes = "new Set(page.painter.x.values()).size";
+    assert_eq!(browser.number(lanes), 4.0);
+    browser.click_on(".lane.client");
+    assert_eq!(browser.number(lanes), 78.0);
+
+    browser.key("1");
+    let (from, to) = (position_of(&mut browser, 4.0), position_of(&mut browser, 6.0));
+    browser.drag(from, to);
+    let shown = "[0, page.view.height].map(y => Math.round(page.run.time[page.view.nearest(page.view.top + y)] / 1e9))";
+    assert_eq!(browser.eval(shown), json!([4, 6]));
+
+    browser.key("1");
+    for key in ["Home", "ArrowRight", "ArrowRight", "Enter"] {
+        browser.key(key);
+    }
+    assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Sequence diagram", 4e8));
+    assert_eq!(browser.complaints(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium; .ci/run has it"]
+fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
+    // The clients of this scenario stop after five of its twelve seconds.
+    let page = Page::of(&["gossip/rumours", "--seed", "0"]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    assert_eq!(browser.texts(".outages h2"), json!(["No outage"]));
+    assert_eq!(browser.texts(".track-name"), json!(["J", "+99"]));
+    browser.key("2");
+    browser.key("End");
+    assert_eq!(browser.number("document.querySelectorAll('#network .node').length"), 100.0);
+    assert_eq!(browser.texts(".groups th"), json!(["100 nodes"]), "all have converged");
+    assert_eq!(browser.complaints(), [""; 0]);
+}

@@ -1,0 +1,49 @@
+//! The HTML report of a sweep.
+
+use serde_json::json;
+
+use super::Page;
+use super::chromium::Chromium;
+
+#[test]
+#[ignore = "needs Chromium; .ci/run has it"]
+fn it_shows_when_the_service_was_unavailable_and_what_was_never_tried() {
+    let page = Page::of_sweep(&["partition", "--seeds", "5", "--coverage"]);
+    let mut browser = Chromium::start();
+    browser.size(390, 844, true);
+    browser.go(&page.file);
+    assert_eq!(browser.texts(".badge"), json!(["passed"]));
+    let text = browser.text("document.body.innerText");
+    for part in ["arrived from 5s to 7s: 0% of them", "linearizable", "handled by", "disk_fails"] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    assert_eq!(browser.texts(".columns b"), json!(["crash", "partition"]));
+    assert_eq!(browser.number("document.querySelectorAll('.chart canvas').length"), 2.0);
+    assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0);
+    assert_eq!(browser.complaints(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium; .ci/run has it"]
+fn of_several_scenarios_the_failure_comes_first_with_its_replay_command() {
+    let attack = "about='</script><img src=x onerror=alert(1)>'";
+    let flaw = ["--set", "config.flaw=vote_not_durable", "--set", attack, "--seeds", "3"];
+    let page = Page::of_sweep(&[&["raft/playground", "raft/lost_vote"][..], &flaw].concat());
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    browser.wait_until("document.querySelector('.cause') !== null");
+    assert_eq!(
+        browser.texts(".scenario > summary b"),
+        json!(["scenarios/raft/lost_vote.yaml", "scenarios/raft/playground.yaml"])
+    );
+    let cause = browser.text("document.querySelector('.cause').innerText");
+    assert!(
+        cause.contains("voted for")
+            && cause.contains(" replay scenarios/raft/lost_vote.yaml --seed "),
+        "{cause}"
+    );
+    browser.click_on(".scenario:not([open]) > summary");
+    browser.wait_until("document.querySelectorAll('.about').length === 2");
+    assert!(browser.text("document.querySelector('.about').textContent").contains("onerror"));
+    assert_eq!(browser.number("document.images.length"), 0.0);
+    assert_eq!(browser.complaints(), [""; 0]);
+}
