@@ -27,6 +27,18 @@ step_lint() {
     else
         skip "lints for the browser: the target wasm32-unknown-unknown cannot be installed"
     fi
+    lint_scripts
+}
+
+# The scripts of the HTML timeline and the HTML report.
+lint_scripts() {
+    local tools=.ci/javascript
+    if ! npm ci --prefix "$tools" --ignore-scripts --no-audit --no-fund >/dev/null 2>&1; then
+        skip "the scripts of the HTML views: npm cannot install ESLint and TypeScript"
+        return
+    fi
+    show "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.mjs" runner/crates/view/src
+    show "$tools/node_modules/.bin/tsc" --project "$tools"
 }
 
 step_docs() { RUSTDOCFLAGS="-D warnings" show cargo doc --workspace --no-deps; }
