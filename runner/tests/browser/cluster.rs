@@ -79,8 +79,8 @@ fn it_plays_pauses_and_steps_in_both_directions() {
 #[test]
 #[ignore = "needs Chromium; .ci/run has it"]
 fn a_protocol_without_highlights_is_shown_from_its_printed_state() {
-    let page = Page::of(&["multi_paxos/swarm", "--seed", "0"]);
-    let mut browser = at(&page, 7_000);
+    let page = Page::of(&["multi_paxos/partition", "--seed", "0", "--until", "1s"]);
+    let mut browser = at(&page, 1_000);
     let fields = browser.texts(".node-card:nth-child(2) dt").to_string();
     assert!(fields.contains("promised") && fields.contains("chosen"), "{fields}");
     assert!(browser.number("document.querySelectorAll('.logs .entry').length") > 3.0);

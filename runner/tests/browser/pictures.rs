@@ -37,7 +37,7 @@ const PICTURES: [Picture; 9] = [
     Picture {
         name: "report",
         page: &["run", "partition", "--seeds", "50"],
-        height: 850,
+        height: 842,
         then: "",
         verdict: "passed",
     },

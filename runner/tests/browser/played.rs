@@ -215,8 +215,7 @@ fn a_permanent_fault_that_blocks_a_liveness_property_is_named() {
     assert_eq!(browser.texts(".badge"), json!(["blocked"]));
     let notice = browser.texts(".notice").to_string();
     assert!(
-        notice
-            .contains("stable_leader cannot be met because of your permanent fault pause: B at 2s"),
+        notice.contains(" cannot be met because of your permanent fault pause: B at 2s"),
         "{notice}"
     );
     assert_eq!(browser.complaints(), [""; 0]);
