@@ -1,0 +1,52 @@
+//! The ways in which an operation fails.
+
+use crate::Limit;
+
+/// The result of an operation.
+pub type Result<T> = std::result::Result<T, Error>;
+
+/// Why an operation failed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Error {
+    /// An error that the program sees.
+    Errno(Errno),
+    /// The program exceeded a limit, and must not continue.
+    Limit(Limit),
+}
+
+/// An error of POSIX. Each front end has its own numbers for these.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(missing_docs, reason = "POSIX defines them")]
+pub enum Errno {
+    Again,
+    BadF,
+    Busy,
+    Exist,
+    Inval,
+    Io,
+    IsDir,
+    Loop,
+    NameTooLong,
+    NoEnt,
+    NotConn,
+    NotDir,
+    NotEmpty,
+    NotSock,
+    Perm,
+    Pipe,
+    RoFs,
+    SPipe,
+    XDev,
+}
+
+impl From<Errno> for Error {
+    fn from(errno: Errno) -> Self {
+        Self::Errno(errno)
+    }
+}
+
+impl From<Limit> for Error {
+    fn from(limit: Limit) -> Self {
+        Self::Limit(limit)
+    }
+}

@@ -1,0 +1,355 @@
+//! The file system: inodes, their contents and their metadata.
+//!
+//! It has three kinds of entries. Files that the program writes are stored on the node's simulated
+//! disk (`store`). Those of a read-only [`Image`] get an inode when they are first looked up.
+//! [`Builtin`] entries, such as devices, are installed by the front end.
+
+mod image;
+mod names;
+mod paths;
+mod store;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use sim_core::files::Call;
+
+pub use self::image::{Builtin, Device, Image, ImageEntry};
+use self::store::Quota;
+use crate::journal::Journal;
+use crate::{Errno, Flags, Limit, Result, START_DATE};
+
+/// A file or directory, independent of its names. Numbers are never reused.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Ino(u64);
+
+impl Ino {
+    /// The root directory.
+    pub const ROOT: Self = Self(1);
+}
+
+/// The type of a file.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Kind {
+    /// A regular file.
+    File,
+    /// A directory.
+    Directory,
+    /// A symbolic link.
+    Symlink,
+    /// A character device.
+    Device,
+    /// A pipe, which includes the standard streams.
+    Pipe,
+    /// A socket.
+    Socket,
+    /// A counter or a poller.
+    Anonymous,
+}
+
+/// What `stat` reports.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Metadata {
+    /// The type of the file.
+    pub kind: Kind,
+    /// The inode number.
+    pub number: u64,
+    /// The permission bits, which are not enforced.
+    pub permissions: u32,
+    /// The number of hard links.
+    pub links: u64,
+    /// The length in bytes.
+    pub length: u64,
+    /// The time of the last change, in nanoseconds since 1970.
+    pub modified: u64,
+}
+
+/// An entry of a directory.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DirEntry {
+    /// Its name.
+    pub name: String,
+    /// The type of the file.
+    pub kind: Kind,
+    /// The inode number.
+    pub number: u64,
+}
+
+/// How to open a file.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct OpenOptions {
+    /// The flags of the open file.
+    pub flags: Flags,
+    /// Create the file with these permissions if it does not exist.
+    pub create: Option<u32>,
+    /// With `create`, fail if the file exists.
+    pub exclusive: bool,
+    /// Empty the file.
+    pub truncate: bool,
+    /// Fail unless it is a directory.
+    pub directory: bool,
+    /// Fail if it is a symbolic link.
+    pub no_follow: bool,
+}
+
+/// What survives a crash.
+#[derive(Clone, Copy, Debug)]
+pub struct Settings {
+    /// Syncing a file also makes its name durable. Common file systems of Linux do this (Pillai et
+    /// al. 2014, table 1), but POSIX only guarantees it after a sync of the directory.
+    pub sync_covers_names: bool,
+    /// Directories are stored on the disk. Otherwise only those that contain a file survive.
+    pub stores_directories: bool,
+}
+
+/// The files of a machine.
+pub struct FileSystem {
+    inodes: BTreeMap<Ino, Inode>,
+    last_ino: u64,
+    /// The keys of all directories that exist.
+    keys: BTreeSet<String>,
+    image: Arc<dyn Image>,
+    settings: Settings,
+    quota: Quota,
+    pub(crate) journal: Journal,
+}
+
+struct Inode {
+    body: Body,
+    permissions: u32,
+    modified: u64,
+    /// Each of its names, as a directory and an entry in it.
+    links: Vec<(Ino, String)>,
+    /// How many open files and processes refer to it.
+    references: u32,
+    /// It is part of the image or built in, so its names and contents cannot change.
+    is_fixed: bool,
+    /// Its name on the simulated disk.
+    stored_as: Option<String>,
+    /// What its unsynced changes count for in the [`Quota`].
+    unsynced: u64,
+}
+
+enum Body {
+    File(Vec<u8>),
+    ImageFile { path: String, length: u64 },
+    Directory(Directory),
+    Symlink(String),
+    Device(Device),
+}
+
+struct Directory {
+    entries: BTreeMap<String, Ino>,
+    /// The prefix of the names under which its entries are stored; see `store`.
+    key: String,
+    /// Whether the image can have further entries in it. Its key is then its path in the image.
+    is_in_image: bool,
+    is_writable: bool,
+}
+
+impl FileSystem {
+    /// A file system that has only the files of the image.
+    #[must_use]
+    pub fn new(image: Arc<dyn Image>, settings: Settings) -> Self {
+        let mut fs = Self {
+            inodes: BTreeMap::new(),
+            last_ino: 0,
+            keys: BTreeSet::new(),
+            image,
+            settings,
+            quota: Quota::default(),
+            journal: Journal { date: START_DATE, ..Journal::default() },
+        };
+        let root = Directory {
+            entries: BTreeMap::new(),
+            key: String::new(),
+            is_in_image: true,
+            is_writable: true,
+        };
+        fs.add_inode(Body::Directory(root), 0o755, true);
+        fs.retain(Ino::ROOT);
+        fs
+    }
+
+    /// The metadata of a file or directory.
+    #[must_use]
+    pub fn metadata(&self, ino: Ino) -> Metadata {
+        let inode = &self.inodes[&ino];
+        let names = inode.links.len() as u64;
+        let (kind, length, links) = match &inode.body {
+            Body::File(bytes) => (Kind::File, bytes.len() as u64, names),
+            Body::ImageFile { length, .. } => (Kind::File, *length, names),
+            // One link tells programs such as `find` that subdirectories are not counted.
+            Body::Directory(_) => (Kind::Directory, 4_096, names.max((ino == Ino::ROOT).into())),
+            Body::Symlink(target) => (Kind::Symlink, target.len() as u64, names),
+            Body::Device(_) => (Kind::Device, 0, names),
+        };
+        let Inode { permissions, modified, .. } = *inode;
+        Metadata { kind, number: ino.0, permissions, links, length, modified }
+    }
+
+    /// Whether a file can be written, or entries can be added to a directory.
+    #[must_use]
+    pub fn is_writable(&self, ino: Ino) -> bool {
+        let inode = &self.inodes[&ino];
+        match &inode.body {
+            Body::Directory(directory) => directory.is_writable,
+            Body::Device(_) => true,
+            _ => !inode.is_fixed,
+        }
+    }
+
+    /// The path of a file in the image, if it comes from there.
+    #[must_use]
+    pub fn image_path(&self, ino: Ino) -> Option<&str> {
+        match &self.inodes[&ino].body {
+            Body::ImageFile { path, .. } => Some(path),
+            _ => None,
+        }
+    }
+
+    /// The target of a symbolic link.
+    pub fn link_target(&self, ino: Ino) -> Result<&str> {
+        match &self.inodes[&ino].body {
+            Body::Symlink(target) => Ok(target),
+            _ => Err(Errno::Inval.into()),
+        }
+    }
+
+    /// Changes the permission bits. They do not survive a crash.
+    pub fn set_permissions(&mut self, ino: Ino, permissions: u32) -> Result<()> {
+        self.writable(ino)?.permissions = permissions;
+        Ok(())
+    }
+
+    /// Changes the time of modification, by default to now. It does not survive a crash.
+    pub fn set_modified(&mut self, ino: Ino, date: Option<u64>) -> Result<()> {
+        self.writable(ino)?.modified = date.unwrap_or(self.journal.date);
+        Ok(())
+    }
+
+    /// Reads at most this many bytes from an offset.
+    pub fn read(&mut self, ino: Ino, offset: u64, most: usize) -> Result<Vec<u8>> {
+        let length = self.metadata(ino).length.saturating_sub(offset).min(most as u64);
+        let bytes = match &self.inodes[&ino].body {
+            Body::Directory(_) => return Err(Errno::IsDir.into()),
+            _ if length == 0 => Vec::new(),
+            Body::File(bytes) => bytes[index(offset)..index(offset + length)].to_vec(),
+            Body::ImageFile { path, .. } => self.image.read(path, offset, index(length))?,
+            Body::Symlink(_) | Body::Device(_) => return Err(Errno::Inval.into()),
+        };
+        self.journal.usage.add(Limit::ReadBytes, length)?;
+        Ok(bytes)
+    }
+
+    pub(crate) fn write(&mut self, ino: Ino, offset: u64, bytes: &[u8]) -> Result<()> {
+        let length = self.contents(ino)?.len() as u64;
+        if bytes.is_empty() {
+            return Ok(());
+        }
+        self.resize(ino, length.max(offset.saturating_add(bytes.len() as u64)))?;
+        let at = index(offset);
+        self.contents(ino)?[at..at + bytes.len()].copy_from_slice(bytes);
+        self.store_change(ino, |file| Call::Write { file, at, bytes: bytes.to_vec() })
+    }
+
+    /// Changes the length of a file. A longer file is filled with zeros.
+    pub fn truncate(&mut self, ino: Ino, length: u64) -> Result<()> {
+        self.resize(ino, length)?;
+        self.store_change(ino, |file| Call::Truncate { file, length: index(length) })
+    }
+
+    /// Checks the quota first, so that a file that is too large allocates nothing.
+    fn resize(&mut self, ino: Ino, length: u64) -> Result<()> {
+        let old = self.contents(ino)?.len() as u64;
+        self.quota.resize(old, length)?;
+        self.contents(ino)?.resize(index(length), 0);
+        self.set_modified(ino, None)
+    }
+
+    /// Keeps an inode alive, even after its last name is removed.
+    pub fn retain(&mut self, ino: Ino) {
+        self.inode_mut(ino).references += 1;
+    }
+
+    /// Undoes one [`retain`](Self::retain).
+    pub fn release(&mut self, ino: Ino) {
+        self.inode_mut(ino).references -= 1;
+        self.free_if_unused(ino);
+    }
+
+    pub(crate) fn device(&self, ino: Ino) -> Option<Device> {
+        match self.inodes[&ino].body {
+            Body::Device(device) => Some(device),
+            _ => None,
+        }
+    }
+
+    fn add_inode(&mut self, body: Body, permissions: u32, is_fixed: bool) -> Ino {
+        if let Body::Directory(directory) = &body {
+            self.keys.insert(directory.key.clone());
+        }
+        self.last_ino += 1;
+        let inode = Inode {
+            body,
+            permissions,
+            modified: if is_fixed { START_DATE } else { self.journal.date },
+            links: Vec::new(),
+            references: 0,
+            is_fixed,
+            stored_as: None,
+            unsynced: 0,
+        };
+        self.quota.entries += u64::from(!is_fixed);
+        self.inodes.insert(Ino(self.last_ino), inode);
+        Ino(self.last_ino)
+    }
+
+    fn free_if_unused(&mut self, ino: Ino) {
+        let inode = &self.inodes[&ino];
+        if inode.references > 0 || !inode.links.is_empty() {
+            return;
+        }
+        if !inode.is_fixed {
+            self.quota.entries -= 1;
+            if let Body::File(bytes) = &inode.body {
+                self.quota.bytes -= bytes.len() as u64;
+            }
+        }
+        if let Body::Directory(directory) = &inode.body {
+            self.keys.remove(&directory.key);
+        }
+        self.inodes.remove(&ino);
+    }
+
+    fn inode_mut(&mut self, ino: Ino) -> &mut Inode {
+        self.inodes.get_mut(&ino).expect("an inode exists while anything refers to it")
+    }
+
+    fn writable(&mut self, ino: Ino) -> Result<&mut Inode> {
+        if self.is_writable(ino) { Ok(self.inode_mut(ino)) } else { Err(Errno::RoFs.into()) }
+    }
+
+    fn contents(&mut self, ino: Ino) -> Result<&mut Vec<u8>> {
+        match &mut self.writable(ino)?.body {
+            Body::File(bytes) => Ok(bytes),
+            Body::Directory(_) => Err(Errno::IsDir.into()),
+            _ => Err(Errno::Inval.into()),
+        }
+    }
+
+    fn directory(&self, ino: Ino) -> Result<&Directory> {
+        match &self.inodes[&ino].body {
+            Body::Directory(directory) => Ok(directory),
+            _ => Err(Errno::NotDir.into()),
+        }
+    }
+}
+
+/// An offset into contents that are held in memory.
+fn index(offset: u64) -> usize {
+    usize::try_from(offset).expect("the offset is within the contents")
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,144 @@
+//! The entries that a machine starts with: a read-only image, and built-in files.
+
+use std::collections::BTreeMap;
+
+use super::{Body, Directory, FileSystem, Ino};
+use crate::Result;
+
+/// A read-only tree of files, which all runs share. Paths have no leading slash, and the root is
+/// the empty path. They never lead through a symbolic link.
+pub trait Image: Send + Sync {
+    /// The entry at a path.
+    fn entry(&self, path: &str) -> Option<ImageEntry>;
+
+    /// The names in a directory.
+    fn list(&self, path: &str) -> Vec<String>;
+
+    /// Reads a range of a file, which is within the length of its entry.
+    fn read(&self, path: &str, offset: u64, length: usize) -> Result<Vec<u8>>;
+}
+
+/// An entry of an [`Image`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ImageEntry {
+    /// A regular file.
+    File {
+        /// Its length in bytes.
+        length: u64,
+        /// The time of its last change, in nanoseconds since 1970.
+        modified: u64,
+        /// Whether it can be executed.
+        is_executable: bool,
+    },
+    /// A directory.
+    Directory {
+        /// Whether programs can add their own files to it.
+        is_writable: bool,
+    },
+    /// A symbolic link, with its target.
+    Symlink(String),
+}
+
+/// An entry that a front end provides.
+#[derive(Clone, Debug)]
+pub enum Builtin {
+    /// A read-only file with these contents.
+    File(Vec<u8>),
+    /// A directory in which programs can create files.
+    Directory,
+    /// A symbolic link, with its target.
+    Symlink(String),
+    /// A device.
+    Device(Device),
+}
+
+/// A file that stores nothing.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Device {
+    /// `/dev/null`.
+    Null,
+    /// `/dev/zero`.
+    Zero,
+    /// `/dev/urandom`.
+    Random,
+    /// `/dev/stdin`.
+    Input,
+    /// `/dev/stdout`.
+    Output,
+    /// `/dev/stderr`.
+    Log,
+}
+
+impl FileSystem {
+    /// Installs a built-in entry at a path without a leading slash, and creates missing parents as
+    /// read-only directories. It replaces any entry of that name, except for a directory.
+    pub fn install(&mut self, path: &str, builtin: Builtin) -> Result<()> {
+        let (parents, name) = path.rsplit_once('/').unwrap_or(("", path));
+        let mut parent = Ino::ROOT;
+        for name in parents.split_terminator('/') {
+            parent = match self.child(parent, name)? {
+                Some(child) => child,
+                None => self.add_fixed(parent, name, self.subdirectory(parent, name, false)?, 0o755),
+            };
+        }
+        if let Some(old) = self.child(parent, name)? {
+            if self.directory(old).is_ok() {
+                return Ok(());
+            }
+            self.detach(parent, name);
+            self.free_if_unused(old);
+        }
+        let (body, permissions) = match builtin {
+            Builtin::File(bytes) => (Body::File(bytes), 0o444),
+            Builtin::Directory => (self.subdirectory(parent, name, true)?, 0o755),
+            Builtin::Symlink(target) => (Body::Symlink(target), 0o777),
+            Builtin::Device(device) => (Body::Device(device), 0o666),
+        };
+        self.add_fixed(parent, name, body, permissions);
+        Ok(())
+    }
+
+    /// The entry of a directory that has this name.
+    pub(super) fn child(&mut self, parent: Ino, name: &str) -> Result<Option<Ino>> {
+        let directory = self.directory(parent)?;
+        let known = directory.entries.get(name).copied();
+        if known.is_some() || !directory.is_in_image {
+            return Ok(known);
+        }
+        let path = format!("{}{name}", directory.key);
+        Ok(self.image.entry(&path).map(|entry| match entry {
+            ImageEntry::File { length, modified, is_executable } => {
+                let permissions = if is_executable { 0o755 } else { 0o644 };
+                let ino = self.add_fixed(parent, name, Body::ImageFile { path, length }, permissions);
+                self.inode_mut(ino).modified = modified;
+                ino
+            }
+            ImageEntry::Directory { is_writable } => {
+                let (entries, key) = (BTreeMap::new(), path + "/");
+                let directory = Directory { entries, key, is_in_image: true, is_writable };
+                self.add_fixed(parent, name, Body::Directory(directory), 0o755)
+            }
+            ImageEntry::Symlink(target) => self.add_fixed(parent, name, Body::Symlink(target), 0o777),
+        }))
+    }
+
+    /// Gives an inode to every entry that the image has in a directory.
+    pub(super) fn load_children(&mut self, parent: Ino) -> Result<()> {
+        let directory = self.directory(parent)?;
+        if directory.is_in_image {
+            let mut names = self.image.list(directory.key.trim_end_matches('/'));
+            // Inode numbers must not depend on the order of the host's directory.
+            names.sort_unstable();
+            for name in names {
+                self.child(parent, &name)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add_fixed(&mut self, parent: Ino, name: &str, body: Body, permissions: u32) -> Ino {
+        let ino = self.add_inode(body, permissions, true);
+        self.attach(parent, name, ino);
+        ino
+    }
+}

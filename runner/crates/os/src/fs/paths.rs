@@ -1,0 +1,118 @@
+//! Path resolution, as path_resolution(7) describes it.
+
+use super::{Body, DirEntry, FileSystem, Ino};
+use crate::{Errno, Result};
+
+/// `PATH_MAX`, `NAME_MAX` and `MAXSYMLINKS` of Linux.
+const LONGEST_PATH: usize = 4_095;
+const LONGEST_NAME: usize = 255;
+const MOST_SYMLINKS: u32 = 40;
+
+/// The last component of a path, in the directory that the others lead to.
+pub(super) struct Place {
+    pub(super) parent: Ino,
+    /// It can also be `.` or `..`, and is `.` for the root.
+    pub(super) name: String,
+    /// What is there, if anything.
+    pub(super) ino: Option<Ino>,
+    /// The path ends with a slash.
+    pub(super) wants_directory: bool,
+}
+
+impl Place {
+    pub(super) fn is_dot(&self) -> bool {
+        matches!(self.name.as_str(), "." | "..")
+    }
+}
+
+impl FileSystem {
+    /// The file at a path, relative to a directory. `follow` says whether a symbolic link in the
+    /// last component is followed.
+    pub fn resolve(&mut self, base: Ino, path: &str, follow: bool) -> Result<Ino> {
+        let place = self.locate(base, path, follow || path.ends_with('/'))?;
+        self.existing(&place)
+    }
+
+    /// The absolute path of a file or directory, unless it has been removed.
+    #[must_use]
+    pub fn path_of(&self, ino: Ino) -> Option<String> {
+        let (mut names, mut current) = (Vec::new(), ino);
+        while current != Ino::ROOT {
+            let (parent, name) = self.inodes[&current].links.first()?;
+            names.push(name.as_str());
+            current = *parent;
+        }
+        names.reverse();
+        Some(format!("/{}", names.join("/")))
+    }
+
+    /// The entries of a directory: `.`, `..`, and then the others in order of name.
+    pub(crate) fn list(&mut self, ino: Ino) -> Result<Vec<DirEntry>> {
+        self.load_children(ino)?;
+        let dots = [(".", ino), ("..", self.parent(ino))];
+        let entries = self.directory(ino)?.entries.iter().map(|(name, ino)| (name.as_str(), *ino));
+        let entry = |(name, ino): (&str, Ino)| DirEntry {
+            name: name.into(),
+            kind: self.metadata(ino).kind,
+            number: ino.0,
+        };
+        Ok(dots.into_iter().chain(entries).map(entry).collect())
+    }
+
+    pub(super) fn locate(&mut self, base: Ino, path: &str, follow: bool) -> Result<Place> {
+        if path.len() > LONGEST_PATH {
+            return Err(Errno::NameTooLong.into());
+        }
+        if path.contains('\0') {
+            return Err(Errno::Inval.into());
+        }
+        self.walk(base, path, follow, &mut 0)
+    }
+
+    fn walk(&mut self, base: Ino, path: &str, follow: bool, symlinks: &mut u32) -> Result<Place> {
+        if path.is_empty() {
+            return Err(Errno::NoEnt.into());
+        }
+        let mut parent = if path.starts_with('/') { Ino::ROOT } else { base };
+        let mut names = path.split('/').filter(|name| !name.is_empty());
+        let last = names.next_back().unwrap_or(".");
+        for name in names {
+            let place = self.step(parent, name, true, symlinks)?;
+            parent = self.existing(&place)?;
+        }
+        let mut place = self.step(parent, last, follow, symlinks)?;
+        place.wants_directory |= path.ends_with('/');
+        Ok(place)
+    }
+
+    fn step(&mut self, parent: Ino, name: &str, follow: bool, symlinks: &mut u32) -> Result<Place> {
+        self.directory(parent)?;
+        let ino = match name {
+            "." => Some(parent),
+            ".." => Some(self.parent(parent)),
+            _ if name.len() > LONGEST_NAME => return Err(Errno::NameTooLong.into()),
+            _ => self.child(parent, name)?,
+        };
+        if follow && let Some(Body::Symlink(target)) = ino.map(|ino| &self.inodes[&ino].body) {
+            *symlinks += 1;
+            if *symlinks > MOST_SYMLINKS {
+                return Err(Errno::Loop.into());
+            }
+            return self.walk(parent, &target.clone(), true, symlinks);
+        }
+        Ok(Place { parent, name: name.into(), ino, wants_directory: false })
+    }
+
+    pub(super) fn existing(&self, place: &Place) -> Result<Ino> {
+        let ino = place.ino.ok_or(Errno::NoEnt)?;
+        if place.wants_directory {
+            self.directory(ino)?;
+        }
+        Ok(ino)
+    }
+
+    /// The directory above this one. The root, and a directory that was removed, are their own parent.
+    pub(super) fn parent(&self, ino: Ino) -> Ino {
+        self.inodes[&ino].links.first().map_or(ino, |(parent, _)| *parent)
+    }
+}

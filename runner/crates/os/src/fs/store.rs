@@ -1,0 +1,215 @@
+//! How the file system is stored on the engine's disk, which decides what a crash loses.
+//!
+//! That disk is flat: it maps names to contents, and can rename one file atomically. Directories
+//! and hard links are therefore encoded in the names, such that `link` and the `rename` of a
+//! directory are each one atomic rename there too.
+//!
+//! - A directory has a *key*, which is its path when it is created and never changes: `logs/`.
+//! - A file is stored under the key of its directory and its name: `logs/1`.
+//! - A file with several names is stored under all of them at once: `logs/1 // latest`.
+//! - A directory is an empty file named after its key. After a rename, its new place precedes the
+//!   key: `archive/ // logs/`. Its files stay where they are.
+//!
+//! No path contains two slashes in a row, so the encoding is unambiguous.
+
+use std::collections::BTreeMap;
+
+use sim_core::files::{Call, Files};
+
+use super::{Body, Directory, FileSystem, Ino};
+use crate::{Effect, Limit, Result};
+
+const SEPARATOR: &str = " // ";
+
+/// The bytes that a change counts for besides its data and names, because the disk keeps a record of it.
+const COST_OF_A_CHANGE: u64 = 64;
+
+/// The totals that the limits on a disk apply to.
+#[derive(Default)]
+pub(super) struct Quota {
+    /// The length of all files.
+    pub(super) bytes: u64,
+    /// The number of files and directories.
+    pub(super) entries: u64,
+    /// The changes in the disk's cache, and the part of them that changes names. Writes to a file
+    /// that has been removed stay in the cache, and so in the total.
+    unsynced: u64,
+    unsynced_names: u64,
+}
+
+impl Quota {
+    pub(super) fn resize(&mut self, old: u64, new: u64) -> Result<()> {
+        let bytes = (self.bytes - old).saturating_add(new);
+        Limit::DiskBytes.check(bytes)?;
+        self.bytes = bytes;
+        Ok(())
+    }
+}
+
+/// Writing to the disk.
+impl FileSystem {
+    /// Stores a change to the contents of a file. A file without a name cannot survive a crash, so
+    /// its changes are not stored.
+    pub(super) fn store_change(&mut self, ino: Ino, call: impl FnOnce(String) -> Call) -> Result<()> {
+        let Some(name) = self.inodes[&ino].stored_as.clone() else { return Ok(()) };
+        self.inode_mut(ino).unsynced += self.emit(call(name))?;
+        Ok(())
+    }
+
+    /// Brings the disk up to date with the names of an inode.
+    pub(super) fn store_names(&mut self, ino: Ino) -> Result<()> {
+        let new = self.encode(ino);
+        let call = match (std::mem::replace(&mut self.inode_mut(ino).stored_as, new.clone()), new) {
+            (None, Some(_)) => {
+                return self.store_change(ino, |file| Call::Write { file, at: 0, bytes: Vec::new() });
+            }
+            (Some(from), Some(to)) if from != to => Call::Rename { from, to },
+            (Some(file), None) => Call::Remove { file },
+            _ => return Ok(()),
+        };
+        self.quota.unsynced_names += self.emit(call)?;
+        Ok(())
+    }
+
+    pub(crate) fn sync(&mut self, ino: Ino) -> Result<()> {
+        let is_directory = self.directory(ino).is_ok();
+        if !is_directory && let Some(file) = self.inodes[&ino].stored_as.clone() {
+            self.emit(Call::Sync { file })?;
+            self.quota.unsynced -= std::mem::take(&mut self.inode_mut(ino).unsynced);
+        }
+        if is_directory || self.settings.sync_covers_names {
+            self.emit(Call::SyncDirectory)?;
+            self.quota.unsynced -= std::mem::take(&mut self.quota.unsynced_names);
+        }
+        Ok(())
+    }
+
+    /// Passes a call to the disk, and returns what it counts for.
+    fn emit(&mut self, call: Call) -> Result<u64> {
+        let size = match &call {
+            Call::Write { file, bytes, .. } => Some(file.len() + bytes.len()),
+            Call::Truncate { file, .. } | Call::Remove { file } => Some(file.len()),
+            Call::Rename { from, to } => Some(from.len() + to.len()),
+            Call::Sync { .. } | Call::SyncDirectory => None,
+        };
+        let cost = size.map_or(0, |size| COST_OF_A_CHANGE + size as u64);
+        self.quota.unsynced += cost;
+        self.journal.usage.add(Limit::WrittenBytes, cost)?;
+        Limit::UnsyncedBytes.check(self.quota.unsynced)?;
+        self.journal.effects.push(Effect::Disk(call));
+        Ok(cost)
+    }
+
+    /// The name that an inode should have on the disk.
+    fn encode(&self, ino: Ino) -> Option<String> {
+        let inode = self.inodes.get(&ino).filter(|it| !it.is_fixed && !it.links.is_empty())?;
+        let places = inode.links.iter().map(|(parent, name)| {
+            format!("{}{name}", self.directory(*parent).expect("a parent is a directory").key)
+        });
+        let places = places.collect::<Vec<_>>().join(SEPARATOR);
+        match &inode.body {
+            Body::Directory(Directory { key, .. }) if key.strip_suffix('/') == Some(&places) => {
+                self.settings.stores_directories.then(|| key.clone())
+            }
+            Body::Directory(Directory { key, .. }) => Some(format!("{places}/{SEPARATOR}{key}")),
+            _ => Some(places),
+        }
+    }
+
+    /// The key for a new directory. If a directory that was moved away still has the obvious key, a
+    /// number is appended, after a NUL because no name can contain that.
+    pub(super) fn unused_key(&self, parent: &str, name: &str) -> String {
+        let numbered = (1_u64..).map(|number| format!("{parent}{name}\0{number}/"));
+        let mut keys = std::iter::once(format!("{parent}{name}/")).chain(numbered);
+        keys.find(|key| !self.keys.contains(key)).expect("only finitely many keys are in use")
+    }
+}
+
+/// The directories of a disk that is being mounted, by key.
+#[derive(Default)]
+struct Directories<'a> {
+    /// The place of each that was renamed.
+    moved: BTreeMap<&'a str, &'a str>,
+    /// The inode of each that has been visited, or `None` if no path leads to it.
+    found: BTreeMap<&'a str, Option<Ino>>,
+}
+
+/// Reading from the disk.
+impl FileSystem {
+    /// Adds the files that a process finds on its disk. Call it once, after installing built-in entries.
+    ///
+    /// A crash keeps any subset of the unsynced changes to names, so two files can claim the same
+    /// place. One of them gets it, and the disk is corrected, as `fsck` would do.
+    pub fn mount(&mut self, files: &Files) -> Result<()> {
+        let (markers, regular): (Vec<_>, Vec<_>) =
+            files.iter().partition(|(name, _)| name.ends_with('/'));
+        let moves = markers.iter().filter_map(|(name, _)| name.split_once(SEPARATOR));
+        let moved = moves.map(|(place, key)| (key, place)).collect();
+        let mut directories = Directories { moved, ..Directories::default() };
+        let mut orphans = Vec::new();
+        for (name, _) in markers {
+            let key = name.split_once(SEPARATOR).map_or(name, |(_, key)| key);
+            match self.recover_directory(key, &mut directories) {
+                Some(ino) if self.inodes[&ino].stored_as.is_none() => {
+                    self.inode_mut(ino).stored_as = Some(name.into());
+                }
+                _ => orphans.push(name),
+            }
+        }
+        let mut recovered = Vec::new();
+        for (name, bytes) in regular {
+            let ino = self.add_inode(Body::File(bytes.to_vec()), 0o644, false);
+            self.quota.bytes += bytes.len() as u64;
+            self.inode_mut(ino).stored_as = Some(name.into());
+            for (key, entry) in name.split(SEPARATOR).map(split) {
+                if let Some(parent) = self.recover_directory(key, &mut directories)
+                    && self.child(parent, entry)?.is_none()
+                {
+                    self.attach(parent, entry, ino);
+                }
+            }
+            recovered.push(ino);
+        }
+        for file in orphans {
+            self.quota.unsynced_names += self.emit(Call::Remove { file: file.into() })?;
+        }
+        // Files without a place go first, because another file may be about to take their name.
+        recovered.sort_by_key(|ino| !self.inodes[ino].links.is_empty());
+        for ino in recovered.into_iter().chain(directories.found.into_values().flatten()) {
+            self.store_names(ino)?;
+            self.free_if_unused(ino);
+        }
+        Ok(())
+    }
+
+    fn recover_directory<'a>(&mut self, key: &'a str, all: &mut Directories<'a>) -> Option<Ino> {
+        if key.is_empty() {
+            return Some(Ino::ROOT);
+        }
+        if let Some(found) = all.found.get(key) {
+            return *found;
+        }
+        // Renames that survived can form a cycle, which this entry cuts.
+        all.found.insert(key, None);
+        let (parent, name) = split(all.moved.get(key).unwrap_or(&key).strip_suffix('/')?);
+        let name = name.split('\0').next()?;
+        let parent = self.recover_directory(parent, all)?;
+        let ino = match self.child(parent, name).ok()? {
+            Some(fixed) => self.directory(fixed).is_ok_and(|it| it.key == key).then_some(fixed)?,
+            None => {
+                let (entries, key) = (BTreeMap::new(), key.into());
+                let directory = Directory { entries, key, is_in_image: false, is_writable: true };
+                let ino = self.add_inode(Body::Directory(directory), 0o755, false);
+                self.attach(parent, name, ino);
+                ino
+            }
+        };
+        all.found.insert(key, Some(ino));
+        Some(ino)
+    }
+}
+
+/// Splits a place into the key of its directory and its name.
+fn split(place: &str) -> (&str, &str) {
+    place.split_at(place.rfind('/').map_or(0, |slash| slash + 1))
+}

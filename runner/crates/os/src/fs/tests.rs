@@ -1,0 +1,165 @@
+//! What reaches the disk, and what a restart makes of it. The behaviour that a running program sees
+//! is compared with the real kernel by the conformance tests of `sim-linux`.
+
+use sim_core::files::Files;
+use sim_core::rng::Key;
+
+use super::*;
+use crate::Effect;
+
+struct Empty;
+
+impl Image for Empty {
+    fn entry(&self, _: &str) -> Option<ImageEntry> {
+        None
+    }
+
+    fn list(&self, _: &str) -> Vec<String> {
+        Vec::new()
+    }
+
+    fn read(&self, _: &str, _: u64, _: usize) -> Result<Vec<u8>> {
+        Err(Errno::NoEnt.into())
+    }
+}
+
+const EXT4: Settings = Settings { sync_covers_names: true, stores_directories: true };
+
+fn mounted(files: &Files, settings: Settings) -> FileSystem {
+    let mut fs = FileSystem::new(Arc::new(Empty), settings);
+    fs.mount(files).unwrap();
+    fs
+}
+
+fn put(fs: &mut FileSystem, path: &str, text: &str) -> Result<Ino> {
+    let options = OpenOptions { create: Some(0o644), truncate: true, ..OpenOptions::default() };
+    let ino = fs.open(Ino::ROOT, path, options)?;
+    fs.write(ino, 0, text.as_bytes()).map(|()| ino)
+}
+
+fn rename(fs: &mut FileSystem, from: &str, to: &str) -> Result<()> {
+    fs.rename((Ino::ROOT, from), (Ino::ROOT, to), true)
+}
+
+fn calls(fs: &mut FileSystem) -> Vec<Call> {
+    let call = |effect| match effect {
+        Effect::Disk(call) => call,
+        other => panic!("{other:?} is not a call of the disk"),
+    };
+    fs.journal.effects.drain(..).map(call).collect()
+}
+
+fn described(fs: &mut FileSystem) -> Vec<String> {
+    calls(fs).iter().map(|call| format!("{call:?}")).collect()
+}
+
+/// Every path, with the contents and the number of links of each file.
+fn tree(fs: &mut FileSystem, directory: Ino) -> Vec<String> {
+    let mut lines = Vec::new();
+    for DirEntry { name, kind, number } in fs.list(directory).unwrap().split_off(2) {
+        let ino = Ino(number);
+        if kind == Kind::Directory {
+            lines.push(format!("{name}/"));
+            lines.extend(tree(fs, ino).iter().map(|line| format!("{name}/{line}")));
+        } else {
+            let text = String::from_utf8(fs.read(ino, 0, 100).unwrap()).unwrap();
+            lines.push(format!("{name}={text} x{}", fs.metadata(ino).links));
+        }
+    }
+    lines
+}
+
+#[test]
+fn the_setting_decides_whether_a_sync_covers_the_name() {
+    let posix = Settings { sync_covers_names: false, ..EXT4 };
+    for (settings, expected) in [(EXT4, &["fsync a", "fsync directory"][..]), (posix, &["fsync a"])] {
+        let mut fs = mounted(&Files::default(), settings);
+        let file = put(&mut fs, "a", "1").unwrap();
+        calls(&mut fs);
+        fs.sync(file).unwrap();
+        assert_eq!(described(&mut fs), expected);
+        fs.sync(Ino::ROOT).unwrap();
+        assert_eq!(described(&mut fs), ["fsync directory"]);
+    }
+}
+
+#[test]
+fn links_and_renames_are_atomic_on_the_disk() {
+    let mut fs = mounted(&Files::default(), EXT4);
+    fs.create_directory(Ino::ROOT, "d", 0o755).unwrap();
+    let file = put(&mut fs, "d/a", "1").unwrap();
+    put(&mut fs, "d/b", "2").unwrap();
+    calls(&mut fs);
+    rename(&mut fs, "d", "e").unwrap();
+    assert_eq!(described(&mut fs), ["rename d/ to e/ // d/"]);
+    rename(&mut fs, "e/a", "e/b").unwrap();
+    assert_eq!(described(&mut fs), ["rename d/a to d/b"]);
+    fs.link(file, Ino::ROOT, "c").unwrap();
+    assert_eq!(described(&mut fs), ["rename d/b to d/b // c"]);
+}
+
+#[test]
+fn a_write_to_a_replaced_file_does_not_reach_its_successor() {
+    let mut fs = mounted(&Files::default(), EXT4);
+    let old = put(&mut fs, "log", "old").unwrap();
+    fs.retain(old);
+    put(&mut fs, "log.new", "new").unwrap();
+    rename(&mut fs, "log.new", "log").unwrap();
+    calls(&mut fs);
+    fs.write(old, 0, b"late").unwrap();
+    assert_eq!(calls(&mut fs), []);
+    assert_eq!(tree(&mut fs, Ino::ROOT), ["log=new x1"]);
+    fs.release(old);
+    assert_eq!((fs.quota.bytes, fs.quota.entries), (3, 1));
+}
+
+/// Applies a random operation, which may well fail.
+fn operate(fs: &mut FileSystem, key: Key) {
+    let mut draw = key.draw();
+    let mut path = || {
+        let depth = 1 + draw.below(5) / 3 + draw.below(5) / 4;
+        let names = (0..depth).map(|_| ["a", "b", "c"][index(draw.below(3))]);
+        names.collect::<Vec<_>>().join("/")
+    };
+    let (one, other) = (path(), path());
+    let result = match draw.below(8) {
+        0 => put(fs, &one, &draw.below(100).to_string()).map(drop),
+        1 | 2 => fs.create_directory(Ino::ROOT, &one, 0o755),
+        3 => fs.remove_file(Ino::ROOT, &one),
+        4 => fs.remove_directory(Ino::ROOT, &one),
+        5 => fs.resolve(Ino::ROOT, &one, true).and_then(|ino| fs.link(ino, Ino::ROOT, &other)),
+        _ => rename(fs, &one, &other),
+    };
+    assert!(!matches!(result, Err(crate::Error::Limit(_))));
+}
+
+#[test]
+fn a_restart_finds_the_tree_that_was_stored() {
+    for seed in 0..200 {
+        let mut files = Files::default();
+        let mut fs = mounted(&files, EXT4);
+        for round in 0..6 {
+            (0..30).for_each(|step| operate(&mut fs, Key::new(seed).about_both(round, step)));
+            calls(&mut fs).iter().for_each(|call| files.apply(call));
+            let before = tree(&mut fs, Ino::ROOT);
+            fs = mounted(&files, EXT4);
+            assert_eq!(tree(&mut fs, Ino::ROOT), before, "seed {seed}, round {round}");
+            assert_eq!(calls(&mut fs), [], "an intact disk needs no repair");
+        }
+    }
+}
+
+#[test]
+fn a_disk_that_lost_changes_is_repaired_once() {
+    for seed in 0..500 {
+        let (mut files, mut losses) = (Files::default(), Key::new(seed).draw());
+        let mut fs = mounted(&files, EXT4);
+        (0..80).for_each(|step| operate(&mut fs, Key::new(seed).about(step)));
+        calls(&mut fs).iter().filter(|_| losses.below(4) > 0).for_each(|call| files.apply(call));
+        let mut damaged = mounted(&files, EXT4);
+        calls(&mut damaged).iter().for_each(|call| files.apply(call));
+        let mut repaired = mounted(&files, EXT4);
+        assert_eq!(tree(&mut repaired, Ino::ROOT), tree(&mut damaged, Ino::ROOT), "seed {seed}");
+        assert_eq!(calls(&mut repaired), [], "seed {seed}");
+    }
+}

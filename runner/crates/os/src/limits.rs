@@ -1,0 +1,117 @@
+//! The limits on what a node may use of its machine.
+//!
+//! Every limit is a count, so a seed exceeds it at the same point on every host. Limits on activity
+//! apply to each second of simulated time, so a long scenario needs no higher ones. The manual
+//! lists them in `docs/guides/programs.md`.
+
+use std::fmt;
+
+use sim_text::words::grouped;
+
+const MIB: u64 = 1 << 20;
+
+/// A resource whose use is limited.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Limit {
+    /// Lines of standard output per second.
+    Messages,
+    /// Bytes of standard output per second.
+    MessageBytes,
+    /// Lines of standard error per second.
+    LogLines,
+    /// Bytes of standard error per second.
+    LogBytes,
+    /// Bytes read from files, and random bytes, per second.
+    ReadBytes,
+    /// Bytes written to the disk per second.
+    WrittenBytes,
+    /// Waits for a time or for the disk per second.
+    WakeUps,
+    /// The total length of all files.
+    DiskBytes,
+    /// Bytes written to the disk that are not yet durable.
+    UnsyncedBytes,
+    /// Files and directories.
+    Files,
+    /// Open files.
+    Descriptors,
+}
+
+impl Limit {
+    /// The most that is allowed.
+    #[must_use]
+    pub const fn most(self) -> u64 {
+        match self {
+            Self::Messages => 100_000,
+            // Maelstrom's libraries log each message that they send or receive.
+            Self::LogLines => 2 * Self::Messages.most(),
+            Self::WakeUps => 200_000,
+            Self::MessageBytes | Self::LogBytes | Self::WrittenBytes => 64 * MIB,
+            Self::ReadBytes => 1_024 * MIB,
+            Self::DiskBytes | Self::UnsyncedBytes => 64 * MIB,
+            Self::Files | Self::Descriptors => 10_000,
+        }
+    }
+
+    /// Fails if this amount is more than is allowed.
+    pub const fn check(self, amount: u64) -> Result<(), Self> {
+        if amount <= self.most() { Ok(()) } else { Err(self) }
+    }
+}
+
+/// What a program that exceeds the limit did, and the usual cause.
+impl fmt::Display for Limit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (count, size) = (grouped(self.most()), format!("{} MiB", grouped(self.most() / MIB)));
+        let second = "per simulated second";
+        f.write_str("it exceeded the limit of ")?;
+        match self {
+            Self::Messages => write!(
+                f,
+                "{count} messages {second}; look for a loop that sends, or for messages that are \
+                 forwarded forever"
+            ),
+            Self::MessageBytes => write!(f, "{size} of standard output {second}"),
+            Self::LogLines => write!(f, "{count} log lines {second}"),
+            Self::LogBytes => write!(f, "{size} of log output {second}"),
+            Self::ReadBytes => write!(f, "{size} of file reads and random bytes {second}"),
+            Self::WrittenBytes => write!(f, "{size} of disk writes {second}"),
+            Self::WakeUps => write!(
+                f,
+                "{count} wake-ups from a sleep or `fsync` {second}; sleep longer, or wait for input"
+            ),
+            Self::DiskBytes => write!(f, "{size} of disk space"),
+            Self::UnsyncedBytes => {
+                write!(f, "{size} of disk writes that are not yet durable; call `fsync`")
+            }
+            Self::Files => write!(f, "{count} files and directories"),
+            Self::Descriptors => {
+                write!(f, "{count} open files; close those that it has finished with")
+            }
+        }
+    }
+}
+
+/// What has been used in the current second of simulated time.
+#[derive(Default)]
+pub(crate) struct Usage {
+    second: u64,
+    used: [u64; Limit::WakeUps as usize + 1],
+}
+
+impl Usage {
+    /// Counts towards a limit that applies to each second.
+    pub(crate) const fn add(&mut self, limit: Limit, amount: u64) -> Result<(), Limit> {
+        let used = &mut self.used[limit as usize];
+        *used = used.saturating_add(amount);
+        limit.check(*used)
+    }
+
+    /// Advances to this time of the node's monotonic clock.
+    pub(crate) fn advance(&mut self, nanos: u64) {
+        let second = nanos / 1_000_000_000;
+        if second != self.second {
+            *self = Self { second, ..Self::default() };
+        }
+    }
+}

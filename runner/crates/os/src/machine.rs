@@ -1,0 +1,560 @@
+//! Open files of every kind, and the operations that they share.
+
+use std::collections::BTreeMap;
+
+use rand_chacha::ChaCha8Rng;
+use rand_chacha::rand_core::Rng as _;
+use sim_core::Time;
+
+use crate::console::{Console, Stream};
+use crate::journal::Journal;
+use crate::pipe::Pipe;
+use crate::poll::Watch;
+use crate::{
+    Device, DirEntry, Effect, Errno, FileSystem, Ino, Kind, Limit, Metadata, OpenOptions, Result,
+    START_DATE, Ticket,
+};
+
+/// An open file description. Descriptors that are copies of one another share it.
+///
+/// A handle is valid until its last reference is [released](Machine::release). Methods panic if
+/// they are given one that is not.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Handle(u64);
+
+/// The access mode and status flags of an open file.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub struct Flags {
+    /// It can be read.
+    pub read: bool,
+    /// It can be written.
+    pub write: bool,
+    /// Writes go to the end of the file.
+    pub append: bool,
+    /// The front end reports [`Errno::Again`] to the program instead of waiting.
+    pub nonblocking: bool,
+    /// The front end [syncs](Machine::sync) the file after each write.
+    pub synchronous: bool,
+}
+
+/// The position that a seek is relative to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Seek {
+    /// The start of the file.
+    Start,
+    /// The current position.
+    Current,
+    /// The end of the file.
+    End,
+}
+
+/// An advisory lock on a whole file, as `flock` takes it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Lock {
+    /// Others can hold shared locks too.
+    Shared,
+    /// Nobody else can hold a lock.
+    Exclusive,
+}
+
+pub(crate) struct Description {
+    pub(crate) object: Object,
+    flags: Flags,
+    references: u32,
+}
+
+/// What an open file refers to.
+pub(crate) enum Object {
+    /// A file or a directory. The position of a directory is an index into `listing`.
+    File { ino: Ino, position: u64, listing: Vec<DirEntry>, lock: Option<Lock> },
+    Device(Device),
+    Console(Stream),
+    Reader(PipeId),
+    Writer(PipeId),
+    /// One of a pair of stream sockets.
+    Socket { incoming: PipeId, outgoing: PipeId },
+    /// A socket without a peer.
+    Unconnected,
+    Counter(Counter),
+    Poller(Vec<Watch>),
+}
+
+/// The state of an `eventfd`.
+pub(crate) struct Counter {
+    pub(crate) value: u64,
+    is_semaphore: bool,
+    pub(crate) reads: u64,
+    pub(crate) writes: u64,
+}
+
+pub(crate) type PipeId = u64;
+
+/// The pipe behind standard input. The simulation keeps both of its ends open.
+const INPUT: PipeId = 0;
+
+/// The operating system of one node, from a start to the next crash.
+pub struct Machine {
+    fs: FileSystem,
+    console: Console,
+    random: ChaCha8Rng,
+    descriptions: BTreeMap<Handle, Description>,
+    pub(crate) pipes: BTreeMap<PipeId, Pipe>,
+    /// The last number given to a handle or a pipe. Numbers are never reused.
+    last_id: u64,
+    last_ticket: u64,
+    /// Whether each finished sync succeeded, until the front end asks.
+    finished_syncs: BTreeMap<Ticket, bool>,
+    pub(crate) changes: u64,
+}
+
+/// The interface to the simulation.
+impl Machine {
+    /// A machine with these files and this source of random bytes.
+    #[must_use]
+    pub fn new(fs: FileSystem, random: ChaCha8Rng) -> Self {
+        Self {
+            fs,
+            console: Console::default(),
+            random,
+            descriptions: BTreeMap::new(),
+            pipes: BTreeMap::from([(INPUT, Pipe::default())]),
+            last_id: INPUT,
+            last_ticket: 0,
+            finished_syncs: BTreeMap::new(),
+            changes: 0,
+        }
+    }
+
+    /// Sets the node's clocks at the start of a step.
+    pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
+        self.journal().usage.advance(monotonic.as_nanos());
+        self.journal().date = START_DATE.saturating_add(wall.as_nanos());
+    }
+
+    /// Appends a line to standard input.
+    pub fn push_input(&mut self, line: &str) {
+        let input = self.pipe_mut(INPUT);
+        input.push(line.as_bytes());
+        input.push(b"\n");
+    }
+
+    /// The effects that have not been taken yet.
+    #[must_use]
+    pub fn effects(&self) -> &[Effect] {
+        &self.fs.journal.effects
+    }
+
+    /// Removes and returns the effects so far.
+    pub fn take_effects(&mut self) -> Vec<Effect> {
+        std::mem::take(&mut self.journal().effects)
+    }
+
+    /// Reports the result of an [`Effect::Barrier`].
+    pub fn complete_sync(&mut self, ticket: Ticket, is_durable: bool) {
+        self.finished_syncs.insert(ticket, is_durable);
+        self.changes += 1;
+    }
+
+    /// What has been written to standard error since its last line break.
+    #[must_use]
+    pub fn incomplete_log_line(&self) -> String {
+        self.console.incomplete_line(Stream::Log)
+    }
+}
+
+/// Creating and closing files.
+impl Machine {
+    /// Opens a path, relative to a directory.
+    pub fn open(&mut self, base: Ino, path: &str, options: OpenOptions) -> Result<Handle> {
+        let ino = self.fs.open(base, path, options)?;
+        let object = match self.fs.device(ino) {
+            Some(Device::Input) => Object::Reader(INPUT),
+            Some(Device::Output) => Object::Console(Stream::Output),
+            Some(Device::Log) => Object::Console(Stream::Log),
+            Some(device) => Object::Device(device),
+            None => {
+                self.fs.retain(ino);
+                Object::File { ino, position: 0, listing: Vec::new(), lock: None }
+            }
+        };
+        Ok(self.add(object, options.flags))
+    }
+
+    pub(crate) fn standard_streams(&mut self) -> [Handle; 3] {
+        [
+            self.add(Object::Reader(INPUT), READ),
+            self.add(Object::Console(Stream::Output), WRITE),
+            self.add(Object::Console(Stream::Log), WRITE),
+        ]
+    }
+
+    /// Creates a pipe, and returns its reading and its writing end.
+    pub fn pipe(&mut self) -> [Handle; 2] {
+        let pipe = self.add_pipe();
+        [self.add(Object::Reader(pipe), READ), self.add(Object::Writer(pipe), WRITE)]
+    }
+
+    /// Creates two stream sockets that are connected to each other.
+    pub fn socket_pair(&mut self) -> [Handle; 2] {
+        let (one, other) = (self.add_pipe(), self.add_pipe());
+        [(one, other), (other, one)]
+            .map(|(incoming, outgoing)| self.add(Object::Socket { incoming, outgoing }, BOTH))
+    }
+
+    /// Creates a socket that is not connected.
+    pub fn socket(&mut self) -> Handle {
+        self.add(Object::Unconnected, BOTH)
+    }
+
+    /// Creates a counter that behaves as an `eventfd`.
+    pub fn counter(&mut self, value: u64, is_semaphore: bool) -> Handle {
+        self.add(Object::Counter(Counter { value, is_semaphore, reads: 0, writes: 0 }), BOTH)
+    }
+
+    /// Creates a poller that watches nothing yet.
+    pub fn poller(&mut self) -> Handle {
+        self.add(Object::Poller(Vec::new()), BOTH)
+    }
+
+    /// Adds a reference to an open file.
+    pub fn retain(&mut self, handle: Handle) {
+        self.description_mut(handle).references += 1;
+    }
+
+    /// Drops a reference to an open file. Dropping the last one closes the file.
+    pub fn release(&mut self, handle: Handle) {
+        let description = self.description_mut(handle);
+        description.references -= 1;
+        if description.references > 0 {
+            return;
+        }
+        match self.descriptions.remove(&handle).expect("the handle is valid").object {
+            Object::File { ino, .. } => self.fs.release(ino),
+            Object::Reader(pipe) if pipe != INPUT => self.pipe_mut(pipe).close_reader(),
+            Object::Writer(pipe) => self.pipe_mut(pipe).close_writer(),
+            Object::Socket { incoming, outgoing } => {
+                self.pipe_mut(incoming).close_reader();
+                self.pipe_mut(outgoing).close_writer();
+            }
+            _ => {}
+        }
+        let mut used = vec![INPUT];
+        for description in self.descriptions.values_mut() {
+            match &mut description.object {
+                Object::Poller(watches) => watches.retain(|watch| watch.file != handle),
+                Object::Reader(pipe) | Object::Writer(pipe) => used.push(*pipe),
+                Object::Socket { incoming, outgoing } => used.extend([*incoming, *outgoing]),
+                _ => {}
+            }
+        }
+        used.sort_unstable();
+        self.pipes.retain(|pipe, _| used.binary_search(pipe).is_ok());
+        self.changes += 1;
+    }
+
+    fn add(&mut self, object: Object, flags: Flags) -> Handle {
+        self.last_id += 1;
+        let handle = Handle(self.last_id);
+        self.descriptions.insert(handle, Description { object, flags, references: 1 });
+        handle
+    }
+
+    fn add_pipe(&mut self) -> PipeId {
+        self.last_id += 1;
+        self.pipes.insert(self.last_id, Pipe::default());
+        self.last_id
+    }
+}
+
+const READ: Flags =
+    Flags { read: true, write: false, append: false, nonblocking: false, synchronous: false };
+const WRITE: Flags = Flags { read: false, write: true, ..READ };
+const BOTH: Flags = Flags { write: true, ..READ };
+
+/// Reading and writing.
+impl Machine {
+    /// Reads at most this many bytes from the current position.
+    pub fn read(&mut self, handle: Handle, most: usize) -> Result<Vec<u8>> {
+        let Description { object, flags, .. } = self.description_mut(handle);
+        match object {
+            _ if !flags.read => Err(Errno::BadF.into()),
+            &mut Object::File { position, .. } => {
+                let bytes = self.read_at(handle, position, most)?;
+                self.set_position(handle, position + bytes.len() as u64);
+                Ok(bytes)
+            }
+            Object::Device(Device::Random) => self.random_bytes(most),
+            Object::Device(Device::Zero) => Ok(vec![0; most]),
+            Object::Device(_) | Object::Console(_) => Ok(Vec::new()),
+            &mut (Object::Reader(pipe) | Object::Socket { incoming: pipe, .. }) => {
+                self.change_pipe(pipe, |pipe| pipe.read(most))
+            }
+            Object::Counter(counter) if most >= 8 && counter.value > 0 => {
+                let taken = if counter.is_semaphore { 1 } else { counter.value };
+                counter.value -= taken;
+                counter.reads += 1;
+                self.changes += 1;
+                Ok(taken.to_le_bytes().into())
+            }
+            Object::Counter(_) if most >= 8 => Err(Errno::Again.into()),
+            Object::Unconnected => Err(Errno::NotConn.into()),
+            Object::Counter(_) | Object::Writer(_) | Object::Poller(_) => Err(Errno::Inval.into()),
+        }
+    }
+
+    /// Reads from a socket without consuming the bytes.
+    pub fn peek(&self, handle: Handle, most: usize) -> Result<Vec<u8>> {
+        self.pipes[&self.socket_pipes(handle)?.0].peek(most)
+    }
+
+    /// Reads at most this many bytes of a file from an offset.
+    pub fn read_at(&mut self, handle: Handle, offset: u64, most: usize) -> Result<Vec<u8>> {
+        let ino = self.ino(handle).ok_or(Errno::SPipe)?;
+        if !self.flags(handle).read {
+            return Err(Errno::BadF.into());
+        }
+        self.fs.read(ino, offset, most)
+    }
+
+    /// Writes at the current position, and returns how many bytes were written.
+    pub fn write(&mut self, handle: Handle, bytes: &[u8]) -> Result<usize> {
+        let Description { object, flags, .. } = self.description_mut(handle);
+        let appends = flags.append;
+        match object {
+            _ if !flags.write => Err(Errno::BadF.into()),
+            &mut Object::File { ino, position, .. } => {
+                let offset = if appends { self.fs.metadata(ino).length } else { position };
+                self.write_at(handle, offset, bytes)?;
+                self.set_position(handle, offset + bytes.len() as u64);
+                Ok(bytes.len())
+            }
+            Object::Device(_) => Ok(bytes.len()),
+            &mut Object::Console(stream) => {
+                self.console.write(stream, bytes, &mut self.fs.journal)?;
+                Ok(bytes.len())
+            }
+            &mut (Object::Writer(pipe) | Object::Socket { outgoing: pipe, .. }) => {
+                self.change_pipe(pipe, |pipe| pipe.write(bytes))
+            }
+            Object::Counter(counter) => {
+                let added = bytes.first_chunk().copied().map(u64::from_le_bytes);
+                let added = added.filter(|added| *added < u64::MAX).ok_or(Errno::Inval)?;
+                let sum = counter.value.checked_add(added).filter(|sum| *sum < u64::MAX);
+                counter.value = sum.ok_or(Errno::Again)?;
+                counter.writes += 1;
+                self.changes += 1;
+                Ok(8)
+            }
+            Object::Unconnected => Err(Errno::NotConn.into()),
+            Object::Reader(_) | Object::Poller(_) => Err(Errno::Inval.into()),
+        }
+    }
+
+    /// Writes all bytes to a file at an offset.
+    pub fn write_at(&mut self, handle: Handle, offset: u64, bytes: &[u8]) -> Result<()> {
+        let ino = self.ino(handle).ok_or(Errno::SPipe)?;
+        if !self.flags(handle).write {
+            return Err(Errno::BadF.into());
+        }
+        self.fs.write(ino, offset, bytes)
+    }
+
+    /// Moves the position of a file, and returns the new one.
+    pub fn seek(&mut self, handle: Handle, from: Seek, distance: i64) -> Result<u64> {
+        let origin = match (&self.description(handle).object, from) {
+            (Object::File { .. }, Seek::Start) => 0,
+            (Object::File { position, .. }, Seek::Current) => *position,
+            (Object::File { ino, .. }, Seek::End) => self.fs.metadata(*ino).length,
+            (Object::Device(_) | Object::Counter(_) | Object::Poller(_), _) => return Ok(0),
+            _ => return Err(Errno::SPipe.into()),
+        };
+        let position = origin.checked_add_signed(distance).filter(|it| it.cast_signed() >= 0);
+        let position = position.ok_or(Errno::Inval)?;
+        self.set_position(handle, position);
+        Ok(position)
+    }
+
+    /// Changes the length of a file.
+    pub fn truncate(&mut self, handle: Handle, length: u64) -> Result<()> {
+        let ino = self.ino(handle).filter(|_| self.flags(handle).write).ok_or(Errno::Inval)?;
+        self.fs.truncate(ino, length)
+    }
+
+    /// The entries of a directory from an index on. The listing is taken when it is read from the
+    /// start, so removing entries while reading it does not skip any others.
+    pub fn list(&mut self, handle: Handle, from: u64) -> Result<&[DirEntry]> {
+        let description = self.descriptions.get_mut(&handle).expect("the handle is valid");
+        let Object::File { ino, listing, .. } = &mut description.object else {
+            return Err(Errno::NotDir.into());
+        };
+        if from == 0 || listing.is_empty() {
+            *listing = self.fs.list(*ino)?;
+        }
+        Ok(listing.get(usize::try_from(from).unwrap_or(usize::MAX)..).unwrap_or_default())
+    }
+
+    /// Starts to make a file or directory durable. [`finish_sync`](Self::finish_sync) has the result.
+    pub fn sync(&mut self, handle: Handle) -> Result<Ticket> {
+        self.fs.sync(self.ino(handle).ok_or(Errno::Inval)?)?;
+        self.last_ticket += 1;
+        let ticket = Ticket(self.last_ticket);
+        self.journal().effects.push(Effect::Barrier(ticket));
+        Ok(ticket)
+    }
+
+    /// Takes the result of a sync, which is [`Errno::Again`] while the disk is busy with it.
+    pub fn finish_sync(&mut self, ticket: Ticket) -> Result<()> {
+        let is_durable = self.finished_syncs.remove(&ticket).ok_or(Errno::Again)?;
+        if is_durable { Ok(()) } else { Err(Errno::Io.into()) }
+    }
+
+    /// Takes, changes or drops the lock of an open file.
+    pub fn lock(&mut self, handle: Handle, wanted: Option<Lock>) -> Result<()> {
+        let file = self.ino(handle).ok_or(Errno::Inval)?;
+        let conflicts = |(other, description): (&Handle, &Description)| match description.object {
+            Object::File { ino, lock: Some(held), .. } if ino == file && *other != handle => {
+                wanted.is_some_and(|wanted| [held, wanted].contains(&Lock::Exclusive))
+            }
+            _ => false,
+        };
+        let is_refused = self.descriptions.iter().any(conflicts);
+        let Object::File { lock, .. } = &mut self.description_mut(handle).object else {
+            unreachable!("it has an inode")
+        };
+        // As flock(2) describes, a conversion first drops the old lock.
+        let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
+        self.changes += u64::from(old.is_some());
+        if is_refused { Err(Errno::Again.into()) } else { Ok(()) }
+    }
+
+    /// Ends reading from a socket, writing to it, or both.
+    pub fn shut_down(&mut self, handle: Handle, reading: bool, writing: bool) -> Result<()> {
+        let (incoming, outgoing) = self.socket_pipes(handle)?;
+        if reading {
+            self.pipe_mut(incoming).close_reader();
+        }
+        if writing {
+            self.pipe_mut(outgoing).close_writer();
+        }
+        Ok(())
+    }
+
+    /// Random bytes, which are derived from the seed.
+    pub fn random_bytes(&mut self, length: usize) -> Result<Vec<u8>> {
+        self.charge(Limit::ReadBytes, length as u64)?;
+        let mut bytes = vec![0; length];
+        self.random.fill_bytes(&mut bytes);
+        Ok(bytes)
+    }
+
+    fn socket_pipes(&self, handle: Handle) -> Result<(PipeId, PipeId)> {
+        match self.description(handle).object {
+            Object::Socket { incoming, outgoing } => Ok((incoming, outgoing)),
+            Object::Unconnected => Err(Errno::NotConn.into()),
+            _ => Err(Errno::NotSock.into()),
+        }
+    }
+
+    fn set_position(&mut self, handle: Handle, new: u64) {
+        if let Object::File { position, .. } = &mut self.description_mut(handle).object {
+            *position = new;
+        }
+    }
+
+    /// Applies an operation to a pipe. One that fails has changed nothing, and so wakes nobody.
+    fn change_pipe<T>(
+        &mut self,
+        pipe: PipeId,
+        operation: impl FnOnce(&mut Pipe) -> Result<T>,
+    ) -> Result<T> {
+        let result = operation(self.pipes.get_mut(&pipe).expect("an open file uses the pipe"))?;
+        self.changes += 1;
+        Ok(result)
+    }
+
+    fn pipe_mut(&mut self, pipe: PipeId) -> &mut Pipe {
+        self.changes += 1;
+        self.pipes.get_mut(&pipe).expect("an open file uses the pipe")
+    }
+}
+
+/// Inspecting the machine.
+impl Machine {
+    /// A number that grows whenever an operation that had to wait might now succeed.
+    #[must_use]
+    pub const fn changes(&self) -> u64 {
+        self.changes
+    }
+
+    /// The file system, for operations on paths.
+    pub const fn fs(&mut self) -> &mut FileSystem {
+        &mut self.fs
+    }
+
+    /// Counts towards a limit that applies to each second.
+    pub const fn charge(&mut self, limit: Limit, amount: u64) -> std::result::Result<(), Limit> {
+        self.journal().usage.add(limit, amount)
+    }
+
+    /// The flags of an open file.
+    #[must_use]
+    pub fn flags(&self, handle: Handle) -> Flags {
+        self.description(handle).flags
+    }
+
+    /// The flags of an open file, to change them.
+    pub fn flags_mut(&mut self, handle: Handle) -> &mut Flags {
+        &mut self.description_mut(handle).flags
+    }
+
+    /// The file or directory that is open, if it is one.
+    #[must_use]
+    pub fn ino(&self, handle: Handle) -> Option<Ino> {
+        match self.description(handle).object {
+            Object::File { ino, .. } => Some(ino),
+            _ => None,
+        }
+    }
+
+    /// The metadata of an open file.
+    #[must_use]
+    pub fn metadata(&self, handle: Handle) -> Metadata {
+        let (kind, number) = match self.description(handle).object {
+            Object::File { ino, .. } => return self.fs.metadata(ino),
+            Object::Device(_) => (Kind::Device, handle.0),
+            Object::Reader(pipe) | Object::Writer(pipe) => (Kind::Pipe, pipe),
+            Object::Console(_) => (Kind::Pipe, handle.0),
+            Object::Socket { .. } | Object::Unconnected => (Kind::Socket, handle.0),
+            Object::Counter(_) | Object::Poller(_) => (Kind::Anonymous, handle.0),
+        };
+        // Far above the number of any inode.
+        let number = number + (1 << 40);
+        Metadata { kind, number, permissions: 0o600, links: 1, length: 0, modified: START_DATE }
+    }
+
+    /// The number of bytes that can be read without waiting.
+    #[must_use]
+    pub fn available(&self, handle: Handle) -> u64 {
+        match &self.description(handle).object {
+            Object::File { ino, position, .. } => {
+                self.fs.metadata(*ino).length.saturating_sub(*position)
+            }
+            Object::Reader(pipe) | Object::Writer(pipe) | Object::Socket { incoming: pipe, .. } => {
+                self.pipes[pipe].len() as u64
+            }
+            _ => 0,
+        }
+    }
+
+    pub(crate) fn description(&self, handle: Handle) -> &Description {
+        &self.descriptions[&handle]
+    }
+
+    pub(crate) fn description_mut(&mut self, handle: Handle) -> &mut Description {
+        self.descriptions.get_mut(&handle).expect("the handle is valid")
+    }
+
+    const fn journal(&mut self) -> &mut Journal {
+        &mut self.fs.journal
+    }
+}

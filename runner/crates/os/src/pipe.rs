@@ -1,0 +1,78 @@
+//! Bytes on their way from a writer to a reader on the same machine.
+
+use std::collections::VecDeque;
+
+use crate::{Errno, Result};
+
+/// The default capacity of a pipe on Linux; see pipe(7).
+const CAPACITY: usize = 65_536;
+
+/// `PIPE_BUF`: a write of at most this many bytes is never split.
+const ATOMIC_WRITE: usize = 4_096;
+
+/// A pipe, or one direction of a pair of sockets.
+#[derive(Default)]
+pub(crate) struct Pipe {
+    bytes: VecDeque<u8>,
+    pub(crate) reader_left: bool,
+    pub(crate) writer_left: bool,
+    /// How often the reader and the writer have had a reason to wake up.
+    pub(crate) reader_edges: u64,
+    pub(crate) writer_edges: u64,
+}
+
+impl Pipe {
+    pub(crate) fn len(&self) -> usize {
+        self.bytes.len()
+    }
+
+    pub(crate) fn has_room(&self) -> bool {
+        self.bytes.len() + ATOMIC_WRITE <= CAPACITY
+    }
+
+    /// The next bytes, which stay in the pipe. They are empty at the end of the stream.
+    pub(crate) fn peek(&self, most: usize) -> Result<Vec<u8>> {
+        if self.bytes.is_empty() && most > 0 && !self.writer_left && !self.reader_left {
+            return Err(Errno::Again.into());
+        }
+        Ok(self.bytes.iter().take(most).copied().collect())
+    }
+
+    pub(crate) fn read(&mut self, most: usize) -> Result<Vec<u8>> {
+        let bytes = self.peek(most)?;
+        self.writer_edges += u64::from(!self.has_room());
+        self.bytes.drain(..bytes.len());
+        Ok(bytes)
+    }
+
+    pub(crate) fn write(&mut self, bytes: &[u8]) -> Result<usize> {
+        if bytes.is_empty() {
+            return Ok(0);
+        }
+        if self.reader_left || self.writer_left {
+            return Err(Errno::Pipe.into());
+        }
+        let length = bytes.len().min(CAPACITY.saturating_sub(self.bytes.len()));
+        if length == 0 || (length < bytes.len() && bytes.len() <= ATOMIC_WRITE) {
+            return Err(Errno::Again.into());
+        }
+        self.push(&bytes[..length]);
+        Ok(length)
+    }
+
+    /// Appends bytes regardless of the capacity.
+    pub(crate) fn push(&mut self, bytes: &[u8]) {
+        self.bytes.extend(bytes);
+        self.reader_edges += 1;
+    }
+
+    pub(crate) const fn close_reader(&mut self) {
+        self.reader_left = true;
+        self.writer_edges += 1;
+    }
+
+    pub(crate) const fn close_writer(&mut self) {
+        self.writer_left = true;
+        self.reader_edges += 1;
+    }
+}
