@@ -8,7 +8,11 @@ use crate::{Errno, Handle, Limit, Machine, Result};
 const PREOPENED: u64 = 4;
 
 /// The descriptors of a process. Each holds one reference to its [`Handle`].
-pub struct Descriptors(BTreeMap<u32, Slot>);
+pub struct Descriptors {
+    slots: BTreeMap<u32, Slot>,
+    /// All descriptors below this one are open, so a search for a free one can start here.
+    open_below: u32,
+}
 
 struct Slot {
     handle: Handle,
@@ -19,12 +23,12 @@ impl Descriptors {
     /// A table with standard input, output and error.
     pub fn standard(machine: &mut Machine) -> Self {
         let slot = |handle| Slot { handle, closes_on_exec: false };
-        Self((0..).zip(machine.standard_streams().map(slot)).collect())
+        Self { slots: (0..).zip(machine.standard_streams().map(slot)).collect(), open_below: 0 }
     }
 
     /// The open file behind a descriptor.
     pub fn get(&self, descriptor: u32) -> Result<Handle> {
-        Ok(self.0.get(&descriptor).ok_or(Errno::BadF)?.handle)
+        Ok(self.slots.get(&descriptor).ok_or(Errno::BadF)?.handle)
     }
 
     /// Takes over a reference to a handle, and returns the lowest descriptor that was free.
@@ -33,10 +37,15 @@ impl Descriptors {
     }
 
     fn insert_from(&mut self, lowest: u32, handle: Handle, closes_on_exec: bool) -> Result<u32> {
-        Limit::Descriptors.check((self.0.len() as u64 + 1).saturating_sub(PREOPENED))?;
-        let taken = self.0.range(lowest..).zip(lowest..).take_while(|((used, _), at)| *used == at);
-        let free = taken.last().map_or(lowest, |(_, last)| last + 1);
-        self.0.insert(free, Slot { handle, closes_on_exec });
+        Limit::Descriptors.check((self.slots.len() as u64 + 1).saturating_sub(PREOPENED))?;
+        let mut free = lowest.max(self.open_below);
+        while self.slots.contains_key(&free) {
+            free += 1;
+        }
+        if lowest <= self.open_below {
+            self.open_below = free;
+        }
+        self.slots.insert(free, Slot { handle, closes_on_exec });
         Ok(free)
     }
 
@@ -63,7 +72,7 @@ impl Descriptors {
     ) -> Result<()> {
         let handle = self.get(descriptor)?;
         machine.retain(handle);
-        if let Some(old) = self.0.insert(target, Slot { handle, closes_on_exec }) {
+        if let Some(old) = self.slots.insert(target, Slot { handle, closes_on_exec }) {
             machine.release(old.handle);
         }
         Ok(())
@@ -71,18 +80,20 @@ impl Descriptors {
 
     /// Closes a descriptor.
     pub fn close(&mut self, machine: &mut Machine, descriptor: u32) -> Result<()> {
-        machine.release(self.0.remove(&descriptor).ok_or(Errno::BadF)?.handle);
+        machine.release(self.slots.remove(&descriptor).ok_or(Errno::BadF)?.handle);
+        self.open_below = self.open_below.min(descriptor);
         Ok(())
     }
 
     /// Whether a descriptor is closed when the process executes another program.
     pub fn closes_on_exec(&mut self, descriptor: u32) -> Result<&mut bool> {
-        Ok(&mut self.0.get_mut(&descriptor).ok_or(Errno::BadF)?.closes_on_exec)
+        Ok(&mut self.slots.get_mut(&descriptor).ok_or(Errno::BadF)?.closes_on_exec)
     }
 
     /// Closes the descriptors that a new program does not inherit.
     pub fn exec(&mut self, machine: &mut Machine) {
-        self.0.retain(|_, slot| {
+        self.open_below = 0;
+        self.slots.retain(|_, slot| {
             if slot.closes_on_exec {
                 machine.release(slot.handle);
             }

@@ -66,13 +66,21 @@ pub(crate) struct Description {
 /// What an open file refers to.
 pub(crate) enum Object {
     /// A file or a directory. The position of a directory is an index into `listing`.
-    File { ino: Ino, position: u64, listing: Vec<DirEntry>, lock: Option<Lock> },
+    File {
+        ino: Ino,
+        position: u64,
+        listing: Vec<DirEntry>,
+        lock: Option<Lock>,
+    },
     Device(Device),
     Console(Stream),
     Reader(PipeId),
     Writer(PipeId),
     /// One of a pair of stream sockets.
-    Socket { incoming: PipeId, outgoing: PipeId },
+    Socket {
+        incoming: PipeId,
+        outgoing: PipeId,
+    },
     /// A socket without a peer.
     Unconnected,
     Counter(Counter),
@@ -136,12 +144,6 @@ impl Machine {
         let input = self.pipe_mut(INPUT);
         input.push(line.as_bytes());
         input.push(b"\n");
-    }
-
-    /// The effects that have not been taken yet.
-    #[must_use]
-    pub fn effects(&self) -> &[Effect] {
-        &self.fs.journal.effects
     }
 
     /// Removes and returns the effects so far.
@@ -228,8 +230,10 @@ impl Machine {
         if description.references > 0 {
             return;
         }
+        self.changes += 1;
         match self.descriptions.remove(&handle).expect("the handle is valid").object {
-            Object::File { ino, .. } => self.fs.release(ino),
+            // No poller can watch a file, so there is nothing more to clean up.
+            Object::File { ino, .. } => return self.fs.release(ino),
             Object::Reader(pipe) if pipe != INPUT => self.pipe_mut(pipe).close_reader(),
             Object::Writer(pipe) => self.pipe_mut(pipe).close_writer(),
             Object::Socket { incoming, outgoing } => {
@@ -249,7 +253,6 @@ impl Machine {
         }
         used.sort_unstable();
         self.pipes.retain(|pipe, _| used.binary_search(pipe).is_ok());
-        self.changes += 1;
     }
 
     fn add(&mut self, object: Object, flags: Flags) -> Handle {
@@ -530,6 +533,12 @@ impl Machine {
         // Far above the number of any inode.
         let number = number + (1 << 40);
         Metadata { kind, number, permissions: 0o600, links: 1, length: 0, modified: START_DATE }
+    }
+
+    /// Whether an open file is a socket that has a peer.
+    #[must_use]
+    pub fn is_connected(&self, handle: Handle) -> bool {
+        self.socket_pipes(handle).is_ok()
     }
 
     /// The number of bytes that can be read without waiting.

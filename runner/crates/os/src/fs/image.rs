@@ -78,7 +78,9 @@ impl FileSystem {
         for name in parents.split_terminator('/') {
             parent = match self.child(parent, name)? {
                 Some(child) => child,
-                None => self.add_fixed(parent, name, self.subdirectory(parent, name, false)?, 0o755),
+                None => {
+                    self.add_fixed(parent, name, self.subdirectory(parent, name, false)?, 0o755)
+                }
             };
         }
         if let Some(old) = self.child(parent, name)? {
@@ -109,7 +111,8 @@ impl FileSystem {
         Ok(self.image.entry(&path).map(|entry| match entry {
             ImageEntry::File { length, modified, is_executable } => {
                 let permissions = if is_executable { 0o755 } else { 0o644 };
-                let ino = self.add_fixed(parent, name, Body::ImageFile { path, length }, permissions);
+                let ino =
+                    self.add_fixed(parent, name, Body::ImageFile { path, length }, permissions);
                 self.inode_mut(ino).modified = modified;
                 ino
             }
@@ -118,7 +121,9 @@ impl FileSystem {
                 let directory = Directory { entries, key, is_in_image: true, is_writable };
                 self.add_fixed(parent, name, Body::Directory(directory), 0o755)
             }
-            ImageEntry::Symlink(target) => self.add_fixed(parent, name, Body::Symlink(target), 0o777),
+            ImageEntry::Symlink(target) => {
+                self.add_fixed(parent, name, Body::Symlink(target), 0o777)
+            }
         }))
     }
 

@@ -50,7 +50,11 @@ impl Quota {
 impl FileSystem {
     /// Stores a change to the contents of a file. A file without a name cannot survive a crash, so
     /// its changes are not stored.
-    pub(super) fn store_change(&mut self, ino: Ino, call: impl FnOnce(String) -> Call) -> Result<()> {
+    pub(super) fn store_change(
+        &mut self,
+        ino: Ino,
+        call: impl FnOnce(String) -> Call,
+    ) -> Result<()> {
         let Some(name) = self.inodes[&ino].stored_as.clone() else { return Ok(()) };
         self.inode_mut(ino).unsynced += self.emit(call(name))?;
         Ok(())
@@ -61,7 +65,11 @@ impl FileSystem {
         let new = self.encode(ino);
         let call = match (std::mem::replace(&mut self.inode_mut(ino).stored_as, new.clone()), new) {
             (None, Some(_)) => {
-                return self.store_change(ino, |file| Call::Write { file, at: 0, bytes: Vec::new() });
+                return self.store_change(ino, |file| Call::Write {
+                    file,
+                    at: 0,
+                    bytes: Vec::new(),
+                });
             }
             (Some(from), Some(to)) if from != to => Call::Rename { from, to },
             (Some(file), None) => Call::Remove { file },

@@ -72,7 +72,8 @@ fn tree(fs: &mut FileSystem, directory: Ino) -> Vec<String> {
 #[test]
 fn the_setting_decides_whether_a_sync_covers_the_name() {
     let posix = Settings { sync_covers_names: false, ..EXT4 };
-    for (settings, expected) in [(EXT4, &["fsync a", "fsync directory"][..]), (posix, &["fsync a"])] {
+    for (settings, expected) in [(EXT4, &["fsync a", "fsync directory"][..]), (posix, &["fsync a"])]
+    {
         let mut fs = mounted(&Files::default(), settings);
         let file = put(&mut fs, "a", "1").unwrap();
         calls(&mut fs);

@@ -1,0 +1,57 @@
+//! Reading and writing the C structures that system calls exchange. All are little-endian.
+
+pub(crate) const PAGE: u64 = 4_096;
+
+pub(crate) const MICROSECOND: u64 = 1_000;
+pub(crate) const MILLISECOND: u64 = 1_000_000;
+pub(crate) const SECOND: u64 = 1_000_000_000;
+
+/// An argument of type `int`. The upper half of its register is undefined.
+pub(crate) const fn int(argument: u64) -> i32 {
+    argument as i32
+}
+
+/// A structure that is built field by field. Padding must be written explicitly.
+#[derive(Default)]
+pub(crate) struct Struct(pub(crate) Vec<u8>);
+
+impl Struct {
+    pub(crate) fn bytes(mut self, bytes: &[u8]) -> Self {
+        self.0.extend(bytes);
+        self
+    }
+
+    pub(crate) fn u16(self, field: u16) -> Self {
+        self.bytes(&field.to_le_bytes())
+    }
+
+    pub(crate) fn u32(self, field: u32) -> Self {
+        self.bytes(&field.to_le_bytes())
+    }
+
+    pub(crate) fn u64(self, field: u64) -> Self {
+        self.bytes(&field.to_le_bytes())
+    }
+
+    pub(crate) fn words(self, fields: impl IntoIterator<Item = u64>) -> Self {
+        fields.into_iter().fold(self, Self::u64)
+    }
+
+    /// A `timespec` if the unit is 1, and a `timeval` if it is [`MICROSECOND`].
+    pub(crate) fn time(self, nanos: u64, unit: u64) -> Self {
+        self.words([nanos / SECOND, nanos % SECOND / unit])
+    }
+
+    /// Appends zeros up to this length.
+    pub(crate) fn pad_to(mut self, length: usize) -> Self {
+        self.0.resize(length, 0);
+        self
+    }
+}
+
+/// The unsigned field of `size` bytes at an offset of a structure.
+pub(crate) fn field(bytes: &[u8], offset: usize, size: usize) -> u64 {
+    let mut word = [0; 8];
+    word[..size].copy_from_slice(&bytes[offset..offset + size]);
+    u64::from_le_bytes(word)
+}

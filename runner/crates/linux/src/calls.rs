@@ -1,0 +1,278 @@
+//! The table of system calls.
+//!
+//! A call is in one of three groups: it is implemented, it is a probe that programs expect to fail on
+//! some kernels, or it ends the guest as unsupported. The same goes for each option of a call.
+
+mod descriptors;
+mod io;
+pub(crate) mod memory;
+mod paths;
+mod polling;
+pub(crate) mod signals;
+mod sockets;
+mod status;
+pub(crate) mod system;
+mod threads;
+pub(crate) mod time;
+
+use libc::{
+    AT_EMPTY_PATH, AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW, O_CREAT, O_TRUNC, O_WRONLY,
+};
+use nix::errno::Errno;
+use sim_os::Handle;
+use syscalls::Sysno;
+
+use self::io::Buffers;
+use crate::abi::{MICROSECOND, MILLISECOND, int};
+use crate::end::{Abort, End, Reply, fail, unsupported};
+use crate::guest::{Guest, PID, USER};
+
+/// The calls that fail with `ENOSYS`. Each is missing from kernels that are still in use, or is
+/// blocked by common sandboxes, so runtimes try it and then fall back to a call that we implement.
+const PROBES: [Sysno; 16] = [
+    Sysno::clone3,
+    Sysno::close_range,
+    Sysno::copy_file_range,
+    Sysno::faccessat2,
+    Sysno::fchmodat2,
+    Sysno::get_mempolicy,
+    Sysno::io_uring_setup,
+    Sysno::membarrier,
+    Sysno::openat2,
+    Sysno::pidfd_open,
+    Sysno::pkey_alloc,
+    Sysno::rseq,
+    Sysno::sendfile,
+    Sysno::set_robust_list,
+    Sysno::splice,
+    Sysno::statx,
+];
+
+impl Guest {
+    /// Makes one attempt at the call that the current thread is in.
+    pub(crate) fn dispatch(&mut self) -> Reply {
+        let registers = self.thread().registers;
+        // `syscall` leaves its return address in `rcx`. The 32-bit interface has other numbers.
+        if registers.rcx != registers.rip {
+            return Err(End::Unsupported("it uses the 32-bit system call interface".into()).into());
+        }
+        let Some(call) = Sysno::new(registers.orig_rax as usize) else { return unsupported("") };
+        let [a, b, c, d, e, f] = self.arguments();
+        let cwd = AT_FDCWD as u64;
+        let millis = |timeout: u64| u64::try_from(int(timeout)).ok().map(|it| it * MILLISECOND);
+        match call {
+            Sysno::read => self.read(a, Buffers::One(b, c), None),
+            Sysno::readv => self.read(a, Buffers::Many(b, c), None),
+            Sysno::pread64 => self.read(a, Buffers::One(b, c), Some(d)),
+            Sysno::preadv => self.read(a, Buffers::Many(b, c), Some(d)),
+            Sysno::write => self.write(a, Buffers::One(b, c), None),
+            Sysno::writev => self.write(a, Buffers::Many(b, c), None),
+            Sysno::pwrite64 => self.write(a, Buffers::One(b, c), Some(d)),
+            Sysno::pwritev => self.write(a, Buffers::Many(b, c), Some(d)),
+            Sysno::preadv2 | Sysno::pwritev2 if int(f) != 0 => fail(libc::EOPNOTSUPP),
+            Sysno::preadv2 => self.read(a, Buffers::Many(b, c), (d != u64::MAX).then_some(d)),
+            Sysno::pwritev2 => self.write(a, Buffers::Many(b, c), (d != u64::MAX).then_some(d)),
+            Sysno::lseek => self.seek(a, b, c),
+            Sysno::fsync | Sysno::fdatasync => self.sync(self.handle(a)?).map(|()| 0),
+            Sysno::ftruncate => self.truncate_descriptor(a, b),
+            Sysno::fallocate => self.allocate(a, b, c, d),
+            Sysno::fadvise64 => self.handle(a).map(|_| 0),
+
+            Sysno::close => self.close(a),
+            Sysno::dup => self.duplicate(a, 0, false),
+            Sysno::dup2 if int(a) == int(b) => self.handle(a).map(|_| u64::from(b as u32)),
+            Sysno::dup2 => self.duplicate_to(a, b, 0),
+            Sysno::dup3 => self.duplicate_to(a, b, int(c)),
+            Sysno::fcntl => self.fcntl(a, int(b), c),
+            Sysno::ioctl => self.ioctl(a, b, c),
+            Sysno::flock => self.flock(a, int(b)),
+            Sysno::pipe => self.pipe(a, 0),
+            Sysno::pipe2 => self.pipe(a, int(b)),
+            Sysno::eventfd => self.eventfd(a, 0),
+            Sysno::eventfd2 => self.eventfd(a, int(b)),
+
+            Sysno::open => self.open(cwd, a, int(b), c),
+            Sysno::creat => self.open(cwd, a, O_CREAT | O_WRONLY | O_TRUNC, b),
+            Sysno::openat => self.open(a, b, int(c), d),
+            Sysno::mkdir => self.make_directory(cwd, a, b),
+            Sysno::mkdirat => self.make_directory(a, b, c),
+            Sysno::unlink => self.remove(cwd, a, 0),
+            Sysno::rmdir => self.remove(cwd, a, AT_REMOVEDIR),
+            Sysno::unlinkat => self.remove(a, b, int(c)),
+            Sysno::rename => self.rename([cwd, a, cwd, b], 0),
+            Sysno::renameat => self.rename([a, b, c, d], 0),
+            Sysno::renameat2 => self.rename([a, b, c, d], e as u32),
+            Sysno::link => self.link([cwd, a, cwd, b], 0),
+            Sysno::linkat => self.link([a, b, c, d], int(e)),
+            Sysno::truncate => self.truncate_path(a, b),
+            Sysno::readlink => self.read_link(cwd, a, b, c),
+            Sysno::readlinkat => self.read_link(a, b, c, d),
+            Sysno::getcwd => self.current_directory(a, b),
+            Sysno::chdir => self.lookup(cwd, a, 0).and_then(|ino| self.change_directory(ino)),
+            Sysno::fchdir => self.change_directory(self.directory(a)?),
+            Sysno::getdents64 => self.list_directory(a, b, c),
+
+            Sysno::stat => self.stat(cwd, Some(a), b, 0),
+            Sysno::lstat => self.stat(cwd, Some(a), b, AT_SYMLINK_NOFOLLOW),
+            Sysno::fstat => self.stat(a, None, b, AT_EMPTY_PATH),
+            Sysno::newfstatat => self.stat(a, Some(b), c, int(d)),
+            Sysno::statfs => self.lookup(cwd, a, 0).and_then(|_| self.statfs(b)),
+            Sysno::fstatfs => self.handle(a).and_then(|_| self.statfs(b)),
+            Sysno::access => self.access(cwd, a, int(b)),
+            Sysno::faccessat => self.access(a, b, int(c)),
+            Sysno::chmod => self.lookup(cwd, a, 0).and_then(|ino| self.chmod(ino, b)),
+            Sysno::fchmodat => self.lookup(a, b, 0).and_then(|ino| self.chmod(ino, c)),
+            Sysno::fchmod => self.chmod(self.file(a)?, b),
+            Sysno::chown => self.lookup(cwd, a, 0).and_then(|_| status::chown(b, c)),
+            Sysno::fchownat => self.lookup(a, b, int(e)).and_then(|_| status::chown(c, d)),
+            Sysno::fchown => self.handle(a).and_then(|_| status::chown(b, c)),
+            Sysno::utimensat => self.set_times(a, b, c, int(d)),
+            Sysno::umask => Ok(std::mem::replace(&mut self.process.umask, a as u32 & 0o777).into()),
+
+            Sysno::socket => self.socket(int(a), int(b)),
+            Sysno::socketpair => self.socket_pair(int(a), int(b), d),
+            Sysno::connect => self.connect(a, b, c),
+            Sysno::sendto => self.send(a, Buffers::One(b, c), int(d), e),
+            Sysno::recvfrom => self.receive_from(a, Buffers::One(b, c), int(d), f),
+            Sysno::sendmsg => self.send_message(a, b, int(c)),
+            Sysno::recvmsg => self.receive_message(a, b, int(c)),
+            Sysno::shutdown => self.shut_down(a, int(b)),
+            Sysno::getsockname | Sysno::getpeername => self.socket_name(a, b, c),
+            Sysno::getsockopt => self.socket_option(a, [int(b), int(c)], d, e),
+            Sysno::setsockopt => self.set_socket_option(a, [int(b), int(c)]),
+
+            Sysno::poll => self.poll(a, b, millis(c)),
+            Sysno::ppoll => self.with_timeout_and_mask(c, 1, d, |it, time| it.poll(a, b, time)),
+            Sysno::select => self
+                .with_timeout_and_mask(e, MICROSECOND, 0, |it, time| it.select(a, [b, c, d], time)),
+            Sysno::pselect6 => {
+                let [mask] = if f == 0 { [0] } else { self.tracee.read_words(f)? };
+                self.with_timeout_and_mask(e, 1, mask, |it, time| it.select(a, [b, c, d], time))
+            }
+            Sysno::epoll_create if int(a) <= 0 => fail(libc::EINVAL),
+            Sysno::epoll_create => self.epoll_create(0),
+            Sysno::epoll_create1 => self.epoll_create(int(a)),
+            Sysno::epoll_ctl => self.epoll_control(a, int(b), c, d),
+            Sysno::epoll_wait => self.epoll_wait([a, b, c], millis(d), 0),
+            Sysno::epoll_pwait => self.epoll_wait([a, b, c], millis(d), e),
+            Sysno::epoll_pwait2 => self.epoll_wait([a, b, c], self.tracee.read_time(d, 1)?, e),
+
+            Sysno::brk => self.brk(a),
+            Sysno::mmap => self.mmap([a, b, c, d, e, f]),
+            Sysno::munmap => self.munmap(a, b),
+            Sysno::mremap => self.mremap(a, b, c, int(d)),
+            Sysno::mprotect => self.change_memory(call, a, b, c),
+            Sysno::msync => self.change_memory(call, a, b, c),
+            Sysno::madvise => self.madvise(a, b, int(c)),
+            // A guest's memory is never swapped, as far as the guest can tell.
+            Sysno::mlock | Sysno::munlock | Sysno::mlockall | Sysno::munlockall => Ok(0),
+
+            Sysno::clone => self.clone_thread([a, b, c, d, e]),
+            Sysno::fork | Sysno::vfork => unsupported(threads::SUBPROCESS),
+            Sysno::execve => self.execve(a, b, c),
+            Sysno::exit => self.exit_thread(a as u8),
+            Sysno::exit_group => Err(End::Exited(a as u8).into()),
+            Sysno::wait4 | Sysno::waitid => fail(libc::ECHILD),
+            Sysno::futex => self.futex([a, b, c, d, e, f]),
+            Sysno::set_tid_address => self.set_exit_futex(a),
+            Sysno::arch_prctl => self.arch_prctl(a, b),
+            Sysno::sched_yield => self.sched_yield(),
+            Sysno::gettid => Ok(self.current.into()),
+
+            Sysno::rt_sigaction => self.sigaction(int(a), b, c),
+            Sysno::rt_sigprocmask => self.sigprocmask(int(a), b, c),
+            Sysno::rt_sigpending => self.sigpending(a),
+            Sysno::rt_sigsuspend => self.sigsuspend(a),
+            Sysno::pause => self.sigsuspend(0),
+            Sysno::rt_sigtimedwait => self.sigtimedwait(a, b, c),
+            Sysno::rt_sigreturn => self.sigreturn(),
+            Sysno::sigaltstack => self.sigaltstack(a, b),
+            Sysno::kill => self.kill(int(a), None, int(b)),
+            Sysno::tkill => self.kill(0, Some(a as u32), int(b)),
+            Sysno::tgkill => self.kill(int(a), Some(b as u32), int(c)),
+
+            Sysno::clock_gettime => self.clock_gettime(int(a), b),
+            Sysno::clock_getres => self.clock_getres(int(a), b),
+            Sysno::gettimeofday => self.gettimeofday(a, b),
+            Sysno::time => self.time(a),
+            Sysno::times => self.times(a),
+            Sysno::getrusage => self.getrusage(b),
+            Sysno::nanosleep => self.nanosleep(libc::CLOCK_MONOTONIC, 0, a, b),
+            Sysno::clock_nanosleep => self.nanosleep(int(a), int(b), c, d),
+            Sysno::alarm => Ok(self.alarm(a as u32)),
+            Sysno::setitimer => self.interval_timer(int(a), b, c),
+            Sysno::getitimer => self.interval_timer(int(a), 0, b),
+
+            Sysno::getpid | Sysno::getpgrp | Sysno::getpgid | Sysno::getsid => Ok(PID.into()),
+            Sysno::getppid => Ok(1),
+            Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid => Ok(USER.into()),
+            Sysno::getresuid | Sysno::getresgid => self.user_ids([a, b, c]),
+            // It has no supplementary groups, and is scheduled by `SCHED_OTHER`.
+            Sysno::getgroups | Sysno::sched_getscheduler => Ok(0),
+            Sysno::sched_getparam => self.put_zeros(b, 4),
+            // The kernel returns 20 minus the nice value.
+            Sysno::getpriority => Ok(20),
+            Sysno::getcpu => self.put_zeros(a, 4).and_then(|_| self.put_zeros(b, 4)),
+            Sysno::sched_getaffinity => self.affinity(b, c),
+            Sysno::capget => self.capabilities(a, b),
+            Sysno::getrlimit => self.resource_limit(a as u32, 0, b),
+            Sysno::setrlimit => self.resource_limit(a as u32, b, 0),
+            Sysno::prlimit64 => self.resource_limit(b as u32, c, d),
+            Sysno::prctl => self.prctl(int(a), b),
+            Sysno::uname => self.uname(a),
+            Sysno::sysinfo => self.sysinfo(a),
+            Sysno::getrandom => self.getrandom(a, b),
+
+            _ if PROBES.contains(&call) => fail(libc::ENOSYS),
+            _ => unsupported(""),
+        }
+    }
+
+    fn arguments(&self) -> [u64; 6] {
+        let it = &self.thread().registers;
+        [it.rdi, it.rsi, it.rdx, it.r10, it.r8, it.r9]
+    }
+
+    /// The name of the call that the current thread is in.
+    pub(crate) fn call_name(&self) -> String {
+        let number = self.thread().registers.orig_rax;
+        Sysno::new(number as usize)
+            .map_or_else(|| format!("syscall({number})"), |it| it.name().into())
+    }
+
+    /// Logs the current call with its paths, its first three arguments and its result.
+    pub(crate) fn trace_call(&self, reply: &Reply) {
+        let number = |value: u64| match value.cast_signed() {
+            small @ -4_096..65_536 => small.to_string(),
+            0xffff_f000..=0xffff_ffff => int(value).to_string(),
+            _ => format!("{value:#x}"),
+        };
+        let call = &self.thread().call;
+        let result = match reply {
+            Ok(value) => format!("= {}", number(*value)),
+            Err(Abort::Errno(errno)) => format!("= {:?}", Errno::from_raw(*errno)),
+            Err(Abort::Wait(_)) if call.wait.is_some() => return,
+            Err(Abort::Wait(_)) => "waits".into(),
+            Err(Abort::Restart) => "is interrupted".into(),
+            Err(Abort::ThreadExit | Abort::End(_)) => "does not return".into(),
+            Err(Abort::Unsupported(_)) => "is not simulated".into(),
+        };
+        let [a, b, c, ..] = self.arguments().map(number);
+        let paths: String = call.paths.iter().map(|path| format!(" {path:?}")).collect();
+        let (tid, name) = (self.current, self.call_name());
+        tracing::info!(target: "syscall", "[{tid}] {name}({a}, {b}, {c}){paths} {result}");
+    }
+
+    /// The open file behind an argument that is a descriptor.
+    fn handle(&self, descriptor: u64) -> Reply<Handle> {
+        Ok(self.process.descriptors.get(descriptor as u32)?)
+    }
+}
+
+/// Ends the guest if `flags` has a bit that is not among those that we implement.
+fn check_flags(flags: i32, known: i32) -> Reply<()> {
+    match flags & !known {
+        0 => Ok(()),
+        others => unsupported(format!("with the flags {others:#x}")),
+    }
+}

@@ -1,0 +1,148 @@
+//! Creating, copying and controlling descriptors.
+
+use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
+use sim_os::{Errno, Handle, Limit, Lock};
+
+use super::check_flags;
+use crate::abi::{Struct, int};
+use crate::end::{Reply, fail, unsupported};
+use crate::guest::Guest;
+
+/// The kernel's value, which it sets on every file that is opened by name. The C library defines it as 0.
+pub(super) const O_LARGEFILE: i32 = 0o100_000;
+
+impl Guest {
+    /// Gives a new open file a descriptor, and applies `O_CLOEXEC` and `O_NONBLOCK`. The flags of
+    /// sockets, `eventfd` and `epoll` have the same values.
+    pub(super) fn add_descriptor(&mut self, handle: Handle, flags: i32) -> Reply {
+        self.machine.flags_mut(handle).nonblocking = flags & O_NONBLOCK != 0;
+        Ok(self.process.descriptors.insert(handle, flags & O_CLOEXEC != 0)?.into())
+    }
+
+    /// Does the same for two files, and writes their descriptors to an array.
+    pub(super) fn add_pair(&mut self, [one, other]: [Handle; 2], flags: i32, array: u64) -> Reply {
+        let (one, other) = (self.add_descriptor(one, flags)?, self.add_descriptor(other, flags)?);
+        self.tracee.write(array, &Struct::default().u32(one as u32).u32(other as u32).0)?;
+        Ok(0)
+    }
+
+    pub(super) fn pipe(&mut self, array: u64, flags: i32) -> Reply {
+        check_flags(flags, O_CLOEXEC | O_NONBLOCK)?;
+        let ends = self.machine.pipe();
+        self.add_pair(ends, flags, array)
+    }
+
+    pub(super) fn eventfd(&mut self, value: u64, flags: i32) -> Reply {
+        check_flags(flags, O_CLOEXEC | O_NONBLOCK | libc::EFD_SEMAPHORE)?;
+        let counter = self.machine.counter((value as u32).into(), flags & libc::EFD_SEMAPHORE != 0);
+        self.add_descriptor(counter, flags)
+    }
+
+    pub(super) fn close(&mut self, descriptor: u64) -> Reply {
+        self.process.descriptors.close(&mut self.machine, descriptor as u32)?;
+        Ok(0)
+    }
+
+    pub(super) fn duplicate(
+        &mut self,
+        descriptor: u64,
+        lowest: u32,
+        closes_on_exec: bool,
+    ) -> Reply {
+        if u64::from(lowest) >= Limit::Descriptors.most() {
+            return fail(libc::EINVAL);
+        }
+        let table = &mut self.process.descriptors;
+        Ok(table.duplicate(&mut self.machine, descriptor as u32, lowest, closes_on_exec)?.into())
+    }
+
+    pub(super) fn duplicate_to(&mut self, descriptor: u64, target: u64, flags: i32) -> Reply {
+        let (descriptor, target) = (descriptor as u32, target as u32);
+        if descriptor == target || flags & !O_CLOEXEC != 0 {
+            return fail(libc::EINVAL);
+        }
+        if u64::from(target) >= Limit::Descriptors.most() {
+            return fail(libc::EBADF);
+        }
+        self.process.descriptors.replace(&mut self.machine, descriptor, target, flags != 0)?;
+        Ok(target.into())
+    }
+
+    pub(super) fn fcntl(&mut self, descriptor: u64, command: i32, argument: u64) -> Reply {
+        let handle = self.handle(descriptor)?;
+        match command {
+            libc::F_DUPFD => self.duplicate(descriptor, argument as u32, false),
+            libc::F_DUPFD_CLOEXEC => self.duplicate(descriptor, argument as u32, true),
+            libc::F_GETFD => {
+                Ok((*self.process.descriptors.closes_on_exec(descriptor as u32)?).into())
+            }
+            libc::F_SETFD => {
+                self.set_closes_on_exec(descriptor, int(argument) & libc::FD_CLOEXEC != 0)
+            }
+            libc::F_GETFL => Ok(self.status_flags(handle) as u64),
+            libc::F_SETFL => {
+                check_flags(int(argument), !(libc::O_ASYNC | libc::O_DIRECT))?;
+                let flags = self.machine.flags_mut(handle);
+                flags.nonblocking = int(argument) & O_NONBLOCK != 0;
+                flags.append = int(argument) & O_APPEND != 0;
+                Ok(0)
+            }
+            // Record locks only exclude other processes, and there are none.
+            libc::F_SETLK | libc::F_SETLKW => Ok(0),
+            libc::F_GETLK => self.tracee.put(argument, Struct::default().u16(libc::F_UNLCK as u16)),
+            _ => unsupported(format!("with the command {command}")),
+        }
+    }
+
+    fn status_flags(&self, handle: Handle) -> i32 {
+        let flags = self.machine.flags(handle);
+        let bits = [
+            (flags.write && !flags.read, libc::O_WRONLY),
+            (flags.write && flags.read, libc::O_RDWR),
+            (flags.append, O_APPEND),
+            (flags.nonblocking, O_NONBLOCK),
+            (flags.synchronous, libc::O_SYNC),
+            (self.machine.ino(handle).is_some(), O_LARGEFILE),
+        ];
+        bits.into_iter().filter(|(is_set, _)| *is_set).map(|(_, bit)| bit).sum()
+    }
+
+    fn set_closes_on_exec(&mut self, descriptor: u64, closes: bool) -> Reply {
+        *self.process.descriptors.closes_on_exec(descriptor as u32)? = closes;
+        Ok(0)
+    }
+
+    pub(super) fn ioctl(&mut self, descriptor: u64, request: u64, argument: u64) -> Reply {
+        let handle = self.handle(descriptor)?;
+        match request as u32 as libc::Ioctl {
+            libc::FIOCLEX => self.set_closes_on_exec(descriptor, true),
+            libc::FIONCLEX => self.set_closes_on_exec(descriptor, false),
+            libc::FIONBIO => {
+                self.machine.flags_mut(handle).nonblocking = self.tracee.read_u32(argument)? != 0;
+                Ok(0)
+            }
+            libc::FIONREAD => self
+                .tracee
+                .put(argument, Struct::default().u32(self.machine.available(handle) as u32)),
+            // Nothing is a terminal.
+            libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP => fail(libc::ENOTTY),
+            // As on ext4, files cannot share their blocks.
+            libc::FICLONE => fail(libc::EOPNOTSUPP),
+            request => unsupported(format!("with the request {request:#x}")),
+        }
+    }
+
+    pub(super) fn flock(&mut self, descriptor: u64, operation: i32) -> Reply {
+        let lock = match operation & !libc::LOCK_NB {
+            libc::LOCK_SH => Some(Lock::Shared),
+            libc::LOCK_EX => Some(Lock::Exclusive),
+            libc::LOCK_UN => None,
+            _ => return fail(libc::EINVAL),
+        };
+        let result = self.machine.lock(self.handle(descriptor)?, lock);
+        if result == Err(Errno::Again.into()) && operation & libc::LOCK_NB == 0 {
+            return Err(self.block(self.any_change()));
+        }
+        Ok(result.map(|()| 0)?)
+    }
+}

@@ -1,0 +1,230 @@
+//! Reading, writing and syncing open files.
+
+use sim_os::{Errno, Error, Handle, Kind, Limit, Seek};
+
+use crate::abi::{field, int};
+use crate::end::{Abort, Reply, fail, unsupported};
+use crate::guest::Guest;
+use crate::thread::Wait;
+
+/// The most that one call transfers. Linux has such a limit too, at 2 GiB. This one is above all of
+/// the machine's limits on writing.
+const LONGEST_TRANSFER: u64 = 2 * Limit::DiskBytes.most();
+
+/// `UIO_MAXIOV`.
+const MOST_BUFFERS: u64 = 1_024;
+
+const WOULD_BLOCK: Error = Error::Errno(Errno::Again);
+
+/// The memory that a call reads into or writes from.
+#[derive(Clone, Copy)]
+pub(super) enum Buffers {
+    /// An address and a length.
+    One(u64, u64),
+    /// The address of an array of `iovec`, and its length.
+    Many(u64, u64),
+}
+
+/// The options of a transfer.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Transfer {
+    /// The offset in a file, if it is not the current position.
+    pub(super) offset: Option<u64>,
+    /// `MSG_DONTWAIT`, `MSG_PEEK` and `MSG_NOSIGNAL`.
+    pub(super) flags: i32,
+}
+
+impl Guest {
+    pub(super) fn read(&mut self, descriptor: u64, to: Buffers, offset: Option<u64>) -> Reply {
+        self.read_with(self.handle(descriptor)?, to, at(offset)?)
+    }
+
+    pub(super) fn write(&mut self, descriptor: u64, from: Buffers, offset: Option<u64>) -> Reply {
+        self.write_with(self.handle(descriptor)?, from, at(offset)?)
+    }
+
+    pub(super) fn read_with(&mut self, handle: Handle, to: Buffers, how: Transfer) -> Reply {
+        let buffers = self.buffers(to)?;
+        let room = buffers.iter().map(|(_, length)| length).sum();
+        let result = match how.offset {
+            Some(offset) => self.machine.read_at(handle, offset, room),
+            None if how.flags & libc::MSG_PEEK != 0 => self.machine.peek(handle, room),
+            None => self.machine.read(handle, room),
+        };
+        if result == Err(WOULD_BLOCK) {
+            return Err(self.would_block(handle, how));
+        }
+        let bytes = result?;
+        let mut rest = &bytes[..];
+        for (address, length) in buffers {
+            let (part, later) = rest.split_at(length.min(rest.len()));
+            match self.tracee.write(address, part) {
+                Err(Abort::Errno(_)) => return self.unread(handle, how, bytes.len(), rest.len()),
+                result => result?,
+            }
+            rest = later;
+        }
+        Ok(self.transferred(bytes.len() as u64))
+    }
+
+    /// Ends a read whose last bytes did not fit, because a buffer was invalid. Linux has not
+    /// consumed those.
+    fn unread(&mut self, handle: Handle, how: Transfer, read: usize, left: usize) -> Reply {
+        if self.machine.ino(handle).is_none() {
+            return unsupported("with an invalid buffer");
+        }
+        if how.offset.is_none() {
+            self.machine.seek(handle, Seek::Current, -(left as i64))?;
+        }
+        if read > left { Ok((read - left) as u64) } else { fail(libc::EFAULT) }
+    }
+
+    pub(super) fn write_with(&mut self, handle: Handle, from: Buffers, how: Transfer) -> Reply {
+        if self.thread().call.ticket.is_none() {
+            let result = self.write_rest(handle, from, how);
+            // What was written before an error or a signal is reported instead of that.
+            let is_partial = self.thread().call.written > 0
+                && matches!(result, Err(Abort::Errno(_) | Abort::Restart));
+            if !is_partial {
+                result?;
+            }
+        }
+        let written = self.thread().call.written;
+        if written > 0
+            && self.machine.flags(handle).synchronous
+            && self.machine.ino(handle).is_some()
+        {
+            self.sync(handle)?;
+        }
+        Ok(self.transferred(written))
+    }
+
+    /// Writes what earlier attempts of this call have left.
+    fn write_rest(&mut self, handle: Handle, from: Buffers, how: Transfer) -> Reply<()> {
+        let (mut bytes, mut skip) = (Vec::new(), self.thread().call.written as usize);
+        for (address, length) in self.buffers(from)? {
+            let skipped = skip.min(length);
+            bytes.extend(self.tracee.read(address + skipped as u64, length - skipped)?);
+            skip -= skipped;
+        }
+        let result = match how.offset {
+            // On Linux, `O_APPEND` overrides the offset; see the bugs in pwrite(2).
+            Some(offset) => {
+                let end = self.machine.metadata(handle).length;
+                let offset = if self.machine.flags(handle).append { end } else { offset };
+                self.machine.write_at(handle, offset, &bytes).map(|()| bytes.len())
+            }
+            None => self.machine.write(handle, &bytes),
+        };
+        if result == Err(Errno::Pipe.into()) && how.flags & libc::MSG_NOSIGNAL == 0 {
+            self.send_signal(Some(self.current), libc::SIGPIPE)?;
+        }
+        let written = if result == Err(WOULD_BLOCK) { 0 } else { result? };
+        self.thread_mut().call.written += written as u64;
+        let is_stream = matches!(self.machine.metadata(handle).kind, Kind::Pipe | Kind::Socket);
+        if result == Err(WOULD_BLOCK) || (is_stream && written < bytes.len()) {
+            return Err(self.would_block(handle, how));
+        }
+        Ok(())
+    }
+
+    fn would_block(&mut self, handle: Handle, how: Transfer) -> Abort {
+        if self.machine.flags(handle).nonblocking || how.flags & libc::MSG_DONTWAIT != 0 {
+            self.polled_in_vain();
+            return Abort::Errno(libc::EAGAIN);
+        }
+        self.block(self.any_change())
+    }
+
+    /// A thread that transfers data is not idle.
+    fn transferred(&mut self, length: u64) -> u64 {
+        if length > 0 {
+            self.thread_mut().idleness = 0;
+        }
+        length
+    }
+
+    /// The address and length of each buffer.
+    fn buffers(&self, buffers: Buffers) -> Reply<Vec<(u64, usize)>> {
+        let buffers = match buffers {
+            Buffers::One(address, length) => vec![(address, length)],
+            Buffers::Many(_, count) if count > MOST_BUFFERS => return fail(libc::EINVAL),
+            Buffers::Many(address, count) => {
+                let array = self.tracee.read(address, 16 * count as usize)?;
+                array.chunks(16).map(|it| (field(it, 0, 8), field(it, 8, 8))).collect()
+            }
+        };
+        let mut left = LONGEST_TRANSFER;
+        let shortened = buffers.into_iter().map(|(address, length)| {
+            let length = length.min(left);
+            left -= length;
+            (address, length as usize)
+        });
+        Ok(shortened.collect())
+    }
+
+    pub(super) fn sync(&mut self, handle: Handle) -> Reply<()> {
+        let ticket = match self.thread().call.ticket {
+            Some(ticket) => ticket,
+            None => self.machine.sync(handle)?,
+        };
+        self.thread_mut().call.ticket = Some(ticket);
+        match self.machine.finish_sync(ticket) {
+            Err(WOULD_BLOCK) => Err(Abort::Wait(Wait::Disk(self.machine.changes()))),
+            result => {
+                self.machine.charge(Limit::WakeUps, 1)?;
+                Ok(result?)
+            }
+        }
+    }
+
+    pub(super) fn seek(&mut self, descriptor: u64, distance: u64, whence: u64) -> Reply {
+        let handle = self.handle(descriptor)?;
+        let length = self.machine.metadata(handle).length;
+        let (from, distance) = match int(whence) {
+            libc::SEEK_SET => (Seek::Start, distance),
+            libc::SEEK_CUR => (Seek::Current, distance),
+            libc::SEEK_END => (Seek::End, distance),
+            // lseek(2) allows a file system to report no holes.
+            libc::SEEK_DATA | libc::SEEK_HOLE if distance >= length => return fail(libc::ENXIO),
+            libc::SEEK_DATA => (Seek::Start, distance),
+            libc::SEEK_HOLE => (Seek::End, 0),
+            _ => return fail(libc::EINVAL),
+        };
+        Ok(self.machine.seek(handle, from, distance.cast_signed())?)
+    }
+
+    pub(super) fn truncate_descriptor(&mut self, descriptor: u64, length: u64) -> Reply {
+        self.machine.truncate(self.handle(descriptor)?, non_negative(length)?)?;
+        Ok(0)
+    }
+
+    pub(super) fn allocate(
+        &mut self,
+        descriptor: u64,
+        mode: u64,
+        offset: u64,
+        length: u64,
+    ) -> Reply {
+        let handle = self.handle(descriptor)?;
+        let end = non_negative(offset)? + non_negative(length)?;
+        match int(mode) {
+            _ if length == 0 => fail(libc::EINVAL),
+            _ if !self.machine.flags(handle).write => fail(libc::EBADF),
+            0 if end > self.machine.metadata(handle).length => {
+                self.truncate_descriptor(descriptor, end)
+            }
+            0 | libc::FALLOC_FL_KEEP_SIZE => Ok(0),
+            mode => unsupported(format!("with the mode {mode:#x}")),
+        }
+    }
+}
+
+fn at(offset: Option<u64>) -> Reply<Transfer> {
+    Ok(Transfer { offset: offset.map(non_negative).transpose()?, flags: 0 })
+}
+
+/// Checks an argument of type `off_t`.
+pub(super) const fn non_negative(offset: u64) -> Reply {
+    if offset.cast_signed() < 0 { fail(libc::EINVAL) } else { Ok(offset) }
+}

@@ -1,0 +1,188 @@
+//! Mapping memory. These are the only calls that the real kernel performs for a guest.
+
+use libc::{MAP_ANONYMOUS, MAP_FIXED, MAP_FIXED_NOREPLACE, MAP_PRIVATE, PROT_READ, PROT_WRITE};
+use sim_os::{Ino, Kind};
+use syscalls::Sysno;
+
+use super::check_flags;
+use crate::abi::{PAGE, int};
+use crate::end::{Abort, Reply, fail, unsupported};
+use crate::guest::Guest;
+use crate::tracee::GUEST_END;
+
+pub(crate) const READ_WRITE: i32 = PROT_READ | PROT_WRITE;
+
+/// Flags of `mmap` that only affect performance.
+const HINTS: i32 = libc::MAP_NORESERVE
+    | libc::MAP_STACK
+    | libc::MAP_POPULATE
+    | libc::MAP_LOCKED
+    | libc::MAP_DENYWRITE
+    | libc::MAP_EXECUTABLE;
+
+/// Without a reservation, whether a large mapping succeeds does not depend on the host's memory.
+const REAL_FLAGS: i32 = MAP_PRIVATE | MAP_FIXED | libc::MAP_NORESERVE;
+
+/// Rounds a length up to whole pages, and checks that the range belongs to the guest.
+fn pages(start: u64, length: u64) -> Reply {
+    if !start.is_multiple_of(PAGE) {
+        return fail(libc::EINVAL);
+    }
+    let length = length.checked_next_multiple_of(PAGE);
+    length
+        .filter(|length| start.saturating_add(*length) <= GUEST_END)
+        .map_or(fail(libc::ENOMEM), Ok)
+}
+
+impl Guest {
+    pub(super) fn mmap(&mut self, arguments: [u64; 6]) -> Reply {
+        let [hint, length, protection, flags, descriptor, offset] = arguments;
+        let (protection, flags) = (int(protection), int(flags));
+        let is_shared = match flags & libc::MAP_TYPE {
+            _ if length == 0 || !offset.is_multiple_of(PAGE) => return fail(libc::EINVAL),
+            MAP_PRIVATE => false,
+            libc::MAP_SHARED | libc::MAP_SHARED_VALIDATE => true,
+            _ => return fail(libc::EINVAL),
+        };
+        // The machine has no huge pages, which is the default of Linux.
+        if flags & libc::MAP_HUGETLB != 0 {
+            return fail(libc::ENOMEM);
+        }
+        check_flags(
+            flags,
+            libc::MAP_TYPE | MAP_ANONYMOUS | MAP_FIXED | MAP_FIXED_NOREPLACE | HINTS,
+        )?;
+        let length = pages(0, length)?;
+        let start = self.place(hint, length, flags)?;
+        // There is no other process to share anonymous memory with.
+        if flags & MAP_ANONYMOUS != 0 {
+            return self.map_zeros(start, length, protection);
+        }
+        let handle = self.handle(descriptor)?;
+        let access = self.machine.flags(handle);
+        if !access.read || (is_shared && protection & PROT_WRITE != 0 && !access.write) {
+            return fail(libc::EACCES);
+        }
+        match (self.machine.metadata(handle).kind, self.machine.ino(handle)) {
+            (Kind::File, Some(ino)) if is_shared && self.machine.fs().is_writable(ino) => {
+                unsupported("with MAP_SHARED on a file of the disk")
+            }
+            (Kind::File, Some(ino)) => self.map_file(start, length, protection, ino, offset),
+            (Kind::Device, _) => unsupported("on a device"),
+            _ => fail(libc::ENODEV),
+        }
+    }
+
+    /// Chooses the address of a new mapping.
+    fn place(&self, hint: u64, length: u64, flags: i32) -> Reply {
+        let memory = &self.process.memory;
+        if flags & (MAP_FIXED | MAP_FIXED_NOREPLACE) != 0 {
+            if hint >= GUEST_END {
+                return unsupported(format!("at a fixed address above {GUEST_END:#x}"));
+            }
+            pages(hint, length)?;
+            let is_refused = flags & MAP_FIXED_NOREPLACE != 0 && !memory.is_free(hint, length);
+            return if is_refused { fail(libc::EEXIST) } else { Ok(hint) };
+        }
+        let hint = Some(hint / PAGE * PAGE).filter(|hint| memory.is_free(*hint, length));
+        hint.or_else(|| memory.find(length)).map_or(fail(libc::ENOMEM), Ok)
+    }
+
+    pub(crate) fn map_zeros(&mut self, start: u64, length: u64, protection: i32) -> Reply {
+        let (length, flags) = (pages(start, length)?, REAL_FLAGS | MAP_ANONYMOUS);
+        self.tracee
+            .inject(Sysno::mmap, &[start, length, protection as u64, flags as u64, u64::MAX])?;
+        self.process.memory.insert(start, length);
+        Ok(start)
+    }
+
+    /// Maps a private copy of a file. A file of the image is mapped from the host, which is faster.
+    pub(crate) fn map_file(
+        &mut self,
+        start: u64,
+        length: u64,
+        protection: i32,
+        ino: Ino,
+        offset: u64,
+    ) -> Reply {
+        let length = pages(start, length)?;
+        let path = self.machine.fs().image_path(ino).and_then(|path| self.image.host_path(path));
+        if let Some(path) = path {
+            let arguments = [start, length, protection as u64, REAL_FLAGS as u64, 0, offset];
+            self.tracee.map_host_file(&path, arguments)?;
+            self.process.memory.insert(start, length);
+        } else {
+            self.map_zeros(start, length, READ_WRITE)?;
+            self.tracee.write(start, &self.machine.fs().read(ino, offset, length as usize)?)?;
+            self.tracee.inject(Sysno::mprotect, &[start, length, protection as u64])?;
+        }
+        Ok(start)
+    }
+
+    pub(super) fn munmap(&mut self, start: u64, length: u64) -> Reply {
+        let length = pages(start, length).or(fail(libc::EINVAL))?;
+        self.tracee.inject(Sysno::munmap, &[start, length])?;
+        self.process.memory.remove(start, length);
+        Ok(0)
+    }
+
+    pub(super) fn mremap(&mut self, start: u64, old: u64, new: u64, flags: i32) -> Reply {
+        check_flags(flags, libc::MREMAP_MAYMOVE)?;
+        let (old, new) = (pages(start, old)?, pages(0, new)?);
+        let memory = &self.process.memory;
+        let (target, flags) = if new <= old || memory.is_free(start + old, new - old) {
+            (start, 0)
+        } else {
+            let target = memory.find(new).filter(|_| flags != 0);
+            (target.ok_or(Abort::Errno(libc::ENOMEM))?, flags | libc::MREMAP_FIXED)
+        };
+        self.tracee.inject(Sysno::mremap, &[start, old, new, flags as u64, target])?;
+        self.process.memory.remove(start, old);
+        self.process.memory.insert(target, new);
+        Ok(target)
+    }
+
+    /// Passes on a call that changes a range of memory, but neither maps nor unmaps it.
+    pub(super) fn change_memory(
+        &mut self,
+        call: Sysno,
+        start: u64,
+        length: u64,
+        how: u64,
+    ) -> Reply {
+        self.tracee.inject(call, &[start, pages(start, length)?, how])
+    }
+
+    pub(super) fn madvise(&mut self, start: u64, length: u64, advice: i32) -> Reply {
+        match advice {
+            // After `MADV_FREE`, the contents would depend on the host's memory pressure.
+            libc::MADV_DONTNEED | libc::MADV_FREE => {
+                self.change_memory(Sysno::madvise, start, length, libc::MADV_DONTNEED as u64)
+            }
+            libc::MADV_NORMAL..=libc::MADV_WILLNEED | libc::MADV_DONTFORK..=libc::MADV_PAGEOUT => {
+                Ok(0)
+            }
+            // Programs probe for newer advice, which older kernels refuse in this way.
+            _ => fail(libc::EINVAL),
+        }
+    }
+
+    /// Returns the end of the heap, which stays where it is if it cannot be moved.
+    pub(super) fn brk(&mut self, end: u64) -> Reply {
+        let heap = self.process.memory.heap.clone();
+        if !(heap.start..GUEST_END).contains(&end) {
+            return Ok(heap.end);
+        }
+        let (old, new) = (heap.end.next_multiple_of(PAGE), end.next_multiple_of(PAGE));
+        if new < old {
+            self.munmap(new, old - new)?;
+        } else if new > old {
+            if !self.process.memory.is_free(old, new - old) {
+                return Ok(heap.end);
+            }
+            self.map_zeros(old, new - old, READ_WRITE)?;
+        }
+        self.process.memory.heap.end = end;
+        Ok(end)
+    }
+}

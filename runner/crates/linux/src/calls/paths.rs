@@ -1,0 +1,190 @@
+//! Calls that open, create, rename and list by path.
+
+use libc::{
+    O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOCTTY,
+    O_NOFOLLOW, O_NONBLOCK, O_SYNC, O_TRUNC,
+};
+use sim_os::{Flags, Ino, Kind, OpenOptions, Seek};
+
+use super::check_flags;
+use super::descriptors::O_LARGEFILE;
+use super::io::non_negative;
+use super::status::file_type;
+use crate::abi::{Struct, int};
+use crate::end::{Reply, fail};
+use crate::guest::Guest;
+
+const OPEN_FLAGS: i32 = O_ACCMODE
+    | O_APPEND
+    | O_CLOEXEC
+    | O_CREAT
+    | O_DIRECTORY
+    | O_EXCL
+    | O_LARGEFILE
+    | O_NOATIME
+    | O_NOCTTY
+    | O_NOFOLLOW
+    | O_NONBLOCK
+    | O_SYNC
+    | O_TRUNC;
+
+/// Reading the arguments.
+impl Guest {
+    /// A path, and the directory that it is relative to.
+    pub(super) fn path(&mut self, directory: u64, address: u64) -> Reply<(Ino, String)> {
+        let path = self.tracee.read_string(address)?;
+        if self.options.trace_calls {
+            self.thread_mut().call.paths.push(path.clone());
+        }
+        let base = match int(directory) {
+            _ if path.starts_with('/') => Ino::ROOT,
+            libc::AT_FDCWD => self.process.directory,
+            _ => self.directory(directory)?,
+        };
+        Ok((base, path))
+    }
+
+    /// The file at a path.
+    pub(super) fn lookup(&mut self, directory: u64, address: u64, flags: i32) -> Reply<Ino> {
+        check_flags(flags, libc::AT_SYMLINK_NOFOLLOW)?;
+        let (base, path) = self.path(directory, address)?;
+        Ok(self.machine.fs().resolve(base, &path, flags == 0)?)
+    }
+
+    /// The inode of a descriptor that should be a directory.
+    pub(super) fn directory(&self, descriptor: u64) -> Reply<Ino> {
+        self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::ENOTDIR), Ok)
+    }
+
+    /// The inode of a descriptor that should be a file or directory.
+    pub(super) fn file(&self, descriptor: u64) -> Reply<Ino> {
+        self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::EINVAL), Ok)
+    }
+
+    const fn permissions(&self, mode: u64) -> u32 {
+        mode as u32 & 0o7777 & !self.process.umask
+    }
+}
+
+impl Guest {
+    pub(super) fn open(&mut self, directory: u64, path: u64, flags: i32, mode: u64) -> Reply {
+        let (base, path) = self.path(directory, path)?;
+        // Not all file systems have anonymous files, so programs fall back when they see this error.
+        if flags & libc::O_TMPFILE == libc::O_TMPFILE {
+            return fail(libc::EOPNOTSUPP);
+        }
+        check_flags(flags, OPEN_FLAGS)?;
+        let has = |flag: i32| flags & flag != 0;
+        let options = OpenOptions {
+            flags: Flags {
+                read: matches!(flags & O_ACCMODE, libc::O_RDONLY | libc::O_RDWR),
+                write: matches!(flags & O_ACCMODE, libc::O_WRONLY | libc::O_RDWR),
+                append: has(O_APPEND),
+                nonblocking: has(O_NONBLOCK),
+                synchronous: has(O_DSYNC),
+            },
+            create: has(O_CREAT).then(|| self.permissions(mode)),
+            exclusive: has(O_EXCL),
+            truncate: has(O_TRUNC),
+            directory: has(O_DIRECTORY),
+            no_follow: has(O_NOFOLLOW),
+        };
+        let handle = self.machine.open(base, &path, options)?;
+        self.add_descriptor(handle, flags)
+    }
+
+    pub(super) fn make_directory(&mut self, directory: u64, path: u64, mode: u64) -> Reply {
+        let ((base, path), permissions) = (self.path(directory, path)?, self.permissions(mode));
+        self.machine.fs().create_directory(base, &path, permissions)?;
+        Ok(0)
+    }
+
+    pub(super) fn remove(&mut self, directory: u64, path: u64, flags: i32) -> Reply {
+        let (base, path) = self.path(directory, path)?;
+        match flags {
+            0 => self.machine.fs().remove_file(base, &path)?,
+            libc::AT_REMOVEDIR => self.machine.fs().remove_directory(base, &path)?,
+            _ => return fail(libc::EINVAL),
+        }
+        Ok(0)
+    }
+
+    pub(super) fn rename(&mut self, paths: [u64; 4], flags: u32) -> Reply {
+        check_flags(flags.cast_signed(), libc::RENAME_NOREPLACE.cast_signed())?;
+        let (from, to) = (self.path(paths[0], paths[1])?, self.path(paths[2], paths[3])?);
+        self.machine.fs().rename((from.0, &from.1), (to.0, &to.1), flags == 0)?;
+        Ok(0)
+    }
+
+    pub(super) fn link(&mut self, paths: [u64; 4], flags: i32) -> Reply {
+        check_flags(flags, libc::AT_SYMLINK_FOLLOW)?;
+        let lookup_flags = if flags == 0 { libc::AT_SYMLINK_NOFOLLOW } else { 0 };
+        let ino = self.lookup(paths[0], paths[1], lookup_flags)?;
+        let (base, path) = self.path(paths[2], paths[3])?;
+        self.machine.fs().link(ino, base, &path)?;
+        Ok(0)
+    }
+
+    pub(super) fn truncate_path(&mut self, path: u64, length: u64) -> Reply {
+        let ino = self.lookup(libc::AT_FDCWD as u64, path, 0)?;
+        self.machine.fs().truncate(ino, non_negative(length)?)?;
+        Ok(0)
+    }
+
+    pub(super) fn read_link(&mut self, directory: u64, path: u64, buffer: u64, size: u64) -> Reply {
+        if int(size) <= 0 {
+            return fail(libc::EINVAL);
+        }
+        let ino = self.lookup(directory, path, libc::AT_SYMLINK_NOFOLLOW)?;
+        let target = self.machine.fs().link_target(ino)?.as_bytes();
+        let target = &target[..target.len().min(int(size) as usize)];
+        self.tracee.write(buffer, target)?;
+        Ok(target.len() as u64)
+    }
+
+    pub(super) fn current_directory(&mut self, buffer: u64, size: u64) -> Reply {
+        let Some(path) = self.machine.fs().path_of(self.process.directory) else {
+            return fail(libc::ENOENT);
+        };
+        let path = path + "\0";
+        if path.len() as u64 > size {
+            return fail(libc::ERANGE);
+        }
+        self.tracee.write(buffer, path.as_bytes())?;
+        Ok(path.len() as u64)
+    }
+
+    pub(super) fn change_directory(&mut self, ino: Ino) -> Reply {
+        let fs = self.machine.fs();
+        if fs.metadata(ino).kind != Kind::Directory {
+            return fail(libc::ENOTDIR);
+        }
+        fs.retain(ino);
+        fs.release(std::mem::replace(&mut self.process.directory, ino));
+        Ok(0)
+    }
+
+    pub(super) fn list_directory(&mut self, descriptor: u64, buffer: u64, size: u64) -> Reply {
+        self.directory(descriptor)?;
+        let handle = self.handle(descriptor)?;
+        let mut position = self.machine.seek(handle, Seek::Current, 0)?;
+        let mut records = Vec::new();
+        for entry in self.machine.list(handle, position)? {
+            // A `linux_dirent64` has 19 bytes before its name, which ends with a zero.
+            let length = (19 + entry.name.len() + 1).next_multiple_of(8);
+            if records.len() + length > size as u32 as usize {
+                if records.is_empty() {
+                    return fail(libc::EINVAL);
+                }
+                break;
+            }
+            position += 1;
+            let record = Struct::default().words([entry.number, position]).u16(length as u16);
+            let record = record.bytes(&[(file_type(entry.kind) >> 12) as u8]);
+            records.extend(record.bytes(entry.name.as_bytes()).pad_to(length).0);
+        }
+        self.tracee.write(buffer, &records)?;
+        self.machine.seek(handle, Seek::Start, position.cast_signed())?;
+        Ok(records.len() as u64)
+    }
+}

@@ -1,0 +1,141 @@
+//! Waiting for any of several files: `poll`, `select` and `epoll`.
+
+use sim_os::{Interest, Limit, Ready, Trigger};
+
+use super::check_flags;
+use crate::abi::{Struct, field, int};
+use crate::end::{Abort, Reply, fail};
+use crate::guest::Guest;
+
+/// The conditions that put a descriptor into each set of `select`. Nothing here has urgent data,
+/// which is what the third set is for.
+const SELECTED: [Ready; 3] = [
+    Ready(Ready::READ.0 | Ready::HANG_UP.0 | Ready::ERROR.0),
+    Ready(Ready::WRITE.0 | Ready::ERROR.0),
+    Ready(0),
+];
+
+impl Guest {
+    /// Makes a call whose timeout is in memory and receives the time that is left, and that has its
+    /// own signal mask unless `mask` is null.
+    pub(super) fn with_timeout_and_mask(
+        &mut self,
+        timeout: u64,
+        unit: u64,
+        mask: u64,
+        call: impl FnOnce(&mut Self, Option<u64>) -> Reply,
+    ) -> Reply {
+        let duration = self.tracee.read_time(timeout, unit)?;
+        self.replace_mask_during_call(mask)?;
+        let reply = call(self, duration);
+        if !matches!(reply, Err(Abort::Wait(_)))
+            && let Some(left) = self.time_left()
+        {
+            self.tracee.put(timeout, Struct::default().time(left, unit))?;
+        }
+        reply
+    }
+
+    pub(super) fn poll(&mut self, array: u64, count: u64, timeout: Option<u64>) -> Reply {
+        if u64::from(count as u32) > Limit::Descriptors.most() {
+            return fail(libc::EINVAL);
+        }
+        let mut entries = self.tracee.read(array, 8 * count as u32 as usize)?;
+        let mut ready = 0;
+        for entry in entries.chunks_mut(8) {
+            let (descriptor, wanted) = (field(entry, 0, 4), Ready(field(entry, 4, 2) as u32));
+            let events = match self.handle(descriptor) {
+                _ if int(descriptor) < 0 => 0,
+                Ok(handle) => self.machine.readiness(handle).reported(wanted).0 as u16,
+                Err(_) => libc::POLLNVAL.cast_unsigned(),
+            };
+            entry[6..].copy_from_slice(&events.to_le_bytes());
+            ready += u64::from(events != 0);
+        }
+        if ready == 0 {
+            self.sleep(self.any_change(), timeout)?;
+        }
+        self.tracee.write(array, &entries)?;
+        Ok(ready)
+    }
+
+    pub(super) fn select(&mut self, count: u64, sets: [u64; 3], timeout: Option<u64>) -> Reply {
+        let Ok(count) = usize::try_from(int(count)) else { return fail(libc::EINVAL) };
+        let count = count.min(Limit::Descriptors.most() as usize);
+        let (mut results, mut ready) = (Vec::new(), 0);
+        for (address, wanted) in sets.into_iter().zip(SELECTED).filter(|(address, _)| *address != 0)
+        {
+            let set = self.tracee.read(address, count.div_ceil(64) * 8)?;
+            let mut result = vec![0_u8; set.len()];
+            for descriptor in (0..count).filter(|it| set[it / 8] >> (it % 8) & 1 == 1) {
+                if self.machine.readiness(self.handle(descriptor as u64)?).intersects(wanted) {
+                    result[descriptor / 8] |= 1 << (descriptor % 8);
+                    ready += 1;
+                }
+            }
+            results.push((address, result));
+        }
+        if ready == 0 {
+            self.sleep(self.any_change(), timeout)?;
+        }
+        results.iter().try_for_each(|(address, set)| self.tracee.write(*address, set))?;
+        Ok(ready)
+    }
+
+    pub(super) fn epoll_create(&mut self, flags: i32) -> Reply {
+        check_flags(flags, libc::EPOLL_CLOEXEC)?;
+        let poller = self.machine.poller();
+        self.add_descriptor(poller, flags)
+    }
+
+    pub(super) fn epoll_control(
+        &mut self,
+        epoll: u64,
+        operation: i32,
+        target: u64,
+        event: u64,
+    ) -> Reply {
+        let (poller, file) = (self.handle(epoll)?, (target as u32, self.handle(target)?));
+        match operation {
+            libc::EPOLL_CTL_ADD => self.machine.watch(poller, file, self.interest(event)?)?,
+            libc::EPOLL_CTL_MOD => {
+                self.machine.rewatch(poller, file, Some(self.interest(event)?))?
+            }
+            libc::EPOLL_CTL_DEL => self.machine.rewatch(poller, file, None)?,
+            _ => return fail(libc::EINVAL),
+        }
+        Ok(0)
+    }
+
+    /// Reads an `epoll_event`, which is packed on x86-64.
+    fn interest(&self, address: u64) -> Reply<Interest> {
+        let event = self.tracee.read(address, 12)?;
+        let events = int(field(&event, 0, 4));
+        let trigger = match events {
+            _ if events & libc::EPOLLONESHOT != 0 => Trigger::Once,
+            _ if events & libc::EPOLLET != 0 => Trigger::Edge,
+            _ => Trigger::Level,
+        };
+        Ok(Interest { wanted: Ready(events.cast_unsigned()), trigger, token: field(&event, 4, 8) })
+    }
+
+    pub(super) fn epoll_wait(
+        &mut self,
+        arguments: [u64; 3],
+        timeout: Option<u64>,
+        mask: u64,
+    ) -> Reply {
+        let [epoll, array, most] = arguments;
+        if int(most) <= 0 {
+            return fail(libc::EINVAL);
+        }
+        self.replace_mask_during_call(mask)?;
+        let events = self.machine.take_events(self.handle(epoll)?, int(most) as usize)?;
+        if events.is_empty() {
+            self.sleep(self.any_change(), timeout)?;
+        }
+        let add = |all: Struct, (ready, token): &(Ready, u64)| all.u32(ready.0).u64(*token);
+        self.tracee.write(array, &events.iter().fold(Struct::default(), add).0)?;
+        Ok(events.len() as u64)
+    }
+}

@@ -1,0 +1,405 @@
+//! Signals. They come from the guest itself, from its timer, and from faults. None reaches the real
+//! process: we build the handler's stack frame ourselves, as the kernel would.
+
+use std::collections::BTreeMap;
+
+use libc::{SIGKILL, SIGSEGV, SIGSTOP};
+use nix::sys::signal::Signal;
+
+use crate::abi::{Struct, field, int};
+use crate::end::{Abort, End, Reply, fail, unsupported};
+use crate::guest::{Guest, PID, USER};
+use crate::thread::{Tid, Wait};
+use crate::tracee::Registers;
+
+/// A signal as a member of a set.
+const fn bit(signal: i32) -> u64 {
+    1 << (signal - 1)
+}
+
+/// The member of a set that is delivered first.
+const fn first(set: u64) -> Option<i32> {
+    if set == 0 { None } else { Some(set.trailing_zeros().cast_signed() + 1) }
+}
+
+const UNBLOCKABLE: u64 = bit(SIGKILL) | bit(SIGSTOP);
+const IGNORED_BY_DEFAULT: u64 =
+    bit(libc::SIGCHLD) | bit(libc::SIGCONT) | bit(libc::SIGURG) | bit(libc::SIGWINCH);
+const STOPPING: u64 = bit(SIGSTOP) | bit(libc::SIGTSTP) | bit(libc::SIGTTIN) | bit(libc::SIGTTOU);
+const FIRST_REAL_TIME: i32 = 32;
+
+const DEFAULT: u64 = 0;
+const IGNORE: u64 = 1;
+
+/// The layout of the kernel's `rt_sigframe`: a return address, a `ucontext` whose registers and
+/// mask are at these offsets, and a `siginfo`. The legacy floating-point area follows it.
+const CONTEXT: usize = 8;
+const REGISTERS: usize = CONTEXT + 40;
+const MASK: usize = CONTEXT + 296;
+const INFO: usize = MASK + 8;
+const INFO_SIZE: usize = 128;
+const FLOATING_POINT: usize = INFO + INFO_SIZE;
+const FRAME_SIZE: usize = FLOATING_POINT + 512;
+
+/// The bytes below the stack pointer that a function may use.
+const RED_ZONE: u64 = 128;
+const DIRECTION_FLAG: u64 = 0x400;
+
+/// The registers of a `sigcontext`, in its order.
+const fn saved(it: &mut Registers) -> [&mut u64; 18] {
+    let Registers {
+        r8,
+        r9,
+        r10,
+        r11,
+        r12,
+        r13,
+        r14,
+        r15,
+        rdi,
+        rsi,
+        rbp,
+        rbx,
+        rdx,
+        rax,
+        rcx,
+        rsp,
+        rip,
+        eflags,
+        ..
+    } = it;
+    [r8, r9, r10, r11, r12, r13, r14, r15, rdi, rsi, rbp, rbx, rdx, rax, rcx, rsp, rip, eflags]
+}
+
+/// The kernel's `sigaction`.
+#[derive(Clone, Copy, Default)]
+struct Action {
+    handler: u64,
+    flags: u64,
+    restorer: u64,
+    mask: u64,
+}
+
+impl Action {
+    const fn has(self, flag: i32) -> bool {
+        int(self.flags) & flag != 0
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct ProcessSignals {
+    actions: BTreeMap<i32, Action>,
+    pending: u64,
+}
+
+impl ProcessSignals {
+    fn action(&self, signal: i32) -> Action {
+        self.actions.get(&signal).copied().unwrap_or_default()
+    }
+
+    /// The members of a set that have no effect.
+    fn ignored(&self, mut set: u64) -> u64 {
+        let mut ignored = 0;
+        while let Some(signal) = first(set) {
+            set &= !bit(signal);
+            ignored |= match self.action(signal).handler {
+                IGNORE => bit(signal),
+                DEFAULT => bit(signal) & IGNORED_BY_DEFAULT,
+                _ => 0,
+            };
+        }
+        ignored
+    }
+
+    /// A new program has no handlers, but ignores what the old one ignored.
+    pub(crate) fn exec(&mut self) {
+        self.actions.retain(|_, action| action.handler == IGNORE);
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct ThreadSignals {
+    pub(crate) mask: u64,
+    pending: u64,
+    /// The mask that returns after a call, such as `ppoll`, that has its own.
+    mask_after_call: Option<u64>,
+    /// The start and size of the stack for handlers.
+    stack: Option<(u64, u64)>,
+    /// The extended registers of the code that each handler interrupted, by the address of its frame.
+    /// They are kept here because their size depends on the host.
+    interrupted: BTreeMap<u64, Vec<u8>>,
+}
+
+impl ThreadSignals {
+    fn is_on_stack(&self, pointer: u64) -> bool {
+        self.stack.is_some_and(|(start, size)| pointer > start && pointer - start <= size)
+    }
+
+    /// The `stack_t` that describes the stack for handlers.
+    fn describe_stack(&self, pointer: u64) -> [u64; 3] {
+        match self.stack {
+            Some((start, size)) => [start, self.is_on_stack(pointer).into(), size],
+            None => [0, libc::SS_DISABLE as u64, 0],
+        }
+    }
+}
+
+/// Sending and delivering.
+impl Guest {
+    /// Makes a signal pending for a thread, or for the process.
+    pub(crate) fn send_signal(&mut self, thread: Option<Tid>, signal: i32) -> Reply<()> {
+        let pending = match thread.map(|tid| self.threads.get_mut(&tid)) {
+            Some(Some(thread)) => &mut thread.signals.pending,
+            Some(None) => return fail(libc::ESRCH),
+            None => &mut self.process.signals.pending,
+        };
+        if signal >= FIRST_REAL_TIME && *pending & bit(signal) != 0 {
+            return unsupported("to queue a real-time signal twice");
+        }
+        *pending |= bit(signal);
+        Ok(())
+    }
+
+    pub(crate) fn pending_signals(&self, tid: Tid) -> u64 {
+        self.threads[&tid].signals.pending | self.process.signals.pending
+    }
+
+    /// The signals that a thread must act on before it continues.
+    pub(crate) fn due_signals(&self, tid: Tid) -> u64 {
+        let mut shared = self.process.signals.pending;
+        // Like Linux, we prefer the first thread for a signal that was sent to the process.
+        if shared != 0 && tid != PID {
+            shared &= self.threads.get(&PID).map_or(u64::MAX, |first| first.signals.mask);
+        }
+        let signals = &self.threads[&tid].signals;
+        let due = (signals.pending | shared) & !signals.mask;
+        due & !self.process.signals.ignored(due)
+    }
+
+    /// If a signal interrupts the current call, whether its handler has `SA_RESTART`.
+    pub(crate) fn interrupting_handler_restarts(&self) -> Option<bool> {
+        let signal = first(self.due_signals(self.current))?;
+        Some(self.process.signals.action(signal).has(libc::SA_RESTART))
+    }
+
+    /// Makes the current thread enter the handlers of all signals that are due.
+    pub(crate) fn deliver_signals(&mut self) -> Result<(), End> {
+        let unblocked = self.pending_signals(self.current) & !self.thread().signals.mask;
+        self.discard_signals(self.process.signals.ignored(unblocked), Some(self.current));
+        while let Some(signal) = first(self.due_signals(self.current)) {
+            let info = self.take_signal(signal);
+            self.enter_handler(signal, info)?;
+        }
+        // Another thread may have taken the signal that interrupted the call.
+        self.restore_mask_unless_interrupted();
+        Ok(())
+    }
+
+    /// Handles a fault of the current thread, which cannot be blocked or ignored.
+    pub(crate) fn deliver_fault(
+        &mut self,
+        signal: i32,
+        code: i32,
+        address: u64,
+    ) -> Result<(), End> {
+        if self.thread().signals.mask & bit(signal) != 0 {
+            return Err(killed(signal));
+        }
+        self.enter_handler(signal, signal_info(signal, code).u64(address))
+    }
+
+    /// Removes a pending signal, and returns its `siginfo`.
+    fn take_signal(&mut self, signal: i32) -> Struct {
+        let own = &mut self.thread_mut().signals.pending;
+        let (pending, code) = match *own & bit(signal) {
+            0 => (&mut self.process.signals.pending, libc::SI_USER),
+            _ => (own, libc::SI_TKILL),
+        };
+        *pending &= !bit(signal);
+        signal_info(signal, code).u32(PID).u32(USER)
+    }
+
+    /// Drops signals that are pending for the process, and for one thread or all.
+    fn discard_signals(&mut self, set: u64, only: Option<Tid>) {
+        if set == 0 {
+            return;
+        }
+        self.process.signals.pending &= !set;
+        let threads =
+            self.threads.iter_mut().filter(|(tid, _)| only.is_none_or(|only| only == **tid));
+        threads.for_each(|(_, thread)| thread.signals.pending &= !set);
+    }
+
+    fn enter_handler(&mut self, signal: i32, info: Struct) -> Result<(), End> {
+        let action = self.process.signals.action(signal);
+        if action.handler <= IGNORE {
+            return Err(killed(signal));
+        }
+        if action.has(libc::SA_RESETHAND) {
+            self.process.signals.actions.remove(&signal);
+        }
+        let extended = self.tracee.extended_state()?;
+        let thread = self.threads.get_mut(&self.current).expect("it is about to run");
+        let (registers, signals) = (&mut thread.registers, &mut thread.signals);
+        let top = match signals.stack {
+            Some((start, size))
+                if action.has(libc::SA_ONSTACK) && !signals.is_on_stack(registers.rsp) =>
+            {
+                start.wrapping_add(size)
+            }
+            _ => registers.rsp.wrapping_sub(RED_ZONE),
+        };
+        // A function expects the stack to be aligned to 16 bytes before its return address was pushed.
+        let address = (top.wrapping_sub(FRAME_SIZE as u64) & !15).wrapping_sub(8);
+        let frame = Struct::default().words([action.restorer, 0, 0]);
+        let frame = frame.words(signals.describe_stack(registers.rsp));
+        let frame = frame.words(saved(registers).map(|register| *register)).u64(registers.cs);
+        let frame = frame.pad_to(REGISTERS + 184).u64(address.wrapping_add(FLOATING_POINT as u64));
+        let frame = frame.pad_to(MASK).u64(signals.mask_after_call.take().unwrap_or(signals.mask));
+        match self.tracee.write(address, &frame.bytes(&info.0).pad_to(FRAME_SIZE).0) {
+            Ok(()) => {}
+            Err(Abort::End(end)) => return Err(end),
+            Err(_) => return Err(killed(SIGSEGV)),
+        }
+        signals.interrupted.insert(address, extended);
+        let itself = if action.has(libc::SA_NODEFER) { 0 } else { bit(signal) };
+        signals.mask |= (action.mask | itself) & !UNBLOCKABLE;
+        (registers.rip, registers.rsp, registers.rax) = (action.handler, address, 0);
+        registers.rdi = signal as u64;
+        (registers.rsi, registers.rdx) = (address + INFO as u64, address + CONTEXT as u64);
+        registers.eflags &= !DIRECTION_FLAG;
+        Ok(())
+    }
+
+    /// Applies the mask at this address, unless it is null, until the current call returns.
+    pub(super) fn replace_mask_during_call(&mut self, address: u64) -> Reply<()> {
+        if address != 0 && self.thread().call.wait.is_none() {
+            let [mask] = self.tracee.read_words(address)?;
+            let signals = &mut self.thread_mut().signals;
+            signals.mask_after_call =
+                Some(std::mem::replace(&mut signals.mask, mask & !UNBLOCKABLE));
+        }
+        Ok(())
+    }
+
+    /// Ends the mask of a call. If it lets a signal in, it lasts until that has been handled.
+    pub(crate) fn restore_mask_unless_interrupted(&mut self) {
+        let was_interrupted = self.thread().registers.rax.cast_signed() == (-libc::EINTR).into();
+        if !was_interrupted || self.due_signals(self.current) == 0 {
+            let signals = &mut self.thread_mut().signals;
+            signals.mask = signals.mask_after_call.take().unwrap_or(signals.mask);
+        }
+    }
+}
+
+/// The start of a `siginfo`, up to the fields that depend on the code.
+fn signal_info(signal: i32, code: i32) -> Struct {
+    Struct::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
+}
+
+fn killed(signal: i32) -> End {
+    let name =
+        Signal::try_from(signal).map_or_else(|_| format!("signal {signal}"), |it| it.to_string());
+    match bit(signal) & STOPPING {
+        0 => End::Failed(format!("it was killed by {name}")),
+        _ => End::Unsupported(format!("it stopped itself with {name}, which is not simulated")),
+    }
+}
+
+/// The calls.
+impl Guest {
+    pub(super) fn sigreturn(&mut self) -> Reply {
+        // The handler has popped its return address.
+        let address = self.thread().registers.rsp.wrapping_sub(8);
+        let frame = self.tracee.read(address, INFO).map_err(|_| killed(SIGSEGV))?;
+        let thread = self.thread_mut();
+        for (index, register) in saved(&mut thread.registers).into_iter().enumerate() {
+            *register = field(&frame, REGISTERS + 8 * index, 8);
+        }
+        thread.signals.mask = field(&frame, MASK, 8) & !UNBLOCKABLE;
+        let Some(extended) = thread.signals.interrupted.remove(&address) else {
+            return unsupported("with a frame that it has moved or made up");
+        };
+        self.tracee.set_extended_state(&extended)?;
+        Ok(self.thread().registers.rax)
+    }
+
+    pub(super) fn sigaction(&mut self, signal: i32, new: u64, old: u64) -> Reply {
+        if !(1..=64).contains(&signal) || (new != 0 && bit(signal) & UNBLOCKABLE != 0) {
+            return fail(libc::EINVAL);
+        }
+        let Action { handler, flags, restorer, mask } = self.process.signals.action(signal);
+        if new != 0 {
+            let [handler, flags, restorer, mask] = self.tracee.read_words(new)?;
+            self.process.signals.actions.insert(signal, Action { handler, flags, restorer, mask });
+            self.discard_signals(self.process.signals.ignored(bit(signal)), None);
+        }
+        self.tracee.put(old, Struct::default().words([handler, flags, restorer, mask]))
+    }
+
+    pub(super) fn sigprocmask(&mut self, how: i32, new: u64, old: u64) -> Reply {
+        let before = self.thread().signals.mask;
+        if new != 0 {
+            let [set] = self.tracee.read_words(new)?;
+            let mask = match how {
+                libc::SIG_BLOCK => before | set,
+                libc::SIG_UNBLOCK => before & !set,
+                libc::SIG_SETMASK => set,
+                _ => return fail(libc::EINVAL),
+            };
+            self.thread_mut().signals.mask = mask & !UNBLOCKABLE;
+        }
+        self.tracee.put(old, Struct::default().u64(before))
+    }
+
+    pub(super) fn sigpending(&self, to: u64) -> Reply {
+        let blocked = self.pending_signals(self.current) & self.thread().signals.mask;
+        self.tracee.put(to, Struct::default().u64(blocked))
+    }
+
+    pub(super) fn sigsuspend(&mut self, mask: u64) -> Reply {
+        self.replace_mask_during_call(mask)?;
+        self.sleep(Wait::Time, None).map(|()| 0)
+    }
+
+    pub(super) fn sigtimedwait(&mut self, set: u64, info: u64, timeout: u64) -> Reply {
+        let [set] = self.tracee.read_words(set)?;
+        let Some(signal) = first(self.pending_signals(self.current) & set & !UNBLOCKABLE) else {
+            let timeout = self.tracee.read_time(timeout, 1)?;
+            return self.sleep(Wait::Signals(set & !UNBLOCKABLE), timeout).and(fail(libc::EAGAIN));
+        };
+        let taken = self.take_signal(signal);
+        self.tracee.put(info, taken.pad_to(INFO_SIZE))?;
+        Ok(signal as u64)
+    }
+
+    pub(super) fn sigaltstack(&mut self, new: u64, old: u64) -> Reply {
+        let pointer = self.thread().registers.rsp;
+        let before = self.thread().signals.describe_stack(pointer);
+        if new != 0 {
+            let [start, flags, size] = self.tracee.read_words(new)?;
+            self.thread_mut().signals.stack = match int(flags) {
+                _ if self.thread().signals.is_on_stack(pointer) => return fail(libc::EPERM),
+                libc::SS_DISABLE => None,
+                0 | libc::SS_ONSTACK if size < libc::MINSIGSTKSZ as u64 => {
+                    return fail(libc::ENOMEM);
+                }
+                0 | libc::SS_ONSTACK => Some((start, size)),
+                flags => return unsupported(format!("with the flags {flags:#x}")),
+            };
+        }
+        self.tracee.put(old, Struct::default().words(before))
+    }
+
+    /// The guest is alone on its machine, and leads its process group.
+    pub(super) fn kill(&mut self, process: i32, thread: Option<Tid>, signal: i32) -> Reply {
+        let exists = [0, PID].contains(&process.unsigned_abs())
+            && thread.is_none_or(|tid| self.threads.contains_key(&tid));
+        match signal {
+            _ if !exists => fail(libc::ESRCH),
+            0 => Ok(0),
+            1..=64 => self.send_signal(thread, signal).map(|()| 0),
+            _ => fail(libc::EINVAL),
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! What a guest can ask about its machine and its process. The answers are the same on every host.
+
+use sim_os::Limit;
+
+use crate::abi::{SECOND, Struct};
+use crate::address_space::STACK;
+use crate::cpu::PROCESSORS;
+use crate::end::{Reply, fail, unsupported};
+use crate::guest::{Guest, USER};
+
+/// The memory that the machine claims to have. Runtimes size their heaps by it.
+pub(crate) const MEMORY: u64 = 2 << 30;
+
+/// The size of a thread's name, including its terminator.
+const NAME_SIZE: usize = 16;
+
+impl Guest {
+    /// Writes zeros unless the pointer is null.
+    pub(super) fn put_zeros(&self, to: u64, length: usize) -> Reply {
+        self.tracee.put(to, Struct::default().pad_to(length))
+    }
+
+    pub(super) fn user_ids(&self, addresses: [u64; 3]) -> Reply {
+        addresses.into_iter().try_fold(0, |_, to| self.tracee.put(to, Struct::default().u32(USER)))
+    }
+
+    pub(super) fn affinity(&self, size: u64, to: u64) -> Reply {
+        if size == 0 || !size.is_multiple_of(8) {
+            return fail(libc::EINVAL);
+        }
+        self.tracee.put(to, Struct::default().u64((1 << PROCESSORS) - 1)).map(|_| 8)
+    }
+
+    /// The guest has no capabilities.
+    pub(super) fn capabilities(&self, header: u64, to: u64) -> Reply {
+        const VERSION_3: u32 = 0x2008_0522;
+        if self.tracee.read_u32(header)? == VERSION_3 {
+            return self.put_zeros(to, 24);
+        }
+        self.tracee.put(header, Struct::default().u32(VERSION_3))?;
+        if to == 0 { Ok(0) } else { fail(libc::EINVAL) }
+    }
+
+    pub(super) fn resource_limit(&mut self, resource: u32, new: u64, old: u64) -> Reply {
+        let (default, can_change) = match resource as _ {
+            libc::RLIMIT_NOFILE => (Limit::Descriptors.most(), true),
+            libc::RLIMIT_STACK => (STACK.end - STACK.start, true),
+            libc::RLIMIT_CORE => (0, true),
+            ..=libc::RLIMIT_RTTIME => (libc::RLIM_INFINITY, false),
+            _ => return fail(libc::EINVAL),
+        };
+        let before = self.process.limits.get(&resource).copied().unwrap_or([default; 2]);
+        if new != 0 {
+            match self.tracee.read_words(new)? {
+                [soft, hard] if soft > hard => return fail(libc::EINVAL),
+                [_, hard] if hard > before[1] => return fail(libc::EPERM),
+                limit if can_change || limit == before => {
+                    self.process.limits.insert(resource, limit)
+                }
+                _ => return unsupported(format!("to limit the resource {resource}")),
+            };
+        }
+        self.tracee.put(old, Struct::default().words(before))
+    }
+
+    pub(super) fn prctl(&mut self, option: i32, argument: u64) -> Reply {
+        match option {
+            libc::PR_SET_NAME => {
+                self.thread_mut().name = self.tracee.read_string(argument)?;
+                Ok(0)
+            }
+            libc::PR_GET_NAME => {
+                let name = Struct::default().bytes(self.thread().name.as_bytes());
+                self.tracee.put(argument, name.pad_to(NAME_SIZE - 1).pad_to(NAME_SIZE))
+            }
+            // These only affect performance, core dumps, or a parent that never dies.
+            libc::PR_SET_TIMERSLACK
+            | libc::PR_SET_THP_DISABLE
+            | libc::PR_SET_DUMPABLE
+            | libc::PR_SET_PDEATHSIG => Ok(0),
+            // Naming memory needs an option that many kernels are built without.
+            libc::PR_SET_VMA => fail(libc::EINVAL),
+            _ => unsupported(format!("with the option {option}")),
+        }
+    }
+
+    pub(super) fn uname(&self, to: u64) -> Reply {
+        const FIELD: usize = 65;
+        let fields = ["Linux", &self.options.hostname, "6.1.0", "#1 SMP", "x86_64", "(none)"];
+        let add = |all: Struct, text: &&str| {
+            let end = all.0.len() + FIELD;
+            all.bytes(text.as_bytes()).pad_to(end - 1).pad_to(end)
+        };
+        self.tracee.put(to, fields.iter().fold(Struct::default(), add))
+    }
+
+    pub(super) fn sysinfo(&self, to: u64) -> Reply {
+        let (uptime, processes, unit) = (self.clock.monotonic() / SECOND, 1, 1);
+        let info = Struct::default().u64(uptime).pad_to(32).words([MEMORY, MEMORY]).pad_to(80);
+        self.tracee.put(to, info.u16(processes).pad_to(104).u32(unit).pad_to(112))
+    }
+
+    pub(super) fn getrandom(&mut self, to: u64, length: u64) -> Reply {
+        // getrandom(2) documents this as the most that one call returns.
+        let bytes = self.machine.random_bytes(length.min((32 << 20) - 1) as usize)?;
+        self.tracee.write(to, &bytes)?;
+        Ok(bytes.len() as u64)
+    }
+}

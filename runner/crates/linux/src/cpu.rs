@@ -1,0 +1,65 @@
+//! The instructions that would reveal the host. They fault, and are answered here.
+
+use crate::abi::field;
+use crate::guest::Guest;
+
+/// The number of processors that a guest sees.
+pub(crate) const PROCESSORS: u32 = 2;
+
+/// The feature bits of leaf 1 in `edx`, which are also `AT_HWCAP`.
+pub(crate) const BASIC_FEATURES: u32 = 0x078b_fbff;
+
+/// The answer of `cpuid`, as `eax`, `ebx`, `ecx` and `edx`.
+///
+/// It describes an Intel Westmere, which is x86-64-v2 with AES, and has no `rdrand`. We do not claim
+/// AVX, because programs then size their `xsave` areas by `cpuid`, but fill them according to the
+/// real processor. See the Intel SDM, volume 2A, "CPUID".
+fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
+    let text = |bytes: &[u8], index: usize| field(bytes, 4 * index, 4) as u32;
+    // A cache with 8 ways and lines of 64 bytes.
+    let cache =
+        |kind: u32, level: u32, sets: u32| [0x100 | level << 5 | kind, 7 << 22 | 63, sets - 1, 0];
+    match (leaf, subleaf) {
+        (0, _) => [4, text(b"Genu", 0), text(b"ntel", 0), text(b"ineI", 0)],
+        // In `ecx`: SSE3, PCLMULQDQ, SSSE3, CMPXCHG16B, SSE4.1, SSE4.2, POPCNT and AES.
+        (1, _) => [0x0002_06c2, 0x0001_0800, 0x0298_2203, BASIC_FEATURES],
+        // The descriptor 0xff refers to leaf 4.
+        (2, _) => [0x0000_ff01, 0, 0, 0],
+        (4, 0) => cache(1, 1, 64),
+        (4, 1) => cache(2, 1, 64),
+        (4, 2) => cache(3, 2, 512),
+        (4, 3) => cache(3, 3, 16_384),
+        (0x8000_0000, _) => [0x8000_0008, 0, 0, 0],
+        // LAHF; SYSCALL, NX, RDTSCP and long mode.
+        (0x8000_0001, _) => [0, 0, 1, 0x2810_0800],
+        (0x8000_0002, _) => std::array::from_fn(|index| text(b"Simulated x86-64", index)),
+        (0x8000_0008, _) => [48 << 8 | 40, 0, 0, 0],
+        _ => [0; 4],
+    }
+}
+
+impl Guest {
+    /// Executes the instruction at which the current thread has faulted, if it is one that we trap.
+    pub(crate) fn emulate_instruction(&mut self) -> bool {
+        let start = self.thread().registers.rip;
+        let is = |code: &[u8]| self.tracee.read(start, code.len()).is_ok_and(|found| found == code);
+        let (is_cpuid, is_rdtsc) = (is(&[0x0f, 0xa2]), is(&[0x0f, 0x31]));
+        let is_rdtscp = !is_cpuid && !is_rdtsc && is(&[0x0f, 0x01, 0xf9]);
+        // The time stamp counter runs at 1 GHz.
+        let ticks = self.clock.monotonic();
+        let registers = &mut self.thread_mut().registers;
+        if is_cpuid {
+            [registers.rax, registers.rbx, registers.rcx, registers.rdx] =
+                cpuid(registers.rax as u32, registers.rcx as u32).map(u64::from);
+        } else if is_rdtsc || is_rdtscp {
+            (registers.rax, registers.rdx) = (ticks & 0xffff_ffff, ticks >> 32);
+            if is_rdtscp {
+                registers.rcx = 0;
+            }
+        } else {
+            return false;
+        }
+        registers.rip += 2 + u64::from(is_rdtscp);
+        true
+    }
+}

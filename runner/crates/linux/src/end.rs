@@ -1,0 +1,95 @@
+//! The ways in which a guest ends, and in which a system call does not return a value.
+
+use sim_os::{Errno, Limit};
+
+use crate::thread::Wait;
+
+/// Why a guest does not continue.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum End {
+    /// It exited with this code.
+    Exited(u8),
+    /// It was killed by a signal or exceeded a limit, as this clause describes.
+    Failed(String),
+    /// The simulation cannot continue, for the reason in this clause. That says nothing about
+    /// whether the program is correct.
+    Unsupported(String),
+}
+
+impl From<Limit> for End {
+    fn from(limit: Limit) -> Self {
+        Self::Failed(limit.to_string())
+    }
+}
+
+/// The result of a system call, or of a part of one.
+pub(crate) type Reply<T = u64> = Result<T, Abort>;
+
+/// Why a system call has no value.
+#[derive(Debug)]
+pub(crate) enum Abort {
+    /// It fails with this error number.
+    Errno(i32),
+    /// It is tried again when the wait is over.
+    Wait(Wait),
+    /// A signal handler runs, and the program then makes the call again.
+    Restart,
+    /// The calling thread has ended.
+    ThreadExit,
+    /// It is not implemented with the option that this phrase names, such as `with O_PATH`.
+    Unsupported(String),
+    /// The guest has ended.
+    End(End),
+}
+
+/// Fails a system call with an error number.
+pub(crate) const fn fail<T>(errno: i32) -> Reply<T> {
+    Err(Abort::Errno(errno))
+}
+
+/// Ends the guest because of an option that is not implemented.
+pub(crate) fn unsupported<T>(option: impl Into<String>) -> Reply<T> {
+    Err(Abort::Unsupported(option.into()))
+}
+
+impl From<End> for Abort {
+    fn from(end: End) -> Self {
+        Self::End(end)
+    }
+}
+
+impl From<Limit> for Abort {
+    fn from(limit: Limit) -> Self {
+        Self::End(limit.into())
+    }
+}
+
+impl From<sim_os::Error> for Abort {
+    fn from(error: sim_os::Error) -> Self {
+        let errno = match error {
+            sim_os::Error::Errno(errno) => errno,
+            sim_os::Error::Limit(limit) => return limit.into(),
+        };
+        Self::Errno(match errno {
+            Errno::Again => libc::EAGAIN,
+            Errno::BadF => libc::EBADF,
+            Errno::Busy => libc::EBUSY,
+            Errno::Exist => libc::EEXIST,
+            Errno::Inval => libc::EINVAL,
+            Errno::Io => libc::EIO,
+            Errno::IsDir => libc::EISDIR,
+            Errno::Loop => libc::ELOOP,
+            Errno::NameTooLong => libc::ENAMETOOLONG,
+            Errno::NoEnt => libc::ENOENT,
+            Errno::NotConn => libc::ENOTCONN,
+            Errno::NotDir => libc::ENOTDIR,
+            Errno::NotEmpty => libc::ENOTEMPTY,
+            Errno::NotSock => libc::ENOTSOCK,
+            Errno::Perm => libc::EPERM,
+            Errno::Pipe => libc::EPIPE,
+            Errno::RoFs => libc::EROFS,
+            Errno::SPipe => libc::ESPIPE,
+            Errno::XDev => libc::EXDEV,
+        })
+    }
+}

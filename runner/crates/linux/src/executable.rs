@@ -1,0 +1,226 @@
+//! A program on the host: the command that starts it, and the files that it needs.
+
+use std::fs::{self, File};
+use std::io::Read as _;
+use std::path::{Component, Path, PathBuf};
+
+use crate::End;
+use crate::image::{APP, HOME, HostImage, names_in};
+use crate::loader::{interpreter_line, is_x86_64};
+use crate::tracee::Tracee;
+
+/// What every guest sees of the host, as far as it exists.
+const SYSTEM: [&str; 8] =
+    ["usr", "bin", "sbin", "lib", "lib64", "etc/ld.so.cache", "etc/alternatives", "nix/store"];
+
+/// What it sees of the prefix in whose `bin` its interpreter is, such as a virtual environment.
+const OF_A_PREFIX: [&str; 6] = ["bin", "lib", "lib64", "conf", "release", "pyvenv.cfg"];
+
+const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
+
+/// A language whose programs consist of several files.
+struct Language {
+    /// The extensions of its programs and their modules.
+    extensions: &'static [&'static str],
+    /// The command for a program without a `#!` line. A line that names it also selects the language.
+    command: &'static [&'static str],
+    /// Further entries of the program's folder that it needs.
+    includes: &'static [&'static str],
+}
+
+const LANGUAGES: [Language; 4] = [
+    Language { extensions: &["py"], command: &["python3"], includes: &[] },
+    Language {
+        extensions: &["js", "mjs", "cjs"],
+        command: &["node"],
+        includes: &["node_modules", "package.json"],
+    },
+    Language { extensions: &["rb"], command: &["ruby"], includes: &[] },
+    Language { extensions: &["jar"], command: &["java", "-jar"], includes: &[] },
+];
+
+/// A Linux executable or a script, which any number of guests can run.
+#[derive(Clone, Debug)]
+pub struct Executable {
+    command: Vec<String>,
+    /// The guest's `PATH`.
+    search_path: String,
+    image: HostImage,
+}
+
+impl Executable {
+    /// Whether a file with this name and these contents is meant to run as a Linux program.
+    #[must_use]
+    pub fn recognises(path: &Path, contents: &[u8]) -> bool {
+        contents.starts_with(b"\x7fELF")
+            || contents.starts_with(b"#!")
+            || language_of(path).is_some()
+    }
+
+    /// Prepares to run a file that has these contents.
+    ///
+    /// # Errors
+    /// A clause that says why it cannot run and, after a semicolon, what to do about it.
+    pub fn new(path: &Path, contents: &[u8]) -> Result<Self, String> {
+        let path = path.canonicalize().map_err(|error| format!("{error}; check the path"))?;
+        let (Some(folder), Some(name)) =
+            (path.parent(), path.file_name().and_then(|it| it.to_str()))
+        else {
+            return Err("its name is not UTF-8; rename it".into());
+        };
+        let mut language = language_of(&path);
+        let mut command = vec![format!("/{APP}/{name}")];
+        let interpreter = match (interpreter_line(contents), language) {
+            (Some(line), _) => Some(line),
+            _ if is_x86_64(contents) => None,
+            (None, Some(language)) => {
+                let launcher = std::iter::once(&"/usr/bin/env").chain(language.command);
+                command.splice(..0, launcher.map(|word| word.to_string()));
+                Some(command.clone())
+            }
+            (None, None) => return Err("it is not an executable for x86-64; rebuild it".into()),
+        };
+        let mut system: Vec<String> = SYSTEM.map(String::from).into();
+        // Debian keeps the configuration of Java there, without which Java does not start.
+        let java = names_in(Path::new("/etc")).filter(|name| name.starts_with("java"));
+        system.extend(java.map(|name| format!("etc/{name}")));
+        let mut search_path = PATH.to_owned();
+        if let Some(line) = interpreter {
+            let file = find_interpreter(&line)?;
+            let runs = |it: &&Language| {
+                file.file_name()
+                    .is_some_and(|name| name.to_string_lossy().starts_with(it.command[0]))
+            };
+            language = language.or_else(|| LANGUAGES.iter().find(runs));
+            if let Some(directory) = file.parent().and_then(Path::to_str) {
+                search_path = format!("{directory}:{PATH}");
+            }
+            system.extend(installation(file));
+        }
+        system.retain(|root| Path::new("/").join(root).symlink_metadata().is_ok());
+        let image = HostImage {
+            system,
+            folder: folder.into(),
+            program: name.into(),
+            included: language.iter().flat_map(|it| it.includes).map(|it| it.to_string()).collect(),
+            extensions: language.map_or(&[], |language| language.extensions),
+        };
+        if let Err(End::Unsupported(why)) = Tracee::spawn() {
+            return Err(format!("{why}; allow it, or build the program for WASI"));
+        }
+        Ok(Self { command, search_path, image })
+    }
+
+    /// Checks further paths for the guest to see. An absolute path appears in the same place, and a
+    /// relative one is within the program's folder.
+    ///
+    /// # Errors
+    /// A clause that says which path is wrong and, after a semicolon, what to do about it.
+    pub fn check_image(&self, paths: &[String]) -> Result<(), String> {
+        self.image(paths).map(drop)
+    }
+
+    pub(crate) fn image(&self, paths: &[String]) -> Result<HostImage, String> {
+        let mut image = self.image.clone();
+        for written in paths {
+            let path = Path::new(written);
+            let wrong = |why: &str| format!("`config.image` lists {written}, which {why}");
+            let target = image.folder.join(path).canonicalize().map_err(|error| {
+                wrong(&format!(
+                    "cannot be read ({error}); a relative path starts in the program's folder"
+                ))
+            })?;
+            if path.components().any(|component| component == Component::ParentDir) {
+                return Err(wrong("contains `..`; write an absolute path"));
+            }
+            if path.is_relative() {
+                image.included.push(guest_path(path));
+                continue;
+            }
+            for root in [guest_path(path), guest_path(&target)] {
+                let top = root.split('/').next().unwrap_or_default();
+                if ["", "dev", "proc", "sys", APP, HOME].contains(&top) || root == "tmp" {
+                    return Err(wrong("the simulation provides itself; list other paths"));
+                }
+                image.system.push(root);
+            }
+        }
+        Ok(image)
+    }
+
+    /// The command that starts it in the guest.
+    pub(crate) fn command(&self) -> &[String] {
+        &self.command
+    }
+
+    /// The guest's environment, in which these variables take precedence.
+    pub(crate) fn environment(&self, variables: &[String]) -> Vec<String> {
+        let defaults = [
+            format!("PATH={}", self.search_path),
+            format!("HOME=/{HOME}"),
+            format!("PWD=/{HOME}"),
+            "LANG=C.UTF-8".into(),
+            "TZ=UTC".into(),
+            // Otherwise Java shares a mapped file with monitoring tools.
+            "JAVA_TOOL_OPTIONS=-XX:-UsePerfData".into(),
+        ];
+        let name = |variable: &str| variable.split('=').next().map(String::from);
+        let is_kept = |default: &String| variables.iter().all(|it| name(it) != name(default));
+        defaults.into_iter().filter(is_kept).chain(variables.iter().cloned()).collect()
+    }
+}
+
+fn language_of(path: &Path) -> Option<&'static Language> {
+    let extension = path.extension()?.to_str()?;
+    LANGUAGES.iter().find(|language| language.extensions.contains(&extension))
+}
+
+/// The executable that a `#!` line leads to on the host.
+fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
+    let direct = Path::new(&line[0]);
+    if !direct.is_file() {
+        return Err(format!("its interpreter {direct:?} does not exist; correct its first line"));
+    }
+    let mut words = line[1..].iter().flat_map(|argument| argument.split_whitespace());
+    let name = words.find(|word| !word.starts_with('-') && !word.contains('='));
+    let Some(name) = name.filter(|_| direct.ends_with("env")) else { return Ok(direct.into()) };
+    // Version managers such as pyenv put shell scripts on the path, which start other processes.
+    let is_native = |file: &PathBuf| {
+        let mut head = [0; 64];
+        File::open(file).and_then(|mut file| file.read_exact(&mut head)).is_ok() && is_x86_64(&head)
+    };
+    let search_path = std::env::var_os("PATH").unwrap_or_else(|| PATH.into());
+    let directories =
+        std::env::split_paths(&search_path).filter(|directory| directory.is_absolute());
+    directories.map(|directory| directory.join(name)).find(is_native).ok_or_else(|| {
+        format!("there is no executable `{name}` on the PATH, other than scripts; install it")
+    })
+}
+
+/// The paths that an interpreter needs: each link on the way to it, and the prefixes that they are in.
+fn installation(interpreter: PathBuf) -> Vec<String> {
+    let follow = |link: &PathBuf| Some(link.parent()?.join(fs::read_link(link).ok()?));
+    let real = interpreter.canonicalize().ok();
+    let mut roots = Vec::new();
+    for file in std::iter::successors(Some(interpreter), follow).take(40).chain(real) {
+        if let Some(prefix) = file.parent().filter(|it| it.ends_with("bin")).and_then(Path::parent)
+        {
+            roots.extend(OF_A_PREFIX.map(|name| guest_path(&prefix.join(name))));
+        }
+        roots.push(guest_path(&file));
+    }
+    roots
+}
+
+/// A path as the image writes it: without a leading slash, `.` or `..`.
+fn guest_path(path: &Path) -> String {
+    let mut names = Vec::new();
+    for component in path.components() {
+        match component {
+            Component::Normal(name) => names.push(name.to_string_lossy()),
+            Component::ParentDir => drop(names.pop()),
+            _ => {}
+        }
+    }
+    names.join("/")
+}

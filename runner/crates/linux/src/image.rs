@@ -1,0 +1,173 @@
+//! The files that a guest sees besides its own: declared parts of the host, and made-up system files.
+
+use std::fs::{self, File};
+use std::os::unix::fs::{FileExt as _, MetadataExt as _};
+use std::path::{Path, PathBuf};
+
+use sim_os::{Builtin, Device, Errno, FileSystem, Image, ImageEntry, START_DATE};
+
+use crate::abi::SECOND;
+use crate::address_space::STACK;
+use crate::calls::system::MEMORY;
+use crate::cpu::PROCESSORS;
+use crate::guest::USER;
+
+/// The directory in which the program's folder appears, so that a run does not depend on where that is.
+pub(crate) const APP: &str = "app";
+
+/// The guest's home and working directory.
+pub(crate) const HOME: &str = "data";
+
+/// The parts of the host that a guest can read. Paths in the guest have no leading slash.
+#[derive(Clone, Debug)]
+pub(crate) struct HostImage {
+    /// Files and directories that appear at the same path as on the host.
+    pub(crate) system: Vec<String>,
+    /// The program's folder on the host, and the program's name.
+    pub(crate) folder: PathBuf,
+    pub(crate) program: String,
+    /// Files and directories of that folder that are visible in full.
+    pub(crate) included: Vec<String>,
+    /// The extensions of the other files of that folder that are visible.
+    pub(crate) extensions: &'static [&'static str],
+}
+
+/// The rest of a path after a directory that contains it. It is empty for the directory itself.
+fn below<'a>(directory: &str, path: &'a str) -> Option<&'a str> {
+    let rest = path.strip_prefix(directory)?;
+    if directory.is_empty() || rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
+}
+
+/// The names in a directory of the host.
+pub(crate) fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().into_string().ok())
+}
+
+impl HostImage {
+    /// The place on the host that a path of the guest corresponds to.
+    pub(crate) fn host_path(&self, path: &str) -> Option<PathBuf> {
+        match below(APP, path) {
+            Some(rest) => Some(self.folder.join(rest)),
+            None => self.is_system(path).then(|| Path::new("/").join(path)),
+        }
+    }
+
+    fn is_system(&self, path: &str) -> bool {
+        self.system.iter().any(|root| below(root, path).is_some())
+    }
+
+    fn is_included(&self, path: &str) -> bool {
+        path == self.program || self.included.iter().any(|root| below(root, path).is_some())
+    }
+
+    fn is_source(&self, name: &str) -> bool {
+        name.rsplit_once('.').is_some_and(|(_, extension)| self.extensions.contains(&extension))
+    }
+
+    /// An entry of the program's folder. Symbolic links are followed, and times are fixed, because
+    /// each checkout has its own.
+    fn app_entry(&self, path: &str) -> Option<ImageEntry> {
+        let metadata = fs::metadata(self.folder.join(path)).ok()?;
+        if metadata.is_dir() {
+            return Some(ImageEntry::Directory { is_writable: false });
+        }
+        let is_visible = metadata.is_file() && (self.is_included(path) || self.is_source(path));
+        is_visible.then(|| ImageEntry::File {
+            length: metadata.len(),
+            modified: START_DATE,
+            is_executable: path == self.program || metadata.mode() & 0o111 != 0,
+        })
+    }
+
+    /// Whether an entry of the program's folder appears in listings. Directories without sources do
+    /// not, so that a folder such as `results` does not change a run by being created.
+    fn is_listed(&self, path: &str) -> bool {
+        self.is_included(path)
+            || self.is_source(path)
+            || self.included.iter().any(|root| below(path, root).is_some())
+            || names_in(&self.folder.join(path)).any(|name| self.is_source(&name))
+    }
+}
+
+impl Image for HostImage {
+    fn entry(&self, path: &str) -> Option<ImageEntry> {
+        if let Some(rest) = below(APP, path) {
+            return self.app_entry(rest);
+        }
+        let Some(host) = self.host_path(path) else {
+            let is_ancestor = self.system.iter().any(|root| below(path, root).is_some());
+            return is_ancestor.then_some(ImageEntry::Directory { is_writable: true });
+        };
+        let metadata = fs::symlink_metadata(&host).ok()?;
+        if metadata.is_symlink() {
+            return Some(ImageEntry::Symlink(fs::read_link(host).ok()?.to_str()?.into()));
+        }
+        if metadata.is_dir() {
+            return Some(ImageEntry::Directory { is_writable: false });
+        }
+        // Python and Java compare these times with those in their caches of compiled code.
+        let seconds = u64::try_from(metadata.mtime()).unwrap_or(0);
+        metadata.is_file().then(|| ImageEntry::File {
+            length: metadata.len(),
+            modified: seconds.saturating_mul(SECOND),
+            is_executable: metadata.mode() & 0o111 != 0,
+        })
+    }
+
+    fn list(&self, path: &str) -> Vec<String> {
+        match (self.host_path(path), below(APP, path)) {
+            (Some(host), Some(rest)) => {
+                let is_listed = |name: &String| {
+                    self.is_listed(format!("{rest}/{name}").trim_start_matches('/'))
+                };
+                names_in(&host).filter(is_listed).collect()
+            }
+            (Some(host), None) => names_in(&host).collect(),
+            (None, _) => {
+                let roots = self.system.iter().map(String::as_str).chain([APP]);
+                let names = roots.filter_map(|root| below(path, root)?.split('/').next());
+                names.map(String::from).collect()
+            }
+        }
+    }
+
+    fn read(&self, path: &str, offset: u64, length: usize) -> sim_os::Result<Vec<u8>> {
+        let mut bytes = vec![0; length];
+        let file = self.host_path(path).and_then(|host| File::open(host).ok());
+        file.and_then(|file| file.read_exact_at(&mut bytes, offset).ok()).ok_or(Errno::Io)?;
+        Ok(bytes)
+    }
+}
+
+/// Installs the devices, and the few files of `/etc`, `/proc` and `/sys` that runtimes look for.
+pub(crate) fn install_builtins(fs: &mut FileSystem, hostname: &str) -> sim_os::Result<()> {
+    let file = |text: String| Builtin::File(text.into_bytes());
+    let processors = file(format!("0-{}\n", PROCESSORS - 1));
+    let memory =
+        ["MemTotal", "MemFree", "MemAvailable"].map(|it| format!("{it}: {} kB\n", MEMORY >> 10));
+    let builtins = [
+        (HOME, Builtin::Directory),
+        ("tmp", Builtin::Directory),
+        ("dev/null", Builtin::Device(Device::Null)),
+        ("dev/zero", Builtin::Device(Device::Zero)),
+        ("dev/random", Builtin::Device(Device::Random)),
+        ("dev/urandom", Builtin::Device(Device::Random)),
+        ("dev/stdin", Builtin::Device(Device::Input)),
+        ("dev/stdout", Builtin::Device(Device::Output)),
+        ("dev/stderr", Builtin::Device(Device::Log)),
+        ("etc/passwd", file(format!("sim:x:{USER}:{USER}::/{HOME}:/bin/sh\n"))),
+        ("etc/group", file(format!("sim:x:{USER}:\n"))),
+        ("etc/hosts", file(format!("127.0.0.1 localhost {hostname}\n"))),
+        ("etc/nsswitch.conf", file("passwd: files\ngroup: files\nhosts: files\n".into())),
+        ("proc/meminfo", file(memory.concat())),
+        // The C library finds the bounds of the first thread's stack here.
+        (
+            "proc/self/maps",
+            file(format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", STACK.start, STACK.end)),
+        ),
+        ("sys/devices/system/cpu/online", processors.clone()),
+        ("sys/devices/system/cpu/possible", processors),
+    ];
+    builtins.into_iter().try_for_each(|(path, builtin)| fs.install(path, builtin))
+}

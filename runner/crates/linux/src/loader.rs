@@ -1,0 +1,273 @@
+//! `execve`: loads an ELF file or a script from the simulated file system.
+//!
+//! The formats are those of elf(5), execve(2), and section 3.4 of the System V ABI for x86-64.
+
+use sim_os::{Builtin, Ino, Kind};
+
+use crate::abi::{PAGE, Struct, field};
+use crate::address_space::{AddressSpace, PROGRAM_BASE, STACK, VDSO};
+use crate::calls::memory::READ_WRITE;
+use crate::calls::time::TICKS_PER_SECOND;
+use crate::cpu::BASIC_FEATURES;
+use crate::end::{Abort, End, Reply, fail};
+use crate::guest::{Guest, PID, USER};
+use crate::thread::Thread;
+use crate::tracee::GUEST_END;
+
+/// The bytes of a file from which Linux recognises its format.
+const HEAD: usize = 256;
+
+/// How many scripts may be interpreted by one another.
+const MOST_SCRIPTS: usize = 4;
+
+const PROGRAM_HEADER_SIZE: usize = 56;
+const AT_MINSIGSTKSZ: u64 = 51;
+
+/// Whether these are the first bytes of a 64-bit little-endian ELF file for x86-64.
+pub(crate) fn is_x86_64(head: &[u8]) -> bool {
+    head.len() >= 64
+        && head.starts_with(b"\x7fELF\x02\x01")
+        && field(head, 18, 2) == libc::EM_X86_64.into()
+}
+
+/// The interpreter in the first line of a script, followed by its argument if it has one.
+pub(crate) fn interpreter_line(head: &[u8]) -> Option<Vec<String>> {
+    let line = head.strip_prefix(b"#!")?.split(|byte| *byte == b'\n').next()?;
+    let blanks = [' ', '\t'];
+    let words = str::from_utf8(line).ok()?.trim_matches(blanks).splitn(2, blanks);
+    Some(words.map(|word| word.trim_matches(blanks).into()).collect())
+}
+
+struct Elf {
+    ino: Ino,
+    is_relocatable: bool,
+    entry: u64,
+    headers_offset: u64,
+    header_count: u64,
+    /// The loadable segments in order of address, of which there is at least one.
+    segments: Vec<Segment>,
+    interpreter: Option<String>,
+}
+
+struct Segment {
+    protection: i32,
+    offset: u64,
+    address: u64,
+    file_size: u64,
+    size: u64,
+}
+
+impl Elf {
+    /// The first and the last page boundary of its segments.
+    fn span(&self) -> (u64, u64) {
+        let end = self.segments.iter().map(|it| it.address + it.size).max().unwrap_or(0);
+        (self.segments[0].address / PAGE * PAGE, end.next_multiple_of(PAGE))
+    }
+}
+
+impl Guest {
+    /// Replaces the guest's program. After an error number, the old program is intact.
+    pub(crate) fn execute(
+        &mut self,
+        path: &str,
+        mut arguments: Vec<String>,
+        environment: &[String],
+    ) -> Reply<()> {
+        let program = self.find_program(path, &mut arguments)?;
+        let interpreter = match &program.interpreter {
+            Some(path) => Some(self.open_executable(path).and_then(|ino| self.read_elf(ino))?),
+            None => None,
+        };
+        let texts = arguments.iter().chain(environment).map(|text| text.len() as u64 + 9);
+        if texts.sum::<u64>() > (STACK.end - STACK.start) / 4 {
+            return fail(libc::E2BIG);
+        }
+        let texts = [&arguments[..], environment, &[path.into()]];
+        self.replace_program(&program, interpreter.as_ref(), texts).map_err(|abort| match abort {
+            Abort::Errno(_) => {
+                End::Unsupported(format!("{path} cannot be mapped into memory")).into()
+            }
+            other => other,
+        })
+    }
+
+    /// Follows the first lines of scripts to an ELF file, and adjusts the arguments.
+    fn find_program(&mut self, path: &str, arguments: &mut Vec<String>) -> Reply<Elf> {
+        let mut path = path.to_owned();
+        for _ in 0..=MOST_SCRIPTS {
+            let ino = self.open_executable(&path)?;
+            let Some(line) = interpreter_line(&self.machine.fs().read(ino, 0, HEAD)?) else {
+                return self.read_elf(ino);
+            };
+            let script = std::mem::replace(&mut path, line[0].clone());
+            arguments.splice(..arguments.len().min(1), line.into_iter().chain([script]));
+        }
+        fail(libc::ELOOP)
+    }
+
+    fn open_executable(&mut self, path: &str) -> Reply<Ino> {
+        let fs = self.machine.fs();
+        let ino = fs.resolve(self.process.directory, path, true)?;
+        let metadata = fs.metadata(ino);
+        let is_executable = metadata.kind == Kind::File && metadata.permissions & 0o100 != 0;
+        if is_executable { Ok(ino) } else { fail(libc::EACCES) }
+    }
+
+    fn read_elf(&mut self, ino: Ino) -> Reply<Elf> {
+        let fs = self.machine.fs();
+        let (head, length) = (fs.read(ino, 0, HEAD)?, fs.metadata(ino).length);
+        if !is_x86_64(&head) || field(&head, 54, 2) != PROGRAM_HEADER_SIZE as u64 {
+            return fail(libc::ENOEXEC);
+        }
+        let kind = field(&head, 16, 2) as u16;
+        let mut elf = Elf {
+            ino,
+            is_relocatable: kind == libc::ET_DYN,
+            entry: field(&head, 24, 8),
+            headers_offset: field(&head, 32, 8),
+            header_count: field(&head, 56, 2),
+            segments: Vec::new(),
+            interpreter: None,
+        };
+        let headers =
+            fs.read(ino, elf.headers_offset, elf.header_count as usize * PROGRAM_HEADER_SIZE)?;
+        for header in headers.chunks_exact(PROGRAM_HEADER_SIZE) {
+            let [offset, address, file_size, size] = [8, 16, 32, 40].map(|at| field(header, at, 8));
+            match field(header, 0, 4) as u32 {
+                libc::PT_LOAD => {
+                    let is_valid = offset % PAGE == address % PAGE
+                        && file_size <= size
+                        && (file_size == 0 || offset.saturating_add(file_size) <= length)
+                        && address.saturating_add(size) < GUEST_END;
+                    if !is_valid {
+                        return fail(libc::ENOEXEC);
+                    }
+                    // The bits for reading and executing are swapped in `p_flags`.
+                    let protection =
+                        ((field(header, 4, 4) as u32).reverse_bits() >> 29).cast_signed();
+                    elf.segments.push(Segment { protection, offset, address, file_size, size });
+                }
+                libc::PT_INTERP => {
+                    let path = fs.read(ino, offset, file_size.min(PAGE) as usize)?;
+                    elf.interpreter =
+                        Some(String::from_utf8_lossy(&path).trim_end_matches('\0').into());
+                }
+                _ => {}
+            }
+        }
+        elf.segments.sort_by_key(|segment| segment.address);
+        let is_program = [libc::ET_EXEC, libc::ET_DYN].contains(&kind) && !elf.segments.is_empty();
+        if is_program { Ok(elf) } else { fail(libc::ENOEXEC) }
+    }
+
+    /// `texts` are the arguments, the environment, and the path that was executed.
+    fn replace_program(
+        &mut self,
+        program: &Elf,
+        interpreter: Option<&Elf>,
+        texts: [&[String]; 3],
+    ) -> Reply<()> {
+        let name = texts[2][0].rsplit('/').next().unwrap_or_default();
+        let mut thread = Thread::new(self.tracee.reset()?, name.into());
+        thread.signals.mask = self.thread().signals.mask;
+        self.process.memory = AddressSpace::default();
+        self.process.signals.exec();
+        self.process.descriptors.exec(&mut self.machine);
+        let fs = self.machine.fs();
+        let path = fs.path_of(program.ino).unwrap_or_default();
+        fs.install("proc/self/exe", Builtin::Symlink(path))?;
+
+        self.map_vdso()?;
+        let base = if program.is_relocatable { PROGRAM_BASE } else { 0 };
+        self.map_segments(program, base)?;
+        let heap = base + program.span().1;
+        self.process.memory.heap = heap..heap;
+        let entry = base.wrapping_add(program.entry);
+        let mut interpreter_base = 0;
+        if let Some(interpreter) = interpreter {
+            if interpreter.is_relocatable {
+                let place = self.process.memory.find(interpreter.span().1);
+                interpreter_base = place.ok_or(Abort::Errno(libc::ENOMEM))?;
+            }
+            self.map_segments(interpreter, interpreter_base)?;
+        }
+        let first = &program.segments[0];
+        let headers =
+            (base + first.address).wrapping_sub(first.offset).wrapping_add(program.headers_offset);
+        let auxiliary = [
+            (libc::AT_PHDR, headers),
+            (libc::AT_PHENT, PROGRAM_HEADER_SIZE as u64),
+            (libc::AT_PHNUM, program.header_count),
+            (libc::AT_BASE, interpreter_base),
+            (libc::AT_ENTRY, entry),
+        ];
+        thread.registers.rsp = self.build_stack(texts, &auxiliary)?;
+        thread.registers.rip =
+            interpreter.map_or(entry, |it| interpreter_base.wrapping_add(it.entry));
+        self.threads = [(PID, thread)].into();
+        (self.current, self.process.loaded) = (PID, PID);
+        Ok(())
+    }
+
+    fn map_segments(&mut self, elf: &Elf, base: u64) -> Reply<()> {
+        for Segment { protection, offset, address, file_size, size } in &elf.segments {
+            let (address, padding) = (base + address, address % PAGE);
+            let (start, file_end) = (address - padding, address + file_size);
+            let mut zeros = start;
+            if *file_size > 0 {
+                self.map_file(start, file_end - start, *protection, elf.ino, offset - padding)?;
+                zeros = file_end.next_multiple_of(PAGE);
+                if size > file_size && protection & libc::PROT_WRITE != 0 {
+                    self.tracee.write(file_end, &vec![0; (zeros - file_end) as usize])?;
+                }
+            }
+            if address + size > zeros {
+                self.map_zeros(zeros, address + size - zeros, *protection)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Maps the stack with everything that a program finds on it, and returns the stack pointer.
+    fn build_stack(&mut self, texts: [&[String]; 3], of_program: &[(u64, u64)]) -> Reply {
+        const PLATFORM: &[u8] = b"x86_64\0";
+        const RANDOM: usize = 16;
+        self.map_zeros(STACK.start, STACK.end - STACK.start, READ_WRITE)?;
+        let mut data = [&self.machine.random_bytes(RANDOM)?, PLATFORM].concat();
+        let size = data.len() + texts.concat().iter().map(|text| text.len() + 1).sum::<usize>();
+        let start = STACK.end - 8 - size as u64;
+        let [arguments, environment, path] = texts.map(|texts| {
+            let append = |text: &String| {
+                let address = start + data.len() as u64;
+                data.extend(text.bytes().chain([0]));
+                address
+            };
+            texts.iter().map(append).collect::<Vec<u64>>()
+        });
+        let user = u64::from(USER);
+        let of_machine = [
+            (libc::AT_SYSINFO_EHDR, VDSO),
+            (libc::AT_PAGESZ, PAGE),
+            (libc::AT_CLKTCK, TICKS_PER_SECOND),
+            (libc::AT_HWCAP, BASIC_FEATURES.into()),
+            (AT_MINSIGSTKSZ, libc::MINSIGSTKSZ as u64),
+            (libc::AT_UID, user),
+            (libc::AT_EUID, user),
+            (libc::AT_GID, user),
+            (libc::AT_EGID, user),
+            (libc::AT_SECURE, 0),
+            (libc::AT_RANDOM, start),
+            (libc::AT_PLATFORM, start + RANDOM as u64),
+            (libc::AT_EXECFN, path[0]),
+            (libc::AT_NULL, 0),
+        ];
+        let table = Struct::default().u64(arguments.len() as u64).words(arguments).u64(0);
+        let auxiliary =
+            of_program.iter().chain(&of_machine).flat_map(|(key, value)| [*key, *value]);
+        let table = table.words(environment).u64(0).words(auxiliary);
+        let pointer = (start - table.0.len() as u64) & !15;
+        self.tracee.write(start, &data)?;
+        self.tracee.write(pointer, &table.0)?;
+        Ok(pointer)
+    }
+}

@@ -1,0 +1,304 @@
+//! The real process in which a guest's instructions run.
+//!
+//! It starts as a copy of our own executable that is stopped before its first instruction. We unmap
+//! everything in it, and keep one page of code, through which we make it perform system calls of
+//! our choice. Only the thread that created a tracee can use it, so the type is not `Send`.
+
+mod raw;
+mod watchdog;
+
+use std::io::{IoSlice, IoSliceMut};
+use std::marker::PhantomData;
+use std::os::unix::ffi::OsStrExt as _;
+use std::path::Path;
+
+use nix::errno::Errno;
+use nix::sys::ptrace::{self, Options};
+use nix::sys::signal::{Signal, kill};
+use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
+use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
+use nix::unistd::Pid;
+use syscalls::Sysno;
+
+use self::watchdog::Watchdog;
+use crate::abi::{PAGE, SECOND, Struct, field};
+use crate::end::{Abort, End, Reply, fail, unsupported};
+
+pub(crate) type Registers = libc::user_regs_struct;
+
+/// The end of the guest's address space. Our code is in the page at this address, and the page after
+/// it holds arguments. Linux puts executables, libraries and stacks above it.
+pub(crate) const GUEST_END: u64 = 0x4000_0000_0000;
+const SCRATCH: u64 = GUEST_END + PAGE;
+const USER_END: u64 = 0x7fff_ffff_f000;
+
+/// `syscall; int3`.
+const GADGET: [u8; 3] = [0x0f, 0x05, 0xcc];
+
+const ARCH_SET_CPUID: u64 = 0x1012;
+
+/// The flag that a fault sets to suppress a breakpoint. It is not part of the program's state.
+const RESUME_FLAG: u64 = 0x1_0000;
+
+/// Why the guest's code has stopped.
+pub(crate) enum Stop {
+    /// It has entered a system call, which the kernel will not perform.
+    Call,
+    /// An instruction has faulted.
+    Fault { signal: i32, code: i32, address: u64 },
+}
+
+pub(crate) struct Tracee {
+    pid: Pid,
+    /// `None` once the process has been reaped, after which its id can belong to another.
+    watchdog: Option<Watchdog>,
+    /// The registers of a new process, with the instruction pointer at our code.
+    blank: Registers,
+    blank_extended: Vec<u8>,
+    not_send: PhantomData<*const ()>,
+}
+
+/// Starting and running.
+impl Tracee {
+    /// Starts a process whose address space is empty.
+    pub(crate) fn spawn() -> Result<Self, End> {
+        let refused = |error: &dyn std::fmt::Display| {
+            End::Unsupported(format!("this system does not allow `ptrace` ({error})"))
+        };
+        let pid = raw::spawn_traced().map_err(|error| refused(&error))?;
+        let mut tracee = Self {
+            pid,
+            watchdog: Some(Watchdog::idle()),
+            blank: raw::zeroed_registers(),
+            blank_extended: Vec::new(),
+            not_send: PhantomData,
+        };
+        tracee.wait()?;
+        let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESYSGOOD;
+        ptrace::setoptions(pid, options).map_err(|error| refused(&error))?;
+        tracee.watchdog = Some(Watchdog::start(pid).map_err(lost)?);
+        tracee.prepare().map_err(|abort| match abort {
+            Abort::End(end) => end,
+            Abort::Errno(errno) => refused(&Errno::from_raw(errno)),
+            other => unreachable!("preparing a process cannot end with {other:?}"),
+        })?;
+        Ok(tracee)
+    }
+
+    fn prepare(&mut self) -> Reply<()> {
+        let start = ptrace::getregs(self.pid).map_err(lost)?;
+        let Registers { rip, cs, ss, eflags, .. } = start;
+        self.blank = Registers { rip, cs, ss, eflags, ..self.blank };
+        self.blank_extended = self.extended_state()?;
+        let gadget = field(&GADGET, 0, GADGET.len()).cast_signed();
+        ptrace::write(self.pid, rip as ptrace::AddressType, gadget).map_err(lost)?;
+
+        let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED_NOREPLACE;
+        let (data, code) = (libc::PROT_READ | libc::PROT_WRITE, libc::PROT_READ | libc::PROT_EXEC);
+        self.inject(Sysno::mmap, &[GUEST_END, 2 * PAGE, data as u64, flags as u64, u64::MAX])?;
+        self.write(GUEST_END, &GADGET)?;
+        self.inject(Sysno::mprotect, &[GUEST_END, PAGE, code as u64])?;
+        self.blank.rip = GUEST_END;
+        self.inject(Sysno::prctl, &[libc::PR_SET_TSC as u64, libc::PR_TSC_SIGSEGV as u64])?;
+
+        // These can fail. Many processors cannot trap `cpuid`, some kernels seal the vDSO, whose
+        // address the guest never learns, and `close_range` needs Linux 5.9.
+        for (call, arguments) in [
+            (Sysno::arch_prctl, [ARCH_SET_CPUID, 0]),
+            (Sysno::munmap, [SCRATCH + PAGE, USER_END - SCRATCH - PAGE]),
+            (Sysno::close_range, [0, u32::MAX.into()]),
+        ] {
+            if let Err(Abort::End(end)) = self.inject(call, &arguments) {
+                return Err(end.into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Empties the address space, and returns the registers that a program starts with.
+    pub(crate) fn reset(&mut self) -> Reply<Registers> {
+        self.inject(Sysno::munmap, &[0, GUEST_END])?;
+        self.set_extended_state(&self.blank_extended)?;
+        Ok(self.blank)
+    }
+
+    /// The registers of a thread that has not been given a program.
+    pub(crate) const fn blank_registers(&self) -> Registers {
+        self.blank
+    }
+
+    /// Runs the guest's code from these registers until it stops, and updates them.
+    pub(crate) fn run(&mut self, registers: &mut Registers) -> Result<Stop, End> {
+        // Otherwise the kernel may take the value in `rax` as a request to restart a call.
+        registers.orig_rax = u64::MAX;
+        ptrace::setregs(self.pid, *registers).map_err(lost)?;
+        let stop = loop {
+            ptrace::sysemu(self.pid, None).map_err(lost)?;
+            let WaitStatus::Stopped(_, signal) = self.wait()? else { break Stop::Call };
+            let info = ptrace::getsiginfo(self.pid).map_err(lost)?;
+            // A signal that another process has sent is not part of the run, and is dropped.
+            if info.si_code > 0 && FAULTS.contains(&signal) {
+                let address = raw::fault_address(&info);
+                break Stop::Fault { signal: signal as i32, code: info.si_code, address };
+            }
+        };
+        *registers = ptrace::getregs(self.pid).map_err(lost)?;
+        registers.eflags &= !RESUME_FLAG;
+        Ok(stop)
+    }
+
+    /// Makes the process perform a real system call.
+    pub(crate) fn inject(&mut self, call: Sysno, arguments: &[u64]) -> Reply {
+        let [rdi, rsi, rdx, r10, r8, r9] =
+            std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0));
+        let (rax, orig_rax) = (call.id() as u64, u64::MAX);
+        let registers = Registers { rax, orig_rax, rdi, rsi, rdx, r10, r8, r9, ..self.blank };
+        ptrace::setregs(self.pid, registers).map_err(lost)?;
+        let result = loop {
+            ptrace::cont(self.pid, None).map_err(lost)?;
+            let status = self.wait()?;
+            let now = ptrace::getregs(self.pid).map_err(lost)?;
+            if now.rip == self.blank.rip + GADGET.len() as u64 {
+                break now.rax;
+            }
+            if matches!(status, WaitStatus::Stopped(_, signal) if FAULTS.contains(&signal)) {
+                return Err(lost(format!("{call} faulted")).into());
+            }
+        };
+        match result.cast_signed() {
+            errno @ -4_095..0 => fail(-errno as i32),
+            _ => Ok(result),
+        }
+    }
+
+    /// Maps a file of the host, given the arguments of `mmap` other than the descriptor.
+    pub(crate) fn map_host_file(&mut self, path: &Path, mut arguments: [u64; 6]) -> Reply {
+        self.write(SCRATCH, &[path.as_os_str().as_bytes(), b"\0"].concat())?;
+        arguments[4] = self.inject(Sysno::open, &[SCRATCH, libc::O_RDONLY as u64])?;
+        let result = self.inject(Sysno::mmap, &arguments);
+        self.inject(Sysno::close, &[arguments[4]])?;
+        result
+    }
+
+    /// The floating-point and vector registers.
+    pub(crate) fn extended_state(&self) -> Result<Vec<u8>, End> {
+        raw::extended_state(self.pid).map_err(lost)
+    }
+
+    pub(crate) fn set_extended_state(&self, state: &[u8]) -> Result<(), End> {
+        raw::set_extended_state(self.pid, state).map_err(lost)
+    }
+
+    /// Waits until the process stops.
+    fn wait(&mut self) -> Result<WaitStatus, End> {
+        let status = loop {
+            match waitpid(self.pid, Some(WaitPidFlag::__WALL)) {
+                Err(Errno::EINTR) => {}
+                status => break status.map_err(lost)?,
+            }
+        };
+        if let WaitStatus::Exited(..) | WaitStatus::Signaled(..) = status {
+            let reason = self.watchdog.take().and_then(Watchdog::stop);
+            return Err(reason.map_or_else(|| lost("it was killed from outside"), End::Unsupported));
+        }
+        self.watchdog.iter().for_each(Watchdog::feed);
+        Ok(status)
+    }
+}
+
+const FAULTS: [Signal; 5] =
+    [Signal::SIGSEGV, Signal::SIGBUS, Signal::SIGFPE, Signal::SIGILL, Signal::SIGTRAP];
+
+fn lost(error: impl std::fmt::Display) -> End {
+    End::Unsupported(format!("its process could not be controlled: {error}"))
+}
+
+impl Drop for Tracee {
+    fn drop(&mut self) {
+        if let Some(watchdog) = self.watchdog.take() {
+            watchdog.stop();
+            // The process has not been reaped, so the id is still its own.
+            let _ = kill(self.pid, Signal::SIGKILL);
+            while self.wait().is_ok() {}
+        }
+    }
+}
+
+/// The guest's memory. As in the kernel, an access that its mappings forbid fails with `EFAULT`.
+impl Tracee {
+    pub(crate) fn read(&self, address: u64, length: usize) -> Reply<Vec<u8>> {
+        let mut bytes = vec![0; length];
+        let remote = [RemoteIoVec { base: address as usize, len: length }];
+        if length > 0 {
+            complete(
+                process_vm_readv(self.pid, &mut [IoSliceMut::new(&mut bytes)], &remote),
+                length,
+            )?;
+        }
+        Ok(bytes)
+    }
+
+    pub(crate) fn write(&self, address: u64, bytes: &[u8]) -> Reply<()> {
+        let remote = [RemoteIoVec { base: address as usize, len: bytes.len() }];
+        if bytes.is_empty() {
+            return Ok(());
+        }
+        complete(process_vm_writev(self.pid, &[IoSlice::new(bytes)], &remote), bytes.len())
+    }
+
+    /// Writes a structure unless the pointer is null, and returns 0 as most calls then do.
+    pub(crate) fn put(&self, address: u64, value: Struct) -> Reply {
+        if address != 0 {
+            self.write(address, &value.0)?;
+        }
+        Ok(0)
+    }
+
+    pub(crate) fn read_u32(&self, address: u64) -> Reply<u32> {
+        Ok(field(&self.read(address, 4)?, 0, 4) as u32)
+    }
+
+    pub(crate) fn read_words<const N: usize>(&self, address: u64) -> Reply<[u64; N]> {
+        let bytes = self.read(address, 8 * N)?;
+        Ok(std::array::from_fn(|index| field(&bytes, 8 * index, 8)))
+    }
+
+    /// Reads a `timespec` or `timeval` as nanoseconds, or `None` from a null pointer.
+    pub(crate) fn read_time(&self, address: u64, unit: u64) -> Reply<Option<u64>> {
+        if address == 0 {
+            return Ok(None);
+        }
+        let [seconds, fraction] = self.read_words(address)?;
+        if seconds.cast_signed() < 0 || fraction >= SECOND / unit {
+            return fail(libc::EINVAL);
+        }
+        Ok(Some(seconds.saturating_mul(SECOND).saturating_add(fraction * unit)))
+    }
+
+    /// Reads a C string.
+    pub(crate) fn read_string(&self, mut address: u64) -> Reply<String> {
+        /// `MAX_ARG_STRLEN`.
+        const LONGEST: usize = 1 << 17;
+        let mut bytes = Vec::new();
+        while bytes.len() < LONGEST {
+            // The next page may not be mapped.
+            let chunk = self.read(address, (256 - address % 256) as usize)?;
+            if let Some(end) = chunk.iter().position(|byte| *byte == 0) {
+                bytes.extend(&chunk[..end]);
+                return String::from_utf8(bytes)
+                    .or_else(|_| unsupported("with a name that is not UTF-8"));
+            }
+            address += chunk.len() as u64;
+            bytes.extend(chunk);
+        }
+        fail(libc::ENAMETOOLONG)
+    }
+}
+
+fn complete(transferred: nix::Result<usize>, length: usize) -> Reply<()> {
+    match transferred {
+        Ok(transferred) if transferred == length => Ok(()),
+        Ok(_) | Err(Errno::EFAULT) => fail(libc::EFAULT),
+        Err(error) => Err(lost(error).into()),
+    }
+}

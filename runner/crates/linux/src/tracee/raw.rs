@@ -1,0 +1,75 @@
+//! The few operations on a process for which `nix` has no safe wrapper.
+
+#![expect(unsafe_code, reason = "these are calls of the C library")]
+
+use std::io;
+use std::os::unix::process::CommandExt as _;
+use std::process::{Command, Stdio};
+
+use nix::errno::Errno;
+use nix::sys::signal::Signal;
+use nix::sys::{prctl, ptrace};
+use nix::unistd::{Pid, getpid, getppid, setpgid};
+
+use super::Registers;
+
+/// The register set of `XSAVE`, from `elf.h`.
+const NT_X86_XSTATE: usize = 0x202;
+
+/// More than any processor needs. With AMX, the state has 11,008 bytes.
+const LARGEST_STATE: usize = 1 << 14;
+
+/// Starts our own executable as a tracee of this thread. It stops before its first instruction, and
+/// the caller must reap it.
+pub(super) fn spawn_traced() -> io::Result<Pid> {
+    let parent = getpid();
+    let mut command = Command::new("/proc/self/exe");
+    command.arg0("sim-guest").env_clear();
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    let prepare = move || {
+        // This covers the time until the tracer has set `PTRACE_O_EXITKILL`.
+        prctl::set_pdeathsig(Signal::SIGKILL)?;
+        if getppid() != parent {
+            return Err(Errno::ESRCH.into());
+        }
+        // Signals from the terminal are meant for `sim`.
+        setpgid(Pid::from_raw(0), Pid::from_raw(0))?;
+        Ok(ptrace::traceme()?)
+    };
+    // SAFETY: Between `fork` and `exec`, the closure only makes system calls. It neither allocates
+    // nor takes a lock.
+    unsafe { command.pre_exec(prepare) };
+    Ok(Pid::from_raw(command.spawn()?.id().cast_signed()))
+}
+
+pub(super) const fn zeroed_registers() -> Registers {
+    // SAFETY: The structure consists of integers.
+    unsafe { std::mem::zeroed() }
+}
+
+/// The address in the description of a fault.
+pub(super) fn fault_address(info: &libc::siginfo_t) -> u64 {
+    // SAFETY: The kernel initialises the whole union, and the pointer is only used as a number.
+    unsafe { info.si_addr() as u64 }
+}
+
+pub(super) fn extended_state(pid: Pid) -> nix::Result<Vec<u8>> {
+    let mut state = vec![0_u8; LARGEST_STATE];
+    let mut buffer = libc::iovec { iov_base: state.as_mut_ptr().cast(), iov_len: state.len() };
+    // SAFETY: The kernel writes at most `iov_len` bytes to the vector, and then updates `iov_len`.
+    Errno::result(unsafe {
+        libc::ptrace(libc::PTRACE_GETREGSET, pid.as_raw(), NT_X86_XSTATE, &raw mut buffer)
+    })?;
+    state.truncate(buffer.iov_len);
+    Ok(state)
+}
+
+pub(super) fn set_extended_state(pid: Pid, state: &[u8]) -> nix::Result<()> {
+    let mut buffer =
+        libc::iovec { iov_base: state.as_ptr().cast_mut().cast(), iov_len: state.len() };
+    // SAFETY: The kernel reads at most `iov_len` bytes of the slice, and does not write to it.
+    Errno::result(unsafe {
+        libc::ptrace(libc::PTRACE_SETREGSET, pid.as_raw(), NT_X86_XSTATE, &raw mut buffer)
+    })
+    .map(drop)
+}

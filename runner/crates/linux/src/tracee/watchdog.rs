@@ -1,0 +1,88 @@
+//! Ends a guest that computes forever or fills the host's memory.
+//!
+//! Neither can be counted exactly, so these limits depend on the host. That is why exceeding one
+//! means that the run could not be simulated, and not that the program failed.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread::{Builder, JoinHandle};
+use std::time::Duration;
+use std::{fs, io};
+
+use nix::sys::signal::{Signal, kill};
+use nix::time::clock_getcpuclockid;
+use nix::unistd::Pid;
+
+use crate::abi::PAGE;
+
+const INTERVAL: Duration = Duration::from_millis(100);
+
+/// The processor time that a guest may use between two system calls.
+const MOST_TIME: Duration = Duration::from_secs(5);
+
+/// The resident memory that a guest may use.
+const MOST_MEMORY_MIB: u64 = 2_048;
+
+pub(super) struct Watchdog {
+    has_stopped: Arc<AtomicBool>,
+    /// Dropping the sender ends the thread.
+    thread: Option<(Sender<()>, JoinHandle<Option<String>>)>,
+}
+
+impl Watchdog {
+    /// A watchdog for a process that does not run yet.
+    pub(super) fn idle() -> Self {
+        Self { has_stopped: Arc::default(), thread: None }
+    }
+
+    pub(super) fn start(pid: Pid) -> io::Result<Self> {
+        let (sender, receiver) = mpsc::channel();
+        let has_stopped = Arc::<AtomicBool>::default();
+        let shared = Arc::clone(&has_stopped);
+        let thread = Builder::new().name("watchdog".into()).spawn(move || {
+            let reason = watch(pid, &shared, &receiver)?;
+            kill(pid, Signal::SIGKILL).ok().map(|()| reason)
+        })?;
+        Ok(Self { has_stopped, thread: Some((sender, thread)) })
+    }
+
+    /// Records that the guest has stopped, at a system call for example.
+    pub(super) fn feed(&self) {
+        self.has_stopped.store(true, Ordering::Relaxed);
+    }
+
+    /// Stops watching. If the watchdog has killed the process, returns the reason.
+    pub(super) fn stop(self) -> Option<String> {
+        let (sender, thread) = self.thread?;
+        drop(sender);
+        thread.join().ok()?
+    }
+}
+
+/// Returns the limit that the process exceeds, or `None` when there is nothing more to watch.
+fn watch(pid: Pid, has_stopped: &AtomicBool, end: &Receiver<()>) -> Option<String> {
+    let clock = clock_getcpuclockid(pid).ok()?;
+    let mut at_last_stop = Duration::ZERO;
+    while end.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
+        let used = Duration::from(clock.now().ok()?);
+        if has_stopped.swap(false, Ordering::Relaxed) {
+            at_last_stop = used;
+        }
+        if used.saturating_sub(at_last_stop) > MOST_TIME {
+            return Some(format!(
+                "it computed for {} s without a system call; it is in an infinite loop, or spins \
+                 while it waits for another thread",
+                MOST_TIME.as_secs()
+            ));
+        }
+        if resident_pages(pid).is_some_and(|pages| (pages * PAGE) >> 20 > MOST_MEMORY_MIB) {
+            return Some(format!("it uses more than {} GiB of memory", MOST_MEMORY_MIB >> 10));
+        }
+    }
+    None
+}
+
+fn resident_pages(pid: Pid) -> Option<u64> {
+    fs::read_to_string(format!("/proc/{pid}/statm")).ok()?.split(' ').nth(1)?.parse().ok()
+}

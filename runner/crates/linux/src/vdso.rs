@@ -1,0 +1,111 @@
+//! A vDSO with one function, `clock_gettime`. Without it, more than half of the system calls of a
+//! Python or Go program would be readings of a clock.
+//!
+//! Before a thread runs, we write the time to a page of the guest. Each reading adds 20 ns to it. When
+//! that would reach the time of the thread's next system call, the function makes the call instead,
+//! so readings always increase and a loop that waits by reading the clock lets time pass.
+
+use syscalls::Sysno;
+
+use crate::abi::{PAGE, Struct};
+use crate::address_space::VDSO;
+use crate::calls::memory::READ_WRITE;
+use crate::end::{Abort, End, Reply};
+use crate::guest::Guest;
+use crate::scheduler::CALL_TIME;
+
+/// The page after the vDSO has three words: the clocks 0 and 1, which are `CLOCK_REALTIME` and
+/// `CLOCK_MONOTONIC`, and the time that readings have added to them.
+const DATA: u64 = VDSO + PAGE;
+
+/// The offsets of the parts of the ELF file.
+const DYNAMIC: u64 = 0x100;
+const SYMBOLS: u64 = 0x200;
+const HASH: u64 = 0x300;
+const NAMES: u64 = 0x400;
+const VERSIONS: u64 = 0x500;
+const DEFINITIONS: u64 = 0x600;
+const CODE: u64 = 0x800;
+
+const _: () = assert!(CALL_TIME == 1_000 && CODE + 0x800 == PAGE, "the code contains these");
+
+#[rustfmt::skip]
+const CLOCK_GETTIME: &[u8] = &[
+    0x83, 0xff, 0x01,                         //       cmp  edi, 1
+    0x77, 0x35,                               //       ja   call
+    0x48, 0x8d, 0x0d, 0xf4, 0x07, 0x00, 0x00, //       lea  rcx, [DATA]
+    0x48, 0x8b, 0x41, 0x10,                   //       mov  rax, [rcx + 16]
+    0x48, 0x83, 0xc0, 0x14,                   //       add  rax, 20
+    0x48, 0x3d, 0xe8, 0x03, 0x00, 0x00,       //       cmp  rax, CALL_TIME
+    0x73, 0x1e,                               //       jae  call
+    0x48, 0x89, 0x41, 0x10,                   //       mov  [rcx + 16], rax
+    0x89, 0xff,                               //       mov  edi, edi
+    0x48, 0x03, 0x04, 0xf9,                   //       add  rax, [rcx + 8 * rdi]
+    0x31, 0xd2,                               //       xor  edx, edx
+    0xb9, 0x00, 0xca, 0x9a, 0x3b,             //       mov  ecx, 1000000000
+    0x48, 0xf7, 0xf1,                         //       div  rcx
+    0x48, 0x89, 0x06,                         //       mov  [rsi], rax
+    0x48, 0x89, 0x56, 0x08,                   //       mov  [rsi + 8], rdx
+    0x31, 0xc0,                               //       xor  eax, eax
+    0xc3,                                     //       ret
+    0xb8, 0xe4, 0x00, 0x00, 0x00,             // call: mov  eax, SYS_clock_gettime
+    0x0f, 0x05,                               //       syscall
+    0xc3,                                     //       ret
+];
+
+/// The smallest shared object in which a runtime finds the function; see elf(5) and vdso(7).
+fn shared_object() -> Struct {
+    const NAME: &[u8] = b"\0__vdso_clock_gettime\0LINUX_2.6\0";
+    let (version_name, version_hash, version_index) = (22, 0x03ae_75f6, 2);
+    let (dt_versym, dt_verdef) = (0x6fff_fff0, 0x6fff_fffc);
+    let (dt_hash, dt_strtab, dt_symtab, dt_strsz, dt_syment) = (4, 5, 6, 10, 11);
+    let dynamic = [
+        [dt_hash, HASH],
+        [dt_strtab, NAMES],
+        [dt_symtab, SYMBOLS],
+        [dt_strsz, NAME.len() as u64],
+        [dt_syment, 24],
+        [dt_versym, VERSIONS],
+        [dt_verdef, DEFINITIONS],
+        [0, 0],
+    ];
+    let size = size_of_val(&dynamic) as u64;
+
+    let header = Struct::default().bytes(b"\x7fELF\x02\x01\x01").pad_to(16);
+    let header = header.u16(libc::ET_DYN).u16(libc::EM_X86_64).u32(1).words([0, 64, 0]).u32(0);
+    let file = header.u16(64).u16(56).u16(2).pad_to(64);
+    let file =
+        file.u32(libc::PT_LOAD).u32(libc::PF_R | libc::PF_X).words([0, 0, 0, PAGE, PAGE, PAGE]);
+    let file = file.u32(libc::PT_DYNAMIC).u32(libc::PF_R);
+    let file = file.words([DYNAMIC, DYNAMIC, DYNAMIC, size, size, 8]);
+    let file = file.pad_to(DYNAMIC as usize).words(dynamic.concat());
+    // After the null symbol: a global function in section 1.
+    let file = file.pad_to(SYMBOLS as usize + 24).u32(1).u16(0x12).u16(1);
+    let file = file.words([CODE, CLOCK_GETTIME.len() as u64]);
+    // One bucket and two symbols. The bucket has symbol 1, and all chains are empty.
+    let file = file.pad_to(HASH as usize).u32(1).u32(2).u32(1);
+    let file = file.pad_to(NAMES as usize).bytes(NAME);
+    // The function has the only version. Go crashes if none is defined.
+    let file = file.pad_to(VERSIONS as usize).u16(0).u16(version_index);
+    let file = file.pad_to(DEFINITIONS as usize).u16(1).u16(0).u16(version_index).u16(1);
+    let file = file.u32(version_hash).u32(20).u32(0).u32(version_name);
+    file.pad_to(CODE as usize).bytes(CLOCK_GETTIME)
+}
+
+impl Guest {
+    pub(crate) fn map_vdso(&mut self) -> Reply<()> {
+        self.map_zeros(VDSO, 2 * PAGE, READ_WRITE)?;
+        self.tracee.put(VDSO, shared_object())?;
+        let protection = libc::PROT_READ | libc::PROT_EXEC;
+        self.tracee.inject(Sysno::mprotect, &[VDSO, PAGE, protection as u64]).map(drop)
+    }
+
+    /// Tells the vDSO the time.
+    pub(crate) fn update_vdso(&self) -> Result<(), End> {
+        let data = Struct::default().words([self.clock.date(), self.clock.monotonic(), 0]);
+        self.tracee.put(DATA, data).map(drop).map_err(|abort| match abort {
+            Abort::End(end) => end,
+            _ => End::Unsupported("it has unmapped the vDSO".into()),
+        })
+    }
+}

@@ -1,0 +1,49 @@
+//! The programs in `conformance/` print the same in the simulation as on the real kernel.
+
+use std::os::unix::process::ExitStatusExt as _;
+use std::process::{Command, Stdio};
+
+use nix::sys::signal::Signal;
+use sim_linux::{End, Options};
+
+use crate::Program;
+
+fn conforms(name: &str, flags: &[&str]) {
+    let program = Program::compile(&format!("conformance/{name}.c"), flags);
+    let directory = tempfile::tempdir().expect("a folder can be created");
+    let mut command = Command::new(&program.path);
+    let real = command.current_dir(&directory).stdin(Stdio::null()).output().expect("it runs");
+    let expected_end = match real.status.signal().map(Signal::try_from) {
+        Some(signal) => End::Failed(format!("it was killed by {}", signal.expect("it has a name"))),
+        None => End::Exited(real.status.code().expect("it exited") as u8),
+    };
+    let output = String::from_utf8_lossy(&real.stdout);
+    let expected: Vec<&str> = output.lines().map(str::trim_end).collect();
+    assert!(expected.len() > 20, "it ended early on the real kernel: {expected:#?}");
+    for seed in 0..3 {
+        let (lines, end) = program.simulate(Options::default(), seed);
+        let differences = expected.iter().zip(&lines).filter(|(real, ours)| real != ours);
+        let report: String =
+            differences.map(|(real, ours)| format!("\nLinux: {real}\n  sim: {ours}")).collect();
+        assert!(report.is_empty(), "seed {seed}:{report}");
+        assert_eq!((lines.len(), &end), (expected.len(), &expected_end), "seed {seed}");
+    }
+}
+
+macro_rules! programs {
+    ($($name:ident),*) => {$(
+        #[test]
+        #[ignore = "needs ptrace and cc"]
+        fn $name() {
+            conforms(stringify!($name), &[]);
+        }
+    )*};
+}
+
+programs!(files, names, streams, threads, signals, memory, process);
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn an_executable_at_a_fixed_address() {
+    conforms("process", &["-no-pie"]);
+}

@@ -1,0 +1,130 @@
+//! Nothing of the host reaches a guest, nothing of a guest reaches the host, and whatever is not
+//! simulated is named.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use sim_linux::{End, Executable, Options};
+
+use crate::Program;
+
+fn program() -> Program {
+    Program::compile("misbehaves.c", &[])
+}
+
+fn with(arguments: &[&str]) -> Options {
+    Options { arguments: arguments.iter().map(|it| it.to_string()).collect(), ..Options::default() }
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_run_depends_only_on_its_seed() {
+    let (here, elsewhere) = (program(), program());
+    let mut interleavings = BTreeSet::new();
+    for seed in 0..10 {
+        let run = here.simulate(with(&["observe"]), seed);
+        assert_eq!(run, elsewhere.simulate(with(&["observe"]), seed));
+        assert_eq!((run.0.len(), run.1), (3, End::Exited(0)));
+        interleavings.insert(run.0[0].clone());
+    }
+    assert!(interleavings.len() > 5, "{interleavings:#?}");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn what_is_not_simulated_is_named() {
+    let program = program();
+    for (action, call) in [
+        ("fork", "`clone` to start another process"),
+        ("unknown", "`mincore`"),
+        ("unnamed", "`syscall(9999)`"),
+        ("option", "`openat` with the flags 0x200000"),
+        ("bind", "`bind`"),
+        ("share", "`mmap` with MAP_SHARED on a file of the disk"),
+    ] {
+        let expected = End::Unsupported(format!("it called {call}, which is not simulated"));
+        assert_eq!(program.simulate(with(&[action]), 0).1, expected);
+    }
+    assert_eq!(program.simulate(with(&["probe"]), 0).0, ["Function not implemented"]);
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn crashes_and_limits_end_a_guest() {
+    let program = program();
+    let end = |action| program.simulate(with(&[action]), 0).1;
+    assert_eq!(end("crash"), End::Failed("it was killed by SIGSEGV".into()));
+    assert_eq!(end("abort"), End::Failed("it was killed by SIGABRT".into()));
+    assert_eq!(end("flood"), sim_os::Limit::LogBytes.into());
+    assert_eq!(end("yield"), End::Exited(0), "a loop that waits by yielding is within the limits");
+    assert!(matches!(end("spin"), End::Unsupported(why) if why.contains("without a system call")));
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_guest_reads_only_its_image_and_writes_no_real_file() {
+    let (program, outside) = (program(), tempfile::tempdir().unwrap());
+    let (beside, secret) = (program.folder.path().join("beside"), outside.path().join("secret"));
+    [&beside, &secret].iter().for_each(|file| fs::write(file, "intact").unwrap());
+    fs::create_dir(program.folder.path().join("results")).unwrap();
+    let path = secret.to_str().unwrap();
+    let run = |action, path, image: &[&str]| {
+        let image = image.iter().map(|it| it.to_string()).collect();
+        program.simulate(Options { image, ..with(&[action, path]) }, 0).0
+    };
+    for (path, declared) in [("/app/beside", "beside"), (path, path)] {
+        assert_eq!(run("read", path, &[]), ["No such file or directory"]);
+        assert_eq!(run("read", path, &[declared]), ["opened"]);
+        assert_eq!(run("write", path, &[declared]), ["Read-only file system"]);
+    }
+    assert_eq!(run("list", "/app", &[]), [".", "..", "program"]);
+    let sibling = outside.path().join("new");
+    assert_eq!(run("write", sibling.to_str().unwrap(), &[path]), ["opened"]);
+    assert!(!sibling.exists());
+    assert!([beside, secret].iter().all(|file| fs::read(file).unwrap() == b"intact"));
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_guest_has_no_real_descriptor_and_ends_with_its_owner() {
+    let children = || fs::read_to_string("/proc/thread-self/children").unwrap();
+    let program = program();
+    let mut guest = program.start(with(&["wait"]), 0);
+    while guest.deadline().is_some() {
+        guest.run().unwrap();
+    }
+    assert_eq!(fs::read_dir(format!("/proc/{}/fd", children().trim())).unwrap().count(), 0);
+    drop(guest);
+    assert_eq!(children(), "");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_damaged_executable_is_refused_or_fails() {
+    let program = program();
+    let intact = fs::read(&program.path).unwrap();
+    let mut refused = 0;
+    // The upper bytes of the fields in the file's header and its first program headers.
+    for (offset, byte) in (19..400).step_by(4).flat_map(|offset| [(offset, 0x7f), (offset, 0xff)]) {
+        let mut damaged = intact.clone();
+        damaged[offset] = byte;
+        fs::write(&program.path, &damaged).unwrap();
+        let random = rand_chacha::rand_core::SeedableRng::seed_from_u64(0);
+        let guest = Executable::new(&program.path, &damaged).ok().and_then(|executable| {
+            sim_linux::Guest::start(&executable, with(&[]), &Default::default(), random).ok()
+        });
+        refused += u32::from(guest.is_none());
+    }
+    assert!(refused > 20, "only {refused} were refused");
+}
+
+#[test]
+fn a_script_whose_interpreter_is_missing_is_refused() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let refused = |text: &str| Executable::new(file.path(), text.as_bytes()).unwrap_err();
+    assert!(refused("#!/bin/sh\r\n").starts_with(r#"its interpreter "/bin/sh\r" does not exist"#));
+    assert!(refused("#!").starts_with(r#"its interpreter "" does not exist"#));
+    assert!(
+        refused("#!/usr/bin/env no-such-language").contains("no executable `no-such-language`")
+    );
+}

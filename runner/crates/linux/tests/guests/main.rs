@@ -1,0 +1,67 @@
+//! Small C programs as guests. These tests need `ptrace` and `cc`, so they only run on request:
+//!
+//! ```sh
+//! cargo test -p sim-linux -- --ignored
+//! ```
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+mod conformance;
+mod isolation;
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use rand_chacha::ChaCha8Rng;
+use rand_chacha::rand_core::SeedableRng as _;
+use sim_core::Time;
+use sim_core::files::Files;
+use sim_linux::{End, Executable, Guest, Options};
+use sim_os::Effect;
+use tempfile::TempDir;
+
+/// A program that has been compiled into a folder of its own.
+struct Program {
+    folder: TempDir,
+    path: PathBuf,
+}
+
+impl Program {
+    fn compile(source: &str, flags: &[&str]) -> Self {
+        let folder = tempfile::tempdir().expect("a folder can be created");
+        let path = folder.path().join("program");
+        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/guests").join(source);
+        let mut cc = Command::new("cc");
+        cc.arg(source).arg("-o").arg(&path).args(["-pthread", "-lm"]).args(flags);
+        let output = cc.output().expect("`cc` is installed");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        Self { folder, path }
+    }
+
+    fn start(&self, options: Options, seed: u64) -> Guest {
+        let contents = std::fs::read(&self.path).expect("it was compiled");
+        let executable = Executable::new(&self.path, &contents).expect("it can run");
+        let random = ChaCha8Rng::seed_from_u64(seed);
+        Guest::start(&executable, options, &Files::default(), random).expect("it starts")
+    }
+
+    /// Runs it on a disk that never fails, and returns its output and its end.
+    fn simulate(&self, options: Options, seed: u64) -> (Vec<String>, End) {
+        let (mut guest, mut lines, mut now) = (self.start(options, seed), Vec::new(), Time::ZERO);
+        loop {
+            guest.set_clocks(now, now);
+            let result = guest.run();
+            for effect in guest.machine().take_effects() {
+                match effect {
+                    Effect::Output(line) => lines.push(line),
+                    Effect::Barrier(ticket) => guest.machine().complete_sync(ticket, true),
+                    Effect::Log(_) | Effect::Disk(_) => {}
+                }
+            }
+            if let Err(end) = result {
+                return (lines, end);
+            }
+            now = guest.deadline().unwrap_or_else(|| panic!("it hangs after {:?}", lines.last()));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+// Does what its argument names.
+#define _GNU_SOURCE
+#include <arpa/inet.h>
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <sched.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/random.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+#include <x86intrin.h>
+
+static void *speak(void *letter) {
+    for (int i = 0; i < 20; i++)
+        if (write(1, letter, 1) < 0) abort();
+    return NULL;
+}
+
+// Prints everything by which a program might tell two runs apart.
+static void observe(void) {
+    pthread_t threads[2];
+    struct timespec time;
+    long random;
+    pthread_create(&threads[0], NULL, speak, "a");
+    pthread_create(&threads[1], NULL, speak, "b");
+    pthread_join(threads[0], NULL), pthread_join(threads[1], NULL);
+    clock_gettime(CLOCK_REALTIME, &time);
+    if (getrandom(&random, sizeof random, 0) < 0) abort();
+    printf("\n%lx %ld.%09ld %llu\n", random, time.tv_sec, time.tv_nsec, __rdtsc());
+    printf("%p %p %p %p %d\n", (void *)&time, malloc(1), (void *)observe, (void *)printf, getpid());
+}
+
+static void try_to_open(const char *path, int flags) { puts(open(path, flags, 0644) < 0 ? strerror(errno) : "opened"); }
+
+int main(int count, char **arguments) {
+#define IS(name) (count > 1 && strcmp(arguments[1], name) == 0)
+    if (IS("observe")) observe();
+    if (IS("read")) try_to_open(arguments[2], O_RDONLY);
+    if (IS("write")) try_to_open(arguments[2], O_WRONLY | O_CREAT | O_TRUNC);
+    if (IS("list"))
+        for (DIR *directory = opendir(arguments[2]); directory;) {
+            struct dirent *entry = readdir(directory);
+            if (!entry) break;
+            puts(entry->d_name);
+        }
+    if (IS("fork")) return fork();
+    if (IS("unknown")) return syscall(SYS_mincore, 0, 0, 0);
+    if (IS("unnamed")) return syscall(9999);
+    if (IS("option")) return open(".", O_PATH);
+    if (IS("bind")) return bind(socket(AF_INET, SOCK_STREAM, 0), &(struct sockaddr_in){AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {0}}, 16);
+    if (IS("share")) mmap(NULL, 1, PROT_READ, MAP_SHARED, open("a", O_RDWR | O_CREAT, 0644), 0);
+    if (IS("probe")) puts(syscall(SYS_io_uring_setup, 0, NULL) < 0 ? strerror(errno) : "created");
+    if (IS("crash")) *(volatile int *)8 = 0;
+    if (IS("abort")) abort();
+    if (IS("spin"))
+        for (;;) {}
+    if (IS("flood"))
+        for (char *line = calloc(1, 1 << 20);;)
+            if (write(2, line, 1 << 20) < 0) abort();
+    if (IS("yield"))
+        for (time_t end = time(NULL) + 3; time(NULL) < end;) sched_yield();
+    if (IS("wait")) pause();
+}
