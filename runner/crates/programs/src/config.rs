@@ -1,5 +1,7 @@
 //! The settings of a node.
 
+use std::collections::BTreeMap;
+
 use serde::Deserialize;
 
 use crate::flaw::Flaw;
@@ -9,13 +11,13 @@ use crate::service::Kind;
 
 /// The settings of a node.
 #[derive(Clone, Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
+#[serde(try_from = "Keys")]
 pub struct Config {
-    /// The path of the program, which must be built for WASI.
+    /// The path of the program: a Linux executable, a script, or a module built for WASI.
     pub program: Option<Program>,
     /// The program's command-line arguments.
     pub args: Vec<String>,
-    /// The runtime that executes the program. Defaults to the compiler if this build includes it.
+    /// The runtime that executes a WASI program. Defaults to the compiler if this build includes it.
     pub runtime: Runtime,
     /// The fields of the program's published state that properties check.
     pub state: Judged,
@@ -28,6 +30,79 @@ pub struct Config {
     /// The neighbours that each node is given in the `topology` message. If unset, that message is
     /// not sent.
     pub topology: Option<Topology>,
+}
+
+/// The keys of a config. [`Config`] is released and cannot grow, so later settings are stored in its
+/// [`Program`].
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default, rename = "Config")]
+struct Keys {
+    program: Option<Program>,
+    args: Vec<String>,
+    runtime: Runtime,
+    state: Judged,
+    service: Option<Kind>,
+    workload: Option<Workload>,
+    flaw: Option<Flaw>,
+    topology: Option<Topology>,
+    env: BTreeMap<String, String>,
+    fsync: Fsync,
+    image: Vec<String>,
+    strace: bool,
+}
+
+impl TryFrom<Keys> for Config {
+    type Error = String;
+
+    fn try_from(keys: Keys) -> Result<Self, String> {
+        let Keys { program, args, runtime, state, service, workload, flaw, topology, .. } = keys;
+        let Keys { env, fsync, image, strace, .. } = keys;
+        let options = Options { env, fsync, image, strace };
+        let program = match program {
+            Some(program) => Some(program.with_options(options)?),
+            None if options == Options::default() || service.is_some() => None,
+            None => {
+                return Err(
+                    "`env`, `fsync`, `image` and `strace` only apply to a program; name one \
+                            with --program FILE"
+                        .into(),
+                );
+            }
+        };
+        Ok(Self { program, args, runtime, state, service, workload, flaw, topology })
+    }
+}
+
+/// The machine that a program runs on.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct Options {
+    /// The program's environment variables.
+    pub(crate) env: BTreeMap<String, String>,
+    pub(crate) fsync: Fsync,
+    /// Further files and folders of the host that a Linux program can read.
+    pub(crate) image: Vec<String>,
+    /// The system calls of a Linux program are added to the trace.
+    pub(crate) strace: bool,
+}
+
+impl Options {
+    /// Each variable as `NAME=value`. `SIM` tells a program that there is a node `sim`, which
+    /// Maelstrom lacks.
+    pub(crate) fn environment(&self) -> impl Iterator<Item = String> {
+        let own = self.env.iter().map(|(name, value)| format!("{name}={value}"));
+        (!self.env.contains_key("SIM")).then(|| "SIM=1".into()).into_iter().chain(own)
+    }
+}
+
+/// What syncing a file makes durable.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Fsync {
+    /// Its contents and its name.
+    #[default]
+    Ext4,
+    /// Only its contents. Its name needs a sync of the directory.
+    Posix,
 }
 
 /// The fields of the published state that each property checks. If a field is a list or an object,

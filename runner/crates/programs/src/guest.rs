@@ -1,4 +1,4 @@
-//! A program that runs: a WebAssembly instance that goes on until it waits, in either runtime.
+//! A running WASI program: a WebAssembly instance that runs until it waits, in either runtime.
 
 #[cfg(feature = "compiler")]
 pub(crate) mod compiler;
@@ -7,11 +7,18 @@ pub(crate) mod interpreter;
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
+use sim_core::Time;
+use sim_core::files::Files;
+use sim_os::{Builtin, Effect, FileSystem, Machine, Settings, Ticket};
 
+use crate::config::{Config, Fsync, Options};
 use crate::limits::Limit;
-use crate::program::Loaded;
-use crate::wasi::{End, System};
+use crate::log::Log;
+use crate::program::Wasm;
+use crate::running::{End, Running};
+use crate::wasi::System;
 
 /// The limits that each runtime enforces in its own way.
 const MOST_INSTRUCTIONS: u64 = Limit::Instructions.most();
@@ -74,24 +81,68 @@ impl Shared {
 }
 
 impl Guest {
-    /// A process that has not yet taken its first instruction.
-    pub(crate) fn new(program: &Loaded, runtime: Runtime, system: System) -> Self {
+    /// Loads a program on a machine whose disk has these files. It has not run yet.
+    pub(crate) fn start(
+        program: &Wasm,
+        config: &Config,
+        options: &Options,
+        files: &Files,
+        random: ChaCha8Rng,
+    ) -> Result<Self, End> {
+        // Storing directories would add writes to the runs of saved failures, and so change them.
+        let settings =
+            Settings { sync_covers_names: options.fsync == Fsync::Ext4, stores_directories: false };
+        let packed = &program.packed;
+        let mut fs = FileSystem::new(packed.files.clone(), settings);
+        fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(files)).map_err(|error| {
+            match error {
+                sim_os::Error::Limit(limit) => End::from(limit),
+                sim_os::Error::Errno(errno) => unreachable!("mounting cannot fail with {errno:?}"),
+            }
+        })?;
+        let arguments =
+            [std::slice::from_ref(&program.name), &packed.arguments, &config.args].concat();
+        let mut environment = vec!["PWD=/".into(), "HOME=/".into()];
+        environment.extend(options.environment().chain(packed.environment.iter().cloned()));
+        let system =
+            System::new(&arguments, &environment, !program.polls, Machine::new(fs, random));
         let system = Shared(Arc::new(Mutex::new(system)));
-        let instance = match runtime {
+        let instance = match config.runtime {
             Runtime::Interpreter => program.interpreted.instance(system.clone()),
             #[cfg(feature = "compiler")]
             Runtime::Compiler => program.compiled.instance(system.clone()),
         };
-        Self { system, instance }
+        Ok(Self { system, instance })
+    }
+}
+
+impl Running for Guest {
+    fn set_clocks(&mut self, monotonic: Time, wall: Time) {
+        self.system.lock().set_clocks(monotonic, wall);
     }
 
-    /// Lets the program run until it waits again, if what it waits for is there; returns its end if it came to one.
-    pub(crate) fn go_on(&mut self) -> Option<End> {
+    fn push_input(&mut self, line: &str) {
+        self.system.lock().push_input(line);
+    }
+
+    fn complete_sync(&mut self, ticket: Ticket, is_durable: bool) {
+        self.system.lock().machine.complete_sync(ticket, is_durable);
+    }
+
+    fn run(&mut self) -> Option<End> {
         self.instance.go_on().err()
     }
 
-    pub(crate) fn system(&self) -> MutexGuard<'_, System> {
-        self.system.lock()
+    fn take_effects(&mut self) -> Vec<Effect> {
+        self.system.lock().take_effects()
+    }
+
+    fn deadline(&self) -> Option<Time> {
+        self.system.lock().deadline()
+    }
+
+    fn log(&mut self) -> Log {
+        self.system.lock().log()
     }
 }
 
@@ -129,7 +180,7 @@ impl From<Trap> for End {
 
 impl fmt::Debug for Guest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Guest").field("waits", &self.system().waits()).finish_non_exhaustive()
+        f.debug_struct("Guest").field("waits", &self.system.lock().waits()).finish_non_exhaustive()
     }
 }
 

@@ -1,8 +1,11 @@
 //! Nodes in any language: a program that speaks [Maelstrom's protocol](https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md)
-//! (lines of JSON on standard input and output), built for WASI, as a node of the simulation.
+//! (lines of JSON on standard input and output), built for WASI or for Linux, as a node of the simulation.
 //!
-//! - `wasi`: the operating system of one process: clocks, random bytes, streams and files.
-//! - `program` and `guest`: a file that was read once, and its instances in a runtime; `packed`: the files in that file.
+//! - `program`: a file that was read once; `running`: what a node needs of a program that it has started.
+//! - `wasi`: the calls of WASI, on the operating system of [`sim_os`]; `guest`: the WebAssembly runtimes; `packed`: the
+//!   files in a module.
+//! - `linux`: executables and scripts, on the same operating system.
+//! - `log`: the lines of a program's log that a failure quotes.
 //! - `node`: the program as a node, from its `setup` on; `service`: the stores that Maelstrom offers to programs.
 //! - `published`: the messages of a program to the node `sim`; `invariants`: the properties of its state.
 //! - `reference`: solutions of the workloads, for nodes without a program, with `store`, `rules` and the flaws of `flaw`.
@@ -24,6 +27,9 @@ mod guest;
 mod invariants;
 mod judge;
 mod limits;
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "linux/unavailable.rs")]
+mod linux;
+mod log;
 mod node;
 mod packed;
 mod program;
@@ -31,6 +37,7 @@ mod published;
 mod readings;
 mod reference;
 mod rules;
+mod running;
 mod service;
 mod setup;
 mod store;

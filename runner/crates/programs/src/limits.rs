@@ -1,8 +1,7 @@
-//! The limits on what one program may use. A program that exceeds one fails, with a message that names the limit.
+//! The limits on the computation and memory of a WASI program. Those on its input and output are in [`sim_os::Limit`].
 //!
 //! Every limit is a count, so a seed exceeds it at the same point on every machine. Only instructions and the stack are
-//! counted differently by the two runtimes. Limits on activity apply to each second of simulated time, so a long scenario
-//! needs no higher ones. The manual lists them in `docs/guides/programs.md`.
+//! counted differently by the two runtimes. The manual lists them in `docs/guides/programs.md`.
 
 use std::fmt;
 
@@ -18,22 +17,9 @@ pub(crate) enum Limit {
     Calls,
     Yields,
 
-    // In each second of simulated time. `Usage` has a counter for each limit up to the last of these.
-    Messages,
-    MessageBytes,
-    LogLines,
-    LogBytes,
-    ReadBytes,
-    WrittenBytes,
-    WakeUps,
-
     // At any time.
     Memory,
     Stack,
-    DiskBytes,
-    UnsyncedBytes,
-    Files,
-    Descriptors,
 }
 
 impl Limit {
@@ -48,16 +34,8 @@ impl Limit {
             Self::Instructions => 5_000_000_000,
             Self::Calls => 5_000_000,
             Self::Yields => 200_000,
-            Self::Messages => 100_000,
-            // Maelstrom's libraries log each message that they send or receive.
-            Self::LogLines => 2 * Self::Messages.most(),
-            Self::WakeUps => 200_000,
-            Self::MessageBytes | Self::LogBytes | Self::WrittenBytes => 64 * MIB,
-            Self::ReadBytes => 1_024 * MIB,
             Self::Memory => 256 * MIB,
             Self::Stack => 8 * MIB,
-            Self::DiskBytes | Self::UnsyncedBytes => 64 * MIB,
-            Self::Files | Self::Descriptors => 10_000,
         }
     }
 
@@ -71,7 +49,7 @@ impl Limit {
 impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (count, size) = (grouped(self.most()), format!("{} MiB", grouped(self.most() / MIB)));
-        let (second, forever) = ("per simulated second", "it appears to loop forever");
+        let forever = "it appears to loop forever";
         f.write_str("it exceeded the limit of ")?;
         match self {
             Self::Instructions => {
@@ -83,57 +61,21 @@ impl fmt::Display for Limit {
                 "{count} calls of `sched_yield` without waiting; in Go, remove `signal.Notify` and \
                  `signal.NotifyContext`, which yield forever under WASI"
             ),
-            Self::Messages => write!(
-                f,
-                "{count} messages {second}; look for a loop that sends, or for messages that are \
-                 forwarded forever"
-            ),
-            Self::MessageBytes => write!(f, "{size} of standard output {second}"),
-            Self::LogLines => write!(f, "{count} log lines {second}"),
-            Self::LogBytes => write!(f, "{size} of log output {second}"),
-            Self::ReadBytes => write!(f, "{size} of file reads and random bytes {second}"),
-            Self::WrittenBytes => write!(f, "{size} of disk writes {second}"),
-            Self::WakeUps => write!(
-                f,
-                "{count} wake-ups from a sleep or `fsync` {second}; sleep longer, or wait for input"
-            ),
             Self::Memory => write!(f, "{size} of memory"),
             Self::Stack => write!(f, "{size} of stack; look for a recursion that never ends"),
-            Self::DiskBytes => write!(f, "{size} of disk space"),
-            Self::UnsyncedBytes => {
-                write!(f, "{size} of disk writes that are not yet durable; call `fsync`")
-            }
-            Self::Files => write!(f, "{count} files and directories"),
-            Self::Descriptors => {
-                write!(f, "{count} open files; close those that it has finished with")
-            }
         }
     }
 }
 
-/// What a process has used since it last waited, and in the current second of simulated time.
+/// The calls and yields of a process since it last waited.
 #[derive(Default)]
-pub(crate) struct Usage {
-    second: u64,
-    used: [u64; Limit::WakeUps as usize + 1],
-}
+pub(crate) struct Usage([u64; Limit::Yields as usize + 1]);
 
 impl Usage {
-    /// Counts towards a limit that applies between two waits, or in each second.
-    pub(crate) const fn add(&mut self, limit: Limit, amount: u64) -> Result<(), Limit> {
-        let used = &mut self.used[limit as usize];
-        *used = used.saturating_add(amount);
-        limit.check(*used)
-    }
-
-    /// Starts a step at this time of the node's monotonic clock.
-    pub(crate) fn begin_step(&mut self, nanos: u64) {
-        let second = nanos / 1_000_000_000;
-        if second != self.second {
-            *self = Self { second, ..Self::default() };
-        }
-        self.used[Limit::Calls as usize] = 0;
-        self.used[Limit::Yields as usize] = 0;
+    /// Counts one more towards a limit that applies between two waits.
+    pub(crate) const fn add(&mut self, limit: Limit) -> Result<(), Limit> {
+        self.0[limit as usize] += 1;
+        limit.check(self.0[limit as usize])
     }
 }
 

@@ -12,14 +12,15 @@ use sim_core::files::{Call, Files};
 use sim_core::id::ClientId;
 use sim_core::protocol::{DiskDone, Medium, Recovered, Tag};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
+use sim_os::{Effect, Ticket};
 
 use crate::config::Config;
-use crate::guest::Guest;
+use crate::log::{Log, clipped};
 use crate::published::{PUBLISHED, Published, ROLES, SIM, State};
 use crate::reference::Reference;
+use crate::running::{End, Running};
 use crate::service::{Kind, Service};
 use crate::setup::{self, Setup};
-use crate::wasi::{Deed, Log, System, clipped};
 use crate::wide;
 
 /// A message between nodes.
@@ -76,9 +77,6 @@ impl fmt::Debug for Message {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Wake;
 
-/// The variables of every process. By `SIM`, a program knows that there is a node `sim`, which Maelstrom lacks.
-const ENVIRONMENT: [&str; 3] = ["PWD=/", "HOME=/", "SIM=1"];
-
 /// A node.
 #[derive(Debug)]
 pub struct Node {
@@ -94,14 +92,12 @@ pub struct Node {
     found: Files,
     /// When the timer wakes the program.
     wakes: Option<Time>,
-    /// The number of syncs.
-    syncs: u64,
 }
 
 #[derive(Debug)]
 enum Process {
     NotStarted,
-    Program(Guest),
+    Program(Box<dyn Running>),
     Service(Service),
     Reference(Box<Reference>),
 }
@@ -144,7 +140,6 @@ impl Protocol for Node {
             state: None,
             found: Files::default(),
             wakes: None,
-            syncs: 0,
         }
     }
 
@@ -164,16 +159,11 @@ impl Protocol for Node {
             self.process = Process::Reference(Box::new(reference));
             return;
         };
-        let program = program.loaded();
-        let packed = &program.packed;
-        // Without its folder, so that a run does not depend on where the file lies.
-        let name = program.path.rsplit(['/', '\\']).take(1).map(String::from).collect::<Vec<_>>();
-        let arguments = [&name[..], &packed.arguments, &self.config.args].concat();
-        let environment = [&ENVIRONMENT.map(String::from)[..], &packed.environment].concat();
-        let (files, packed) = (std::mem::take(&mut self.found), packed.files.clone());
-        let system =
-            System::new(&arguments, &environment, !program.polls, files, packed, cx.entropy());
-        self.process = Process::Program(Guest::new(program, self.config.runtime, system));
+        let files = std::mem::take(&mut self.found);
+        match program.start(self.name(), &self.config, &files, cx.entropy()) {
+            Ok(running) => self.process = Process::Program(running),
+            Err(end) => self.end(&end),
+        }
         let nodes: Vec<&String> = self.programs().collect();
         self.setup = Setup::new(self.name(), &nodes, self.config.topology);
         let first = self.setup.next(cx.now());
@@ -218,7 +208,8 @@ impl Protocol for Node {
 
     fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
         let Process::Program(guest) = &mut self.process else { return };
-        guest.system().synced(matches!(done, DiskDone::Synced(_)));
+        let (DiskDone::Synced(tag) | DiskDone::Failed(tag)) = done;
+        guest.complete_sync(Ticket(tag.0), matches!(done, DiskDone::Synced(_)));
         self.hear(cx, []);
     }
 
@@ -256,16 +247,16 @@ impl Node {
         let mut news: Vec<(String, String)> = news.into_iter().collect();
         loop {
             let Process::Program(guest) = &mut self.process else { return };
-            guest.system().set_clocks(cx.now(), cx.wall());
+            guest.set_clocks(cx.now(), cx.wall());
             for (from, body) in news {
-                guest.system().hear(&envelope(&from, &self.names[self.me.index()], &body));
+                guest.push_input(&envelope(&from, &self.names[self.me.index()], &body));
             }
-            let end = guest.go_on();
-            let deeds = guest.system().take_deeds();
-            let deadline = guest.system().deadline();
-            deeds.into_iter().for_each(|deed| self.carry_out(cx, deed));
+            let end = guest.run();
+            let effects = guest.take_effects();
+            let deadline = guest.deadline();
+            effects.into_iter().for_each(|effect| self.carry_out(cx, effect));
             if let Some(end) = end {
-                self.fail(&end.to_string());
+                self.end(&end);
             }
             news = self.setup.next(cx.now());
             if news.is_empty() {
@@ -275,15 +266,12 @@ impl Node {
     }
 
     /// Does what the program did.
-    fn carry_out(&mut self, cx: &mut Context<Self>, deed: Deed) {
-        match deed {
-            Deed::Said(line) => self.say(cx, &line),
-            Deed::Logged(line) => tracing::info!(target: "stderr", "{line}"),
-            Deed::Wrote(call) => cx.write(call),
-            Deed::Syncs => {
-                self.syncs += 1;
-                cx.sync(Tag(self.syncs));
-            }
+    fn carry_out(&mut self, cx: &mut Context<Self>, effect: Effect) {
+        match effect {
+            Effect::Output(line) => self.say(cx, &line),
+            Effect::Log(line) => tracing::info!(target: "stderr", "{line}"),
+            Effect::Disk(call) => cx.write(call),
+            Effect::Barrier(Ticket(number)) => cx.sync(Tag(number)),
         }
     }
 
@@ -302,10 +290,18 @@ impl Node {
         }
     }
 
+    /// Ends the run because the program has ended.
+    fn end(&mut self, end: &End) -> ! {
+        if let End::Unsupported(why) = end {
+            fail_node(format!("sim cannot simulate the program on {}: {why}", self.name()));
+        }
+        self.fail(&end.to_string())
+    }
+
     /// Ends the run because the program ended or misbehaved, and quotes its log.
-    fn fail(&self, why: &str) -> ! {
-        let log = match &self.process {
-            Process::Program(guest) => guest.system().log(),
+    fn fail(&mut self, why: &str) -> ! {
+        let log = match &mut self.process {
+            Process::Program(guest) => guest.log(),
             _ => Log::default(),
         };
         fail_node(format!("the program on {} {why}{log}", self.name()))

@@ -2,10 +2,44 @@
 //! and a script are one program, with one hash.
 
 use std::collections::BTreeMap;
+use std::ops::Bound;
 use std::sync::Arc;
 
+use sim_os::{Errno, Image, ImageEntry};
+
 /// Files by their paths below the root, without a slash in front.
-pub(crate) type PackedFiles = Arc<BTreeMap<String, Box<[u8]>>>;
+#[derive(Default)]
+pub(crate) struct PackedFiles(BTreeMap<String, Box<[u8]>>);
+
+impl PackedFiles {
+    /// The paths of the files below a directory, relative to it.
+    fn below(&self, directory: &str) -> impl Iterator<Item = &str> {
+        let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
+        let paths = self.0.range::<str, _>((Bound::Included(prefix.as_str()), Bound::Unbounded));
+        paths.map_while(move |(path, _)| path.strip_prefix(&prefix))
+    }
+}
+
+/// A program can create its own files beside these.
+impl Image for PackedFiles {
+    fn entry(&self, path: &str) -> Option<ImageEntry> {
+        let Some(bytes) = self.0.get(path) else {
+            return self.below(path).next().map(|_| ImageEntry::Directory { is_writable: true });
+        };
+        Some(ImageEntry::File { length: bytes.len() as u64, modified: 0, is_executable: false })
+    }
+
+    fn list(&self, path: &str) -> Vec<String> {
+        let mut names: Vec<&str> = self.below(path).filter_map(|it| it.split('/').next()).collect();
+        names.dedup();
+        names.into_iter().map(String::from).collect()
+    }
+
+    fn read(&self, path: &str, offset: u64, length: usize) -> sim_os::Result<Vec<u8>> {
+        let range = || self.0.get(path)?.get(usize::try_from(offset).ok()?..)?.get(..length);
+        Ok(range().ok_or(Errno::Io)?.to_vec())
+    }
+}
 
 /// The contents of the sections `sim:arg`, `sim:env` and `sim:file:PATH`.
 #[derive(Default)]
@@ -14,7 +48,7 @@ pub(crate) struct Packed {
     pub(crate) arguments: Vec<String>,
     /// Each as `NAME=value`.
     pub(crate) environment: Vec<String>,
-    pub(crate) files: PackedFiles,
+    pub(crate) files: Arc<PackedFiles>,
 }
 
 impl Packed {
@@ -39,6 +73,6 @@ impl Packed {
                 }
             }
         }
-        Ok(Self { files: Arc::new(files), ..packed })
+        Ok(Self { files: Arc::new(PackedFiles(files)), ..packed })
     }
 }

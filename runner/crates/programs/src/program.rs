@@ -4,25 +4,45 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
+use rand_chacha::ChaCha8Rng;
 use serde::de::{Deserialize, Deserializer, Error};
+use sim_core::files::Files;
 use sim_core::hash::content;
 use wasmi::{ExternType, FuncType, Module};
 
+use crate::config::{Config, Options};
 #[cfg(feature = "compiler")]
 use crate::guest::compiler;
-use crate::guest::interpreter;
+use crate::guest::{Guest, interpreter};
 use crate::limits::Limit;
+use crate::linux::Executable;
 use crate::packed::Packed;
+use crate::running::{End, Running};
 use crate::wasi::{self, FUNCTIONS};
 
-/// A program that was built for WASI.
+/// A WASI module, a Linux executable or a script.
 #[derive(Clone)]
-pub struct Program(Arc<Loaded>);
+pub struct Program {
+    loaded: Arc<Loaded>,
+    options: Options,
+}
 
-pub(crate) struct Loaded {
+struct Loaded {
     /// The file as it is named, and a hash of its contents.
-    pub(crate) path: String,
+    path: String,
     hash: String,
+    code: Code,
+}
+
+enum Code {
+    Wasi(Wasm),
+    Linux(Executable),
+}
+
+/// A module for WASI.
+pub(crate) struct Wasm {
+    /// The name of the file without its folder, so that a run does not depend on where it is.
+    pub(crate) name: String,
     pub(crate) interpreted: interpreter::Code,
     #[cfg(feature = "compiler")]
     pub(crate) compiled: compiler::Code,
@@ -32,7 +52,7 @@ pub(crate) struct Loaded {
 }
 
 /// The files that were read. A sweep prepares its scenario once, and a replay, a story and a page once more each.
-static READ: LazyLock<Mutex<BTreeMap<String, Program>>> = LazyLock::new(Mutex::default);
+static READ: LazyLock<Mutex<BTreeMap<String, Arc<Loaded>>>> = LazyLock::new(Mutex::default);
 
 impl Program {
     /// Reads a program file. `file#hash` is a file with these contents.
@@ -45,7 +65,7 @@ impl Program {
             _ => (named, None),
         };
         let bytes = std::fs::read(path).map_err(|error| {
-            format!("cannot read {path}: {error}; name a file that was built for WASI")
+            format!("cannot read {path}: {error}; name an executable, a script or a WASI module")
         })?;
         let found = format!("{:016x}", content(&bytes));
         if let Some(hash) = hash.filter(|hash| *hash != found) {
@@ -56,21 +76,62 @@ impl Program {
             ));
         }
         let mut read = READ.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(known) = read.get(path).filter(|known| known.0.hash == found) {
-            return Ok(known.clone());
+        if let Some(known) = read.get(path).filter(|known| known.hash == found) {
+            return Ok(Self { loaded: known.clone(), options: Options::default() });
         }
-        let loaded = Self(Arc::new(Loaded::new(path, found, &bytes)?));
+        let code = match Executable::new(path, &bytes) {
+            Some(executable) => Code::Linux(executable?),
+            None => Code::Wasi(Wasm::new(path, &bytes)?),
+        };
+        let loaded = Arc::new(Loaded { path: path.into(), hash: found, code });
         read.insert(path.into(), loaded.clone());
-        Ok(loaded)
+        Ok(Self { loaded, options: Options::default() })
     }
 
-    pub(crate) fn loaded(&self) -> &Loaded {
-        &self.0
+    /// The program with these options, if it can run with them.
+    pub(crate) fn with_options(self, options: Options) -> Result<Self, String> {
+        let is_wrong = |(name, value): &(&String, &String)| {
+            name.is_empty() || name.contains(['=', '\0']) || value.contains('\0')
+        };
+        if let Some((name, _)) = options.env.iter().find(is_wrong) {
+            return Err(format!(
+                "{name:?} cannot be set in `env`; use a name without `=`, and no NUL characters"
+            ));
+        }
+        match &self.loaded.code {
+            Code::Linux(executable) => executable.check_image(&options.image)?,
+            Code::Wasi(_) if options.strace || !options.image.is_empty() => {
+                return Err(format!(
+                    "{} is built for WASI; remove `image` and `strace`, which are for Linux programs",
+                    self.loaded.path
+                ));
+            }
+            Code::Wasi(_) => {}
+        }
+        Ok(Self { options, ..self })
+    }
+
+    /// Starts it on the node of this name, whose disk has these files.
+    pub(crate) fn start(
+        &self,
+        node: &str,
+        config: &Config,
+        files: &Files,
+        random: ChaCha8Rng,
+    ) -> Result<Box<dyn Running>, End> {
+        match &self.loaded.code {
+            Code::Wasi(wasm) => {
+                Ok(Box::new(Guest::start(wasm, config, &self.options, files, random)?))
+            }
+            Code::Linux(executable) => {
+                executable.start(node, &config.args, &self.options, files, random)
+            }
+        }
     }
 }
 
-impl Loaded {
-    fn new(path: &str, hash: String, bytes: &[u8]) -> Result<Self, String> {
+impl Wasm {
+    fn new(path: &str, bytes: &[u8]) -> Result<Self, String> {
         refuse_others(path, bytes)?;
         // The interpreter judges the file for both runtimes, so that they take the same programs.
         let interpreted = interpreter::Code::new(bytes).map_err(|error| {
@@ -90,8 +151,7 @@ impl Loaded {
         };
         let polls = module.custom_sections().any(|section| is_go(section.name(), section.data()));
         Ok(Self {
-            path: path.into(),
-            hash,
+            name: path.rsplit(['/', '\\']).next().unwrap_or(path).into(),
             interpreted,
             #[cfg(feature = "compiler")]
             compiled: compiler::Code::new(bytes),
@@ -138,13 +198,10 @@ fn refuse_others(path: &str, bytes: &[u8]) -> Result<(), String> {
         [b'\0', b'a', b's', b'm', ..] => {
             Err(format!("{path} is a component for WASI 0.2 or later; build it for wasm32-wasip1"))
         }
-        [b'\x7f', b'E', b'L', b'F', ..] | [b'M', b'Z', ..] | [0xcf | 0xca, 0xfa | 0xfe, ..] => {
-            Err(format!("{path} is a native executable; {build}"))
+        [b'M', b'Z', ..] | [0xcf | 0xca, 0xfa | 0xfe, ..] => {
+            Err(format!("{path} is an executable for Windows or macOS; {build}"))
         }
-        [b'#', b'!', ..] => Err(format!(
-            "{path} is a script; pack it with its interpreter, as `runner/crates/programs/examples/python/pack.py` does"
-        )),
-        _ => Err(format!("{path} is not a WebAssembly module; {build}")),
+        _ => Err(format!("{path} is not a WebAssembly module, an executable or a script; {build}")),
     }
 }
 
@@ -155,7 +212,7 @@ fn is_hash(text: &str) -> bool {
 /// Its path and hash, as a scenario names it.
 impl fmt::Display for Program {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}#{}", self.0.path, self.0.hash)
+        write!(f, "{}#{}", self.loaded.path, self.loaded.hash)
     }
 }
 

@@ -1,40 +1,35 @@
-//! WASI preview 1 for one simulated process: its clocks, random bytes, streams and files.
+//! WASI preview 1 for one process, on a [`Machine`].
 //!
-//! Each function is given the memory of the program and its arguments, so that it depends on no runtime. The acts of a
-//! program are recorded as a list of [`Deed`]s, which the node carries out after the step. A call that waits (for input, a
-//! time or the disk) ends the step, and is answered when the simulation gets there: [`System::answer`].
+//! Each function is given the memory of the program and its arguments, so that it depends on no runtime. A call that waits
+//! (for input, a time or the disk) ends the step, and is answered when the simulation gets there: [`System::answer`].
 //!
 //! The interface: <https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md>.
 
 mod errno;
 mod files;
-mod log;
+mod input;
 mod memory;
 mod polling;
-mod quota;
-mod streams;
 
-use std::fmt;
-
-use rand_chacha::ChaCha8Rng;
-use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
-use sim_core::files::{Call, Files};
+use sim_os::{Descriptors, Effect, Flags, Ino, Machine, OpenOptions, START_DATE, Ticket};
 
-use self::errno::{AGAIN, Errno, INVAL, IO, OK};
-use self::files::Folder;
-pub(crate) use self::log::{Log, clipped};
+use self::errno::{AGAIN, Errno, INVAL, OK};
+use self::input::Input;
 pub(crate) use self::memory::Memory;
 use self::polling::Poll;
 use crate::limits::{Limit, Usage};
-use crate::packed::PackedFiles;
+use crate::log::Log;
+pub(crate) use crate::running::End;
 
 /// The name under which programs import the functions.
 pub(crate) const MODULE: &str = "wasi_snapshot_preview1";
 
-/// Why a program does not go on.
+/// Why a call does not succeed.
 #[derive(Debug)]
 pub(crate) enum Stop {
+    /// The call returns this error.
+    Errno(Errno),
     /// A call waits. It has no effect until it is answered.
     Waits(Waits),
     /// The program ended with this exit code.
@@ -49,74 +44,49 @@ impl From<Limit> for Stop {
     }
 }
 
-/// How a program came to an end.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum End {
-    Exited(u32),
-    Failed(String),
-}
-
-impl fmt::Display for End {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Exited(code) => write!(f, "exited with code {code}"),
-            Self::Failed(why) => write!(f, "failed: {why}"),
-        }
+impl From<sim_os::Limit> for Stop {
+    fn from(limit: sim_os::Limit) -> Self {
+        Self::Fails(limit.to_string())
     }
 }
 
-impl std::error::Error for End {}
-
-impl From<Limit> for End {
-    fn from(limit: Limit) -> Self {
-        Self::Failed(limit.to_string())
+impl From<sim_os::Error> for Stop {
+    fn from(error: sim_os::Error) -> Self {
+        match error {
+            sim_os::Error::Errno(errno) => Self::Errno(errno::number(errno)),
+            sim_os::Error::Limit(limit) => limit.into(),
+        }
     }
 }
 
 /// A call that waits.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Waits {
-    /// A read of standard input: the buffers, and the address of the length.
-    Input { list: u64, count: u64, length: u64 },
+    /// A read of standard input: the list of buffers, their number, and the address of the length.
+    Input([u64; 3]),
     /// A non-blocking read in a busy loop, which fails when input arrives or at this time, and is then repeated.
     Retry(Time),
     /// A `poll_oneoff`.
     Poll(Poll),
-    /// An `fsync` or a synchronous write, with its result when the disk has one.
-    Disk(Option<Errno>),
+    /// An `fsync` or a synchronous write.
+    Disk(Ticket),
 }
 
 impl Waits {
     /// Whether input ends the wait.
     fn is_for_input(&self) -> bool {
         match self {
-            Self::Input { .. } | Self::Retry(_) => true,
+            Self::Input(_) | Self::Retry(_) => true,
             Self::Poll(poll) => poll.is_for_input(),
             Self::Disk(_) => false,
         }
     }
 }
 
-/// An act of a program that others notice.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Deed {
-    /// Wrote a line to standard output.
-    Said(String),
-    /// Wrote a line to standard error.
-    Logged(String),
-    /// Changed a file.
-    Wrote(Call),
-    /// Waits until all changes so far are durable.
-    Syncs,
-}
-
-/// The wall clock at the beginning of every run: 1 January 2026, 0:00 UTC.
-const DATE: u64 = 1_767_225_600_000_000_000;
-
 /// The time between two readings of a clock in one step. A loop that waits for a time by reading the clock ends.
 const A_READING_NS: u64 = 100;
 
-/// The operating system of one process.
+/// The state of WASI for one process.
 pub(crate) struct System {
     /// The arguments and the environment, each with a zero behind it.
     arguments: Vec<Vec<u8>>,
@@ -127,10 +97,10 @@ pub(crate) struct System {
     usage: Usage,
     /// How often in a row it has looked for input in vain.
     looks: u32,
-    random: ChaCha8Rng,
-    streams: streams::Streams,
-    folder: Folder,
-    deeds: Vec<Deed>,
+    input: Input,
+    pub(crate) machine: Machine,
+    descriptors: Descriptors,
+    log: Log,
     waits: Option<Waits>,
 }
 
@@ -139,10 +109,12 @@ impl System {
         arguments: &[String],
         environment: &[String],
         is_blocking: bool,
-        files: Files,
-        packed: PackedFiles,
-        random: ChaCha8Rng,
+        mut machine: Machine,
     ) -> Self {
+        let mut descriptors = Descriptors::standard(&mut machine);
+        let flags = Flags { read: true, ..Flags::default() };
+        let root = machine.open(Ino::ROOT, "/", OpenOptions { flags, ..OpenOptions::default() });
+        root.and_then(|root| descriptors.insert(root, false)).expect("the root can be opened");
         let ended = |text: &String| [text.as_bytes(), &[0]].concat();
         Self {
             arguments: arguments.iter().map(ended).collect(),
@@ -151,10 +123,10 @@ impl System {
             wall: 0,
             usage: Usage::default(),
             looks: 0,
-            random,
-            streams: streams::Streams::new(is_blocking),
-            folder: Folder::new(files, packed),
-            deeds: Vec::new(),
+            input: Input::new(is_blocking),
+            machine,
+            descriptors,
+            log: Log::default(),
             waits: None,
         }
     }
@@ -164,23 +136,30 @@ impl System {
         // A reading that was ahead of the simulation stays behind later ones.
         self.monotonic = self.monotonic.max(monotonic.as_nanos());
         self.wall = wall.as_nanos();
-        self.usage.begin_step(monotonic.as_nanos());
+        self.usage = Usage::default();
+        self.machine.set_clocks(monotonic, wall);
     }
 
     /// Gives the program a line on standard input.
-    pub(crate) fn hear(&mut self, line: &str) {
-        self.streams.hear(line);
-        self.looks = 0;
+    pub(crate) fn push_input(&mut self, line: &str) {
+        self.machine.push_input(line);
+        (self.looks, self.input.empty_reads) = (0, 0);
     }
 
-    /// The acts of the program since the last call.
-    pub(crate) fn take_deeds(&mut self) -> Vec<Deed> {
-        std::mem::take(&mut self.deeds)
+    /// What the program has done since the last call.
+    pub(crate) fn take_effects(&mut self) -> Vec<Effect> {
+        let effects = self.machine.take_effects();
+        for effect in &effects {
+            if let Effect::Log(line) = effect {
+                self.log.add(line);
+            }
+        }
+        effects
     }
 
     /// The lines of the log that a failure quotes.
     pub(crate) fn log(&self) -> Log {
-        self.streams.log()
+        self.log.with(&self.machine.incomplete_log_line())
     }
 
     /// Carries out a call of the program; `None` if it waits.
@@ -190,7 +169,7 @@ impl System {
         memory: &mut Memory<'_>,
         arguments: &[u64],
     ) -> Result<Option<Errno>, End> {
-        self.usage.add(Limit::Calls, 1)?;
+        self.usage.add(Limit::Calls)?;
         function(self, memory, arguments).map(Some).or_else(|stop| self.stop(stop))
     }
 
@@ -198,21 +177,26 @@ impl System {
     pub(crate) fn answer(&mut self, memory: &mut Memory<'_>) -> Result<Option<Errno>, End> {
         let Some(waits) = self.waits.take() else { return Ok(None) };
         // The program is not to blame for how often others wake it with messages.
-        let is_own_doing = !self.streams.has_input() || !waits.is_for_input();
+        let is_own_doing = !self.has_input() || !waits.is_for_input();
         let answer = match &waits {
-            Waits::Input { list, count, length } => {
-                self.streams.read(memory, *list, *count, *length)
-            }
+            Waits::Input(buffers) => self.try_read_input(memory, *buffers),
             Waits::Retry(at) => {
-                Ok((self.streams.has_input() || at.as_nanos() <= self.monotonic).then_some(AGAIN))
+                Ok((self.has_input() || at.as_nanos() <= self.monotonic).then_some(AGAIN))
             }
             Waits::Poll(poll) => self.ready(memory, poll),
-            Waits::Disk(result) => Ok(*result),
+            Waits::Disk(ticket) => match self.machine.finish_sync(*ticket).map_err(Stop::from) {
+                Ok(()) => Ok(Some(OK)),
+                Err(Stop::Errno(errno)) => Ok((errno != AGAIN).then_some(errno)),
+                Err(stop) => Err(stop),
+            },
         };
         match answer {
             Ok(Some(answer)) => {
-                self.usage.add(Limit::WakeUps, is_own_doing.into())?;
-                self.streams.resumed(&waits);
+                self.machine.charge(sim_os::Limit::WakeUps, is_own_doing.into())?;
+                self.log.survived();
+                if !matches!(waits, Waits::Retry(_)) {
+                    self.input.empty_reads = 0;
+                }
                 Ok(Some(answer))
             }
             Ok(None) => self.stop(Stop::Waits(waits)),
@@ -222,18 +206,12 @@ impl System {
 
     fn stop(&mut self, stop: Stop) -> Result<Option<Errno>, End> {
         match stop {
+            Stop::Errno(errno) => return Ok(Some(errno)),
             Stop::Waits(waits) => self.waits = Some(waits),
             Stop::Exits(code) => return Err(End::Exited(code)),
             Stop::Fails(why) => return Err(End::Failed(why)),
         }
         Ok(None)
-    }
-
-    /// The disk has synced, or failed to.
-    pub(crate) fn synced(&mut self, is_durable: bool) {
-        if let Some(Waits::Disk(result)) = &mut self.waits {
-            *result = Some(if is_durable { OK } else { IO });
-        }
     }
 
     /// The call in which the program waits.
@@ -246,13 +224,13 @@ impl System {
         match self.waits.as_ref()? {
             Waits::Retry(at) => Some(*at),
             Waits::Poll(poll) => poll.deadline(),
-            Waits::Input { .. } | Waits::Disk(_) => None,
+            Waits::Input(_) | Waits::Disk(_) => None,
         }
     }
 
     /// Go's `os/signal` waits for a signal in a loop of these, and then never polls its input.
     fn sched_yield(&mut self) -> Returned {
-        self.usage.add(Limit::Yields, 1)?;
+        self.usage.add(Limit::Yields)?;
         Ok(OK)
     }
 
@@ -260,7 +238,7 @@ impl System {
         self.monotonic += A_READING_NS;
         self.wall += A_READING_NS;
         match clock {
-            0 => Some(DATE + self.wall),
+            0 => Some(START_DATE + self.wall),
             // The time that the process has computed is not simulated: it is as old as the run.
             1..=3 => Some(self.monotonic),
             _ => None,
@@ -295,8 +273,8 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
         Ok(OK)
     }),
     ("random_get", "ii", |system, memory, at| {
-        system.usage.add(Limit::ReadBytes, at[1])?;
-        system.random.fill_bytes(memory.room(at[0], at[1])?);
+        let room = memory.room(at[0], at[1])?;
+        room.copy_from_slice(&system.machine.random_bytes(room.len())?);
         Ok(OK)
     }),
     ("sched_yield", "", |system, _, _| system.sched_yield()),
@@ -333,7 +311,7 @@ pub(crate) const FUNCTIONS: &[(&str, &str, Function)] = &[
     ("path_remove_directory", "iii", System::path_remove_directory),
     ("path_unlink_file", "iii", System::path_unlink_file),
     ("path_rename", "iiiiii", System::path_rename),
-    ("path_link", "iiiiiii", |_, _, _| Ok(errno::NOTSUP)),
+    ("path_link", "iiiiiii", System::path_link),
     ("path_symlink", "iiiii", |_, _, _| Ok(errno::NOTSUP)),
     ("path_readlink", "iiiiii", |_, _, _| Ok(INVAL)),
     ("sock_accept", "iii", no_socket),

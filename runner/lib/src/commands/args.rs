@@ -181,8 +181,8 @@ pub(crate) struct Changes {
     #[arg(long = "for", value_name = "DURATION")]
     lasting: Option<String>,
 
-    /// The WASI program that each node runs in a `maelstrom` scenario. Short for `--set
-    /// config.program=FILE`
+    /// The executable, script or WASI module that each node runs in a `maelstrom` scenario. Short
+    /// for `--set config.program=FILE`
     #[arg(long, value_name = "FILE")]
     program: Option<String>,
 }

@@ -1,13 +1,11 @@
 //! Small programs, written as WebAssembly text, in each runtime of the build.
 
-use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
-use sim_core::files::{Call, Files};
-use sim_core::{Duration, Time};
+use sim_core::Duration;
+use sim_core::files::Call;
 
 use super::*;
 use crate::program::Program;
-use crate::wasi::Deed;
 
 const RUNTIMES: &[Runtime] = &[
     Runtime::Interpreter,
@@ -49,14 +47,13 @@ fn read(bytes: &[u8]) -> Result<Program, String> {
 }
 
 /// The program in each runtime, when it first waits or has ended.
-fn started(main: &str) -> impl Iterator<Item = (Guest, Option<End>)> + use<> {
+fn started(main: &str) -> impl Iterator<Item = (Box<dyn Running>, Option<End>)> + use<> {
     let program = program(main);
     RUNTIMES.iter().map(move |runtime| {
-        let (packed, random) =
-            (program.loaded().packed.files.clone(), ChaCha8Rng::seed_from_u64(1));
-        let system = System::new(&[], &[], true, Files::default(), packed, random);
-        let mut guest = Guest::new(program.loaded(), *runtime, system);
-        let end = guest.go_on();
+        let config = Config { runtime: *runtime, ..Config::default() };
+        let random = ChaCha8Rng::seed_from_u64(1);
+        let mut guest = program.start("n0", &config, &Files::default(), random).expect("it starts");
+        let end = guest.run();
         (guest, end)
     })
 }
@@ -66,9 +63,9 @@ const SAYS_HELLO: &str =
 
 #[test]
 fn a_program_writes_lines_and_ends() {
-    for (guest, end) in started(SAYS_HELLO) {
+    for (mut guest, end) in started(SAYS_HELLO) {
         assert_eq!(end, Some(End::Exited(0)));
-        assert_eq!(guest.system().take_deeds(), [Deed::Said("hello".into())]);
+        assert_eq!(guest.take_effects(), [Effect::Output("hello".into())]);
     }
     for (_, end) in started("(call $exit (i32.const 3))") {
         assert_eq!(end, Some(End::Exited(3)));
@@ -80,11 +77,11 @@ const READS: &str = "(drop (call $read (i32.const 0) (i32.const 0) (i32.const 1)
 #[test]
 fn a_program_waits_for_a_line() {
     for (mut guest, end) in started(&format!("{READS} {SAYS_HELLO}")) {
-        assert_eq!((end, guest.system().deadline()), (None, None));
-        assert_eq!(guest.go_on(), None, "there is nothing to read");
-        guest.system().hear("seven");
-        assert_eq!(guest.go_on(), Some(End::Exited(0)));
-        assert_eq!(guest.system().take_deeds(), [Deed::Said("seven".into())], "it read over hello");
+        assert_eq!((end, guest.deadline()), (None, None));
+        assert_eq!(guest.run(), None, "there is nothing to read");
+        guest.push_input("seven");
+        assert_eq!(guest.run(), Some(End::Exited(0)));
+        assert_eq!(guest.take_effects(), [Effect::Output("seven".into())], "it read over hello");
     }
 }
 
@@ -95,8 +92,8 @@ fn the_count_of_instructions_begins_anew_after_each_wait() {
     for (mut guest, _) in started(&format!("(loop {READS} (call $down (i32.const 10000)) (br 0))"))
     {
         for _ in 0..100 {
-            guest.system().hear("seven");
-            assert_eq!(guest.go_on(), None);
+            guest.push_input("seven");
+            assert_eq!(guest.run(), None);
         }
     }
 }
@@ -119,9 +116,9 @@ fn calls_and_yields_are_limited_between_two_waits() {
         let twice = format!("{} {READS} {}", calls(limit.most() - 1), calls(limit.most()));
         for (mut guest, end) in started(&twice) {
             assert_eq!(end, None);
-            guest.system().set_clocks(Time::ZERO, Time::ZERO);
-            guest.system().hear("seven");
-            assert_eq!(guest.go_on(), Some(End::Exited(0)));
+            guest.set_clocks(Time::ZERO, Time::ZERO);
+            guest.push_input("seven");
+            assert_eq!(guest.run(), Some(End::Exited(0)));
         }
     }
 }
@@ -147,11 +144,11 @@ fn a_program_sleeps_in_simulated_time() {
                   (drop (call $poll (i32.const 200) (i32.const 300) (i32.const 1) (i32.const 20)))";
     for (mut guest, end) in started(&format!("{sleeps} {SAYS_HELLO}")) {
         let wakes = Time::ZERO + Duration::from_secs(2);
-        assert_eq!((end, guest.system().deadline()), (None, Some(wakes)));
-        guest.system().set_clocks(Time::ZERO + Duration::from_secs(1), Time::ZERO);
-        assert_eq!(guest.go_on(), None);
-        guest.system().set_clocks(wakes, Time::ZERO);
-        assert_eq!(guest.go_on(), Some(End::Exited(0)));
+        assert_eq!((end, guest.deadline()), (None, Some(wakes)));
+        guest.set_clocks(Time::ZERO + Duration::from_secs(1), Time::ZERO);
+        assert_eq!(guest.run(), None);
+        guest.set_clocks(wakes, Time::ZERO);
+        assert_eq!(guest.run(), Some(End::Exited(0)));
     }
 }
 
@@ -163,12 +160,12 @@ fn a_program_that_busy_waits_for_input_lets_time_pass() {
                        (br_if 0 (i32.ne (i32.load (i32.const 20)) (i32.const 2))))";
     for (mut guest, end) in started(spins) {
         let after = |millis| Time::ZERO + Duration::from_millis(millis);
-        assert_eq!((end, guest.system().deadline()), (None, Some(after(1))));
-        guest.system().set_clocks(after(1), Time::ZERO);
-        assert_eq!(guest.go_on(), None);
-        assert_eq!(guest.system().deadline(), Some(after(2)));
-        guest.system().hear("seven");
-        assert_eq!(guest.go_on(), Some(End::Exited(0)), "input does not wait for that time");
+        assert_eq!((end, guest.deadline()), (None, Some(after(1))));
+        guest.set_clocks(after(1), Time::ZERO);
+        assert_eq!(guest.run(), None);
+        assert_eq!(guest.deadline(), Some(after(2)));
+        guest.push_input("seven");
+        assert_eq!(guest.run(), Some(End::Exited(0)), "input does not wait for that time");
     }
 }
 
@@ -189,16 +186,16 @@ fn a_program_waits_for_its_disk() {
         assert_eq!(end, None);
         let (file, new, text) = ("hello".to_owned(), Vec::new(), b"hello\n".to_vec());
         let calls = [
-            Deed::Wrote(Call::Write { file: file.clone(), at: 0, bytes: new }),
-            Deed::Wrote(Call::Write { file: file.clone(), at: 0, bytes: text }),
-            Deed::Wrote(Call::Sync { file }),
-            Deed::Wrote(Call::SyncDirectory),
-            Deed::Syncs,
+            Effect::Disk(Call::Write { file: file.clone(), at: 0, bytes: new }),
+            Effect::Disk(Call::Write { file: file.clone(), at: 0, bytes: text }),
+            Effect::Disk(Call::Sync { file }),
+            Effect::Disk(Call::SyncDirectory),
+            Effect::Barrier(Ticket(1)),
         ];
-        assert_eq!(guest.system().take_deeds(), calls);
-        assert_eq!(guest.go_on(), None, "the disk has not answered");
-        guest.system().synced(false);
-        assert_eq!(guest.go_on(), Some(End::Exited(29)), "the disk failed: EIO");
+        assert_eq!(guest.take_effects(), calls);
+        assert_eq!(guest.run(), None, "the disk has not answered");
+        guest.complete_sync(Ticket(1), false);
+        assert_eq!(guest.run(), Some(End::Exited(29)), "the disk failed: EIO");
     }
 }
 
@@ -213,19 +210,23 @@ fn a_synchronous_write_returns_when_it_is_durable() {
              (drop (call $set_flags (i32.const 4) (i32.const 0)))
              (drop {WRITES}) (call $exit {WRITES})"
         );
-        let durable = |at| {
+        let durable = |at, ticket| {
             let write = Call::Write { file: "hello".into(), at, bytes: b"hello\n".to_vec() };
             let calls = [write, Call::Sync { file: "hello".into() }, Call::SyncDirectory];
-            calls.map(Deed::Wrote).into_iter().chain([Deed::Syncs]).collect::<Vec<_>>()
+            calls
+                .map(Effect::Disk)
+                .into_iter()
+                .chain([Effect::Barrier(Ticket(ticket))])
+                .collect::<Vec<_>>()
         };
         for (mut guest, end) in started(&main) {
             assert_eq!(end, None);
-            assert_eq!(guest.system().take_deeds()[1..], durable(0));
-            guest.system().synced(true);
-            assert_eq!(guest.go_on(), None);
-            assert_eq!(guest.system().take_deeds(), durable(6));
-            guest.system().synced(false);
-            assert_eq!(guest.go_on(), Some(End::Exited(29)), "the disk failed: EIO");
+            assert_eq!(guest.take_effects()[1..], durable(0, 1));
+            guest.complete_sync(Ticket(1), true);
+            assert_eq!(guest.run(), None);
+            assert_eq!(guest.take_effects(), durable(6, 2));
+            guest.complete_sync(Ticket(2), false);
+            assert_eq!(guest.run(), Some(End::Exited(29)), "the disk failed: EIO");
         }
     }
 }
@@ -238,27 +239,27 @@ fn standard_input_can_be_made_non_blocking() {
         assert_eq!(end, Some(End::Exited(6)), "EAGAIN");
     }
     for (guest, end) in started(&format!("{} {} (call $exit {read})", sets(4), sets(0))) {
-        assert_eq!((end, guest.system().deadline()), (None, None), "it blocks again");
+        assert_eq!((end, guest.deadline()), (None, None), "it blocks again");
     }
     // A loop that never sleeps still lets time pass.
     for (mut guest, end) in started(&format!("{} (loop (br_if 0 {read})) {SAYS_HELLO}", sets(4))) {
         let after = |millis| Time::ZERO + Duration::from_millis(millis);
-        assert_eq!((end, guest.system().deadline()), (None, Some(after(1))));
-        guest.system().set_clocks(after(1), Time::ZERO);
-        assert_eq!((guest.go_on(), guest.system().deadline()), (None, Some(after(2))));
-        guest.system().hear("seven");
-        assert_eq!(guest.go_on(), Some(End::Exited(0)));
-        assert_eq!(guest.system().take_deeds(), [Deed::Said("seven".into())]);
+        assert_eq!((end, guest.deadline()), (None, Some(after(1))));
+        guest.set_clocks(after(1), Time::ZERO);
+        assert_eq!((guest.run(), guest.deadline()), (None, Some(after(2))));
+        guest.push_input("seven");
+        assert_eq!(guest.run(), Some(End::Exited(0)));
+        assert_eq!(guest.take_effects(), [Effect::Output("seven".into())]);
     }
 }
 
 #[test]
 fn a_packed_file_can_be_read_and_not_written() {
     let reads = "(drop (call $read (i32.const 4) (i32.const 0) (i32.const 1) (i32.const 20)))";
-    for (guest, end) in
+    for (mut guest, end) in
         started(&format!("{} {reads} {SAYS_HELLO} (call $exit {WRITES})", opens(110)))
     {
-        assert_eq!(guest.system().take_deeds(), [Deed::Said("seven".into())]);
+        assert_eq!(guest.take_effects(), [Effect::Output("seven".into())]);
         assert_eq!(end, Some(End::Exited(69)), "EROFS");
     }
 }
@@ -293,8 +294,8 @@ fn what_no_simulated_program_can_do_is_named() {
 #[test]
 fn a_file_that_is_no_program_for_wasi_says_what_it_is() {
     let refused = |bytes: &[u8]| read(bytes).expect_err("it is none");
-    assert!(refused(b"\x7fELF").contains("a native executable"));
-    assert!(refused(b"#!/usr/bin/python3").contains("a script"));
+    assert!(refused(b"MZ").contains("an executable for Windows or macOS"));
+    assert!(refused(b"\x7fELF").contains("x86-64"));
     assert!(refused(b"\0asm\x0d\0\x01\0").contains("a component"));
     let (main, memory) = (r#"(func (export "_start"))"#, r#"(memory (export "memory") 1)"#);
     for (fields, why) in [

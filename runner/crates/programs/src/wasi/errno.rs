@@ -5,16 +5,34 @@
 pub(crate) type Errno = u16;
 
 pub(crate) const OK: Errno = 0;
-pub(crate) const AGAIN: Errno = 6;
-pub(crate) const BADF: Errno = 8;
-pub(crate) const EXIST: Errno = 20;
-pub(crate) const INVAL: Errno = 28;
-pub(crate) const IO: Errno = 29;
-pub(crate) const ISDIR: Errno = 31;
-pub(crate) const NAMETOOLONG: Errno = 37;
-pub(crate) const NOENT: Errno = 44;
-pub(crate) const NOTDIR: Errno = 54;
-pub(crate) const NOTEMPTY: Errno = 55;
+pub(crate) const AGAIN: Errno = number(sim_os::Errno::Again);
+pub(crate) const BADF: Errno = number(sim_os::Errno::BadF);
+pub(crate) const INVAL: Errno = number(sim_os::Errno::Inval);
+pub(crate) const NOTDIR: Errno = number(sim_os::Errno::NotDir);
 pub(crate) const NOTSUP: Errno = 58;
-pub(crate) const ROFS: Errno = 69;
-pub(crate) const SPIPE: Errno = 70;
+
+/// The number of an error of the machine.
+pub(crate) const fn number(errno: sim_os::Errno) -> Errno {
+    use sim_os::Errno::*;
+    match errno {
+        Again => 6,
+        BadF => 8,
+        Busy => 10,
+        Exist => 20,
+        Inval => 28,
+        Io => 29,
+        IsDir => 31,
+        Loop => 32,
+        NameTooLong => 37,
+        NoEnt => 44,
+        NotConn => 53,
+        NotDir => 54,
+        NotEmpty => 55,
+        NotSock => 57,
+        Perm => 63,
+        Pipe => 64,
+        RoFs => 69,
+        SPipe => 70,
+        XDev => 75,
+    }
+}

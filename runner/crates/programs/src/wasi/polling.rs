@@ -1,10 +1,11 @@
 //! `poll_oneoff`: how a program waits for a time, or for input.
 
 use sim_core::Time;
+use sim_os::START_DATE;
 
 use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
-use super::{DATE, Returned, Stop, System, Waits};
+use super::{Returned, Stop, System, Waits};
 
 /// How often a program may look for input in vain, and without a timeout, before it counts as busy-waiting.
 pub(super) const MOST_LOOKS: u32 = 64;
@@ -90,7 +91,7 @@ impl System {
 
     fn slow_down_busy_waiting(&mut self, poll: &mut Poll) {
         let is_in_vain = poll.is_for_input()
-            && !self.streams.has_input()
+            && !self.has_input()
             && poll.deadline().is_some_and(|due| due.as_nanos() <= self.monotonic);
         self.looks = if is_in_vain { self.looks.saturating_add(1) } else { 0 };
         if self.looks > MOST_LOOKS {
@@ -111,7 +112,7 @@ impl System {
                     (_, false) => Event::Clock { at: self.monotonic.saturating_add(timeout) },
                     // Until the wall clock shows a time: as long as that is ahead of it.
                     (0, true) => {
-                        let ahead = timeout.saturating_sub(DATE + self.wall);
+                        let ahead = timeout.saturating_sub(START_DATE + self.wall);
                         Event::Clock { at: self.monotonic.saturating_add(ahead) }
                     }
                     (1, true) => Event::Clock { at: timeout },
@@ -137,12 +138,10 @@ impl System {
             let (error, bytes) = match to {
                 Event::Clock { at } if *at <= self.monotonic => (OK, 0),
                 Event::Clock { .. } => continue,
-                Event::Read { file: 0 } if self.streams.has_input() => {
-                    (OK, self.streams.input_length())
-                }
+                Event::Read { file: 0 } if self.has_input() => (OK, self.input_length()),
                 Event::Read { file: 0 } => continue,
                 // A file is always ready.
-                Event::Read { file } if self.folder.is_open(*file) => (OK, 1),
+                Event::Read { file } if self.handle(*file).is_ok() => (OK, 1),
                 Event::Read { .. } => (BADF, 0),
                 Event::Write => (OK, 1),
                 Event::Wrong(error) => (*error, 0),

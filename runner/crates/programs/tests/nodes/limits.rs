@@ -181,7 +181,9 @@ fn disk_space_is_limited_over_all_files() {
     exceeds(&two_files(63 * MIB + 1), "64 MiB of disk space");
     exceeds(&resize(4, 1 << 40), "64 MiB of disk space");
     let removes = "(drop (call $unlink (i32.const 3) (i32.const 101) (i32.const 1)))";
-    passes(&format!("{} {removes} {}", two_files(63 * MIB), resize(4, 64 * MIB)));
+    let grows = |before: &str| format!("{} {before} {}", two_files(63 * MIB), resize(4, 64 * MIB));
+    exceeds(&grows(removes), "64 MiB of disk space");
+    passes(&grows(&format!("{removes} (drop (call $close (i32.const 5)))")));
 }
 
 #[test]

@@ -28,12 +28,15 @@ const UNSUPPORTED: [(&str, &str); 4] = [
     ("failed to spawn thread", NO_THREADS),
     ("can't spawn worker thread", NO_THREADS),
     ("can't start new thread", NO_THREADS),
-    ("in socketpair", "WASI has no sockets, which asyncio needs; use `select` instead"),
+    (
+        "in socketpair",
+        "WASI has no sockets, which asyncio needs; run the script as a Linux program instead",
+    ),
 ];
-const NO_THREADS: &str = "WASI has no threads; do all the work in one thread";
+const NO_THREADS: &str = "WASI has no threads; run it as a Linux program instead";
 
 /// What is remembered of a log.
-#[derive(Default, Clone)]
+#[derive(Default, Clone, Debug)]
 pub(crate) struct Log {
     last: VecDeque<String>,
     /// The latest statement of a cause since the program last waited.
@@ -42,7 +45,7 @@ pub(crate) struct Log {
 }
 
 /// The report that the next line continues.
-#[derive(Default, Clone)]
+#[derive(Default, Clone, Debug)]
 enum Within {
     #[default]
     Nothing,
@@ -54,7 +57,7 @@ enum Within {
 }
 
 impl Log {
-    pub(super) fn add(&mut self, line: &str) {
+    pub(crate) fn add(&mut self, line: &str) {
         let line = clipped(line);
         if line.is_empty() {
             return;
@@ -64,6 +67,13 @@ impl Log {
             self.last.pop_front();
         }
         self.last.push_back(line);
+    }
+
+    /// The log with a last line that has no line break yet.
+    pub(crate) fn with(&self, line: &str) -> Self {
+        let mut log = self.clone();
+        log.add(line);
+        log
     }
 
     fn read(&mut self, line: &str) -> Within {
@@ -100,7 +110,7 @@ impl Log {
     }
 
     /// The program waits, so it has survived whatever it reported.
-    pub(super) fn survived(&mut self) {
+    pub(crate) fn survived(&mut self) {
         self.cause.clear();
         self.within = Within::Nothing;
     }
@@ -188,7 +198,7 @@ sys:1: RuntimeWarning: coroutine 'main' was never awaited";
             log(text).to_string(),
             "\nits log says:\n  File \"socket.py\", line 633, in socketpair\n  \
              OSError: [Errno 58] Not supported\n\
-             WASI has no sockets, which asyncio needs; use `select` instead"
+             WASI has no sockets, which asyncio needs; run the script as a Linux program instead"
         );
     }
 

@@ -1,0 +1,106 @@
+//! Programs that are Linux executables or scripts, which [`sim_linux`] runs.
+
+use std::path::Path;
+
+use rand_chacha::ChaCha8Rng;
+use sim_core::Time;
+use sim_core::files::Files;
+use sim_linux::Guest;
+use sim_os::{Effect, Ticket};
+
+use crate::config::{Fsync, Options};
+use crate::log::Log;
+use crate::running::{End, Running};
+
+/// A program that is ready to be started.
+pub(crate) struct Executable(sim_linux::Executable);
+
+impl Executable {
+    /// Prepares a file with these contents, or returns `None` if it is not meant for Linux.
+    pub(crate) fn new(path: &str, contents: &[u8]) -> Option<Result<Self, String>> {
+        let file = Path::new(path);
+        sim_linux::Executable::recognises(file, contents).then(|| {
+            let executable = sim_linux::Executable::new(file, contents);
+            executable.map(Self).map_err(|why| format!("cannot run {path}: {why}"))
+        })
+    }
+
+    pub(crate) fn check_image(&self, paths: &[String]) -> Result<(), String> {
+        self.0.check_image(paths)
+    }
+
+    pub(crate) fn start(
+        &self,
+        name: &str,
+        arguments: &[String],
+        options: &Options,
+        files: &Files,
+        random: ChaCha8Rng,
+    ) -> Result<Box<dyn Running>, End> {
+        let options = sim_linux::Options {
+            arguments: arguments.into(),
+            environment: options.environment().collect(),
+            image: options.image.clone(),
+            hostname: name.into(),
+            strict_fsync: options.fsync == Fsync::Posix,
+            trace_calls: options.strace,
+        };
+        let guest = Guest::start(&self.0, options, files, random)?;
+        Ok(Box::new(Process { guest, log: Log::default() }))
+    }
+}
+
+#[derive(Debug)]
+struct Process {
+    guest: Guest,
+    log: Log,
+}
+
+impl Running for Process {
+    fn set_clocks(&mut self, monotonic: Time, wall: Time) {
+        self.guest.set_clocks(monotonic, wall);
+    }
+
+    fn push_input(&mut self, line: &str) {
+        self.guest.machine().push_input(line);
+    }
+
+    fn complete_sync(&mut self, ticket: Ticket, is_durable: bool) {
+        self.guest.machine().complete_sync(ticket, is_durable);
+    }
+
+    fn run(&mut self) -> Option<End> {
+        self.guest.run().err().map(End::from)
+    }
+
+    fn take_effects(&mut self) -> Vec<Effect> {
+        let effects = self.guest.machine().take_effects();
+        for effect in &effects {
+            match effect {
+                Effect::Log(line) => self.log.add(line),
+                // A crash takes several steps, so only a message shows that the program has survived.
+                Effect::Output(_) => self.log.survived(),
+                Effect::Disk(_) | Effect::Barrier(_) => {}
+            }
+        }
+        effects
+    }
+
+    fn deadline(&self) -> Option<Time> {
+        self.guest.deadline()
+    }
+
+    fn log(&mut self) -> Log {
+        self.log.with(&self.guest.machine().incomplete_log_line())
+    }
+}
+
+impl From<sim_linux::End> for End {
+    fn from(end: sim_linux::End) -> Self {
+        match end {
+            sim_linux::End::Exited(code) => Self::Exited(code.into()),
+            sim_linux::End::Failed(why) => Self::Failed(why),
+            sim_linux::End::Unsupported(why) => Self::Unsupported(why),
+        }
+    }
+}

@@ -1,0 +1,36 @@
+//! Takes the place of `linux.rs` on platforms that cannot run Linux programs.
+
+use rand_chacha::ChaCha8Rng;
+use sim_core::files::Files;
+
+use crate::config::Options;
+use crate::running::{End, Running};
+
+/// There is no such value here.
+pub(crate) enum Executable {}
+
+impl Executable {
+    pub(crate) fn new(path: &str, contents: &[u8]) -> Option<Result<Self, String>> {
+        (contents.starts_with(b"\x7fELF") || contents.starts_with(b"#!")).then(|| {
+            Err(format!(
+                "{path} is a Linux executable or a script, which `sim` can only run on x86-64 \
+                 Linux; build it for WASI, which works everywhere"
+            ))
+        })
+    }
+
+    pub(crate) const fn check_image(&self, _: &[String]) -> Result<(), String> {
+        match *self {}
+    }
+
+    pub(crate) fn start(
+        &self,
+        _: &str,
+        _: &[String],
+        _: &Options,
+        _: &Files,
+        _: ChaCha8Rng,
+    ) -> Result<Box<dyn Running>, End> {
+        match *self {}
+    }
+}
