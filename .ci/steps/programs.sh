@@ -79,6 +79,55 @@ step_programs() {
     check_examples "$sim" interpreter
 }
 
+# Runs `sim`, and checks its exit code and that its output matches a regular expression.
+expect_sim() { # the exit code, the expression, and the arguments
+    local code=0
+    printf '\n=== sim %s\n' "${*:3}"
+    "$sim" "${@:3}" >"$scratch/report" 2>&1 || code=$?
+    [ $code != "$1" ] || ! grep -qE -- "$2" "$scratch/report" || return 0
+    cat "$scratch/report"
+    echo "the exit code is $code, but should be $1 with output that matches: $2" >&2
+    exit 1
+}
+
+# A sweep of a Linux program passes, and has the same fingerprint on one thread and on two.
+check_linux_program() { # the scenario, the program, and the number of seeds
+    local sweep=(run "maelstrom/$1" --program "$2" --seeds "$3" --out "$out/linux")
+    expect_sim 0 '^PASSED' "${sweep[@]}" --jobs 1
+    expect_sim 0 "$(grep '^fingerprint' "$scratch/report")" "${sweep[@]}" --jobs 2
+}
+
+# Programs that run under ptrace, which not every machine allows.
+step_linux() {
+    needs_release_build
+    local probe
+    probe=$("$sim" replay maelstrom/echo --seed 0 --program /bin/sh 2>&1 | tr -s '[:space:]' ' ') || true
+    if [[ $probe =~ "does not allow "|"can only run on x86-64" ]]; then
+        skip "Linux programs: this machine is not x86-64 Linux, or does not allow ptrace"
+        return
+    fi
+    with_oldest_rust cargo test --workspace --test guests -- --ignored
+
+    local examples=runner/crates/programs/examples ids=$scratch/linux/ids bug failures
+    mkdir -p "$scratch/linux"
+    show cc -Wall -Werror -O2 -pthread $examples/linux/ids.c -o "$ids"
+    check_linux_program unique-ids "$ids" 5
+    for bug in no-lock no-fsync; do
+        expect_sim 1 '^FAILED: unique_ids was violated' run maelstrom/unique-ids --program "$ids" \
+            --set "config.args=[$bug]" --set clients.count=9 --seeds 8 --out "$out/linux/$bug"
+        failures=("$out/linux/$bug"/maelstrom/unique-ids/failures/*.json)
+        expect_sim 1 unique_ids replay "${failures[0]}"
+    done
+    expect_sim 0 'fsync\(3, ' replay maelstrom/unique-ids --seed 0 --program "$ids" --set config.strace=true --all
+    check_linux_program broadcast $examples/python/broadcast.py "$(is_nightly && echo 20 || echo 1)"
+    if has_go; then
+        (cd $examples/go && CGO_ENABLED=0 show go build -o "$scratch/linux/go" .)
+        check_linux_program unique-ids "$scratch/linux/go" 4
+    else
+        skip "the example in Go as a Linux program: Go cannot be installed"
+    fi
+}
+
 # Compiled programs give the same runs as interpreted ones.
 step_compiler() {
     # Both commands name the same packages, so that they share one build. Wasmtime generates the same code at any

@@ -25,6 +25,7 @@ jobs:
           - { step: zoo, shard: 1/2 }
           - { step: zoo, shard: 2/2 }
           - { step: programs }
+          - { step: linux }
           - { step: learn }
           - { step: loader }
           - { step: starters }
