@@ -238,12 +238,20 @@ fn any_partition_can_be_made_and_a_timer_fires_now() {
         json!([[[[0, 3], [1, 2, 4]], 2_000_000_001_u64, 4_000_000_001_u64]])
     );
 
-    browser.eval("page.open('cluster', 7e9)");
+    // This is later than the time by which the leader had to be stable after the partition.
+    browser.eval("page.open('cluster', 11e9)");
     browser.eval("page.panel.hold(page.instant.nodes.findIndex(it => it.role === 'follower'))");
     let fire = button(&mut browser, "fire Election now");
     browser.follow(fire);
-    browser.key("ArrowRight");
-    assert_eq!(browser.text("page.words.event(page.event)"), "Election fires");
-    assert_eq!(browser.number("page.now"), 7e9 + 1.0);
+    let fires = "page.run.time.some((time, id) => time === 11e9 + 1 && page.words.event(id) === 'Election fires')";
+    assert!(browser.is(fires));
+    assert_eq!(browser.texts(".badge, .refused"), json!(["passed"]));
+    let undo = button(&mut browser, "undo last change");
+    browser.follow(undo);
+    assert_eq!(
+        browser.number("page.run.about.play.changes.length"),
+        1.0,
+        "only the partition is left"
+    );
     assert_eq!(browser.complaints(), [""; 0]);
 }

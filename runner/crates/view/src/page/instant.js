@@ -125,7 +125,9 @@ class Instant {
     const changing = (this.changing ??= changingPaths(this.run));
     const depth = (/** @type {string} */ path) => path.split(/[.[]/).length;
     const fields = parts.filter(([path]) => changing.has(path) && !path.startsWith(LOG_PATH) && !PRINTED_LOG.test(path) && !/^role\b/.test(path));
-    return fields.sort(([a], [b]) => depth(a) - depth(b)).slice(0, MOST_KEY_FIELDS);
+    return fields.sort(([a], [b]) => depth(a) - depth(b)).slice(0, MOST_KEY_FIELDS)
+      // The state of a node that is an enum begins with the only field of its variant.
+      .map(([path, value]) => [path.replace(/^\[0\]\./, ""), value]);
   }
 
   /** When a running timer fires; `null` if it is set again, cancelled or lost before that. @param {number} place @param {string} name */
@@ -151,13 +153,21 @@ function timerAndDelay(text) {
   return [text.slice(0, split), text.slice(split + " in ".length)];
 }
 
-/** @param {Run} run */
+/** The paths at which some node's state differs from its first one. A restart prints constants again, and they do not count. @param {Run} run */
 function changingPaths(run) {
   /** @type {Set<string>} */
   const paths = new Set();
-  run.changed.forEach((changed, id) => {
-    if (run.what[id] !== START) for (let i = 0; i < changed.length; i += 2) paths.add(run.text(changed[i]));
-  });
+  for (const events of run.ofPlace) {
+    /** @type {Map<number, number>} */
+    const first = new Map();
+    for (const id of events) {
+      const changed = run.changed[id], isFirst = first.size === 0;
+      for (let i = 0; i < changed.length; i += 2) {
+        if (isFirst) first.set(changed[i], changed[i + 1]);
+        else if (first.get(changed[i]) !== changed[i + 1]) paths.add(run.text(changed[i]));
+      }
+    }
+  }
   return paths;
 }
 

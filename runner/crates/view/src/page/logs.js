@@ -120,6 +120,6 @@ function logCell(log, index, isConflict) {
   const className = "entry" + (isPending ? " pending" : "") + (isConflict ? " conflict" : "");
   const style = "--hue: " + TERM_HUES[(entry.term ?? 0) % TERM_HUES.length];
   // There is room for a few letters only, and the command says more than its request's name, the term or the keys of JSON.
-  const command = entry.content.replace(/^c\d+#\d+ | of term \d+$|"\w+":|[{}"]/g, "");
+  const command = entry.content.replace(/^c\d+#\d+ (?=\w)| of term \d+$|"\w+":|[{}"]/g, "");
   return make("td", { className, style, title: entry.content }, entry.term === null ? null : make("b", {}, String(entry.term)), make("span", {}, command));
 }

@@ -64,7 +64,8 @@ class Overview {
     const isFinal = end >= this.run.until;
     // Late in a long run, three digits would not tell the start from the end.
     const time = (/** @type {number} */ nanos) => precise(+nanos.toPrecision(Math.max(3, 2 + Math.floor(Math.log10(end / (end - start))))));
-    const when = `for ${rough(end - start)}, from ${time(start)} ${isFinal ? "until the end of the run" : "to " + time(end)}`;
+    const until = !isFinal ? "to " + time(end) : this.run.is_whole ? "until the end of the run" : "until the end of the part shown";
+    const when = `for ${rough(end - start)}, from ${start ? time(start) : "the start"} ${until}`;
     /** @type {(string | Node)[]} */
     const why = [];
     if (began.length) why.push("It began with ", ...faultNames(began), ...(inForce.length && isLongest ? [", during ", ...faultNames(inForce)] : []), ". ");

@@ -23,13 +23,13 @@ class Panel {
     const copy = copyButton(run.about.replay);
     document.getElementById("head").append(
       make("h1", {},
-        make("span", { className: "badge " + verdict }, badge),
+        make("span", { className: "badge " + verdict + (run.about.is_liveness ? " liveness" : "") }, badge),
         make("span", { className: "property" }, run.property || run.about.protocol),
         run.about.is_liveness ? make("span", { className: "kind" }, "liveness property") : null),
       make("p", { className: "whence" },
         make("b", {}, run.about.scenario), " · seed " + run.seed + " · " + this.size()),
       copy,
-      ...(run.isBlocked ? [this.blockedNotice()] : []),
+      ...(run.about.play ? this.notice() : []),
     );
     // The command gives another run than this one, once that is changed.
     copy.hidden = !run.about.replay;

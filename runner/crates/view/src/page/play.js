@@ -6,6 +6,10 @@
 /** The keys by which an address names its scenario, where no server knows it. */
 const SCENARIO_KEYS = ["scenario", "yaml", "set"];
 
+/** The end of a fault that only marks the time of the change after it. It resumes a node that is running anyway. */
+const MARKER = ", regardless: true";
+const isMarker = ([, entry]) => entry.startsWith("resume: ") && entry.endsWith(MARKER);
+
 /** Opens the page of the run with these changes, at this event and in the current view. */
 function visit(changes, seed, event) {
   const scenario = [...new URLSearchParams(location.search)].filter(([key]) => SCENARIO_KEYS.includes(key));
@@ -36,16 +40,21 @@ Object.assign(Panel.prototype, {
     parts.push(this.nodes(), ...this.timers(), ...this.links(), ...this.partition(), ...this.messages(id), ...this.request());
     parts.push(...this.following(id));
     parts.push(make("h3", {}, changes.length ? "Changes" : "No changes yet"),
-      make("ol", { className: "changes" }, ...changes.map(([, entry]) => make("li", {}, make("code", {}, entry)))));
+      make("ol", { className: "changes" }, ...changes.filter((change) => !isMarker(change)).map(([, entry]) => make("li", {}, make("code", {}, entry)))));
     if (hasLostGoals) parts.push(make("p", { className: "fine" }, "After these changes, the liveness properties are not checked."));
     parts.push(this.ways());
     return parts;
   },
 
-  /** Says that the user's own faults block a liveness property, and names them. */
-  blockedNotice() {
+  /** What the user's changes have to do with a liveness property that is not met. */
+  notice() {
     const { run } = this;
-    const { blocking } = run.about.play;
+    const { blocking, changes } = run.about.play;
+    const notice = (...why) => [make("p", { className: "notice", role: "status" }, ...why, " This is not a safety violation.")];
+    if (!run.isBlocked) {
+      if (!changes.length || !run.about.is_liveness) return [];
+      return notice(run.property + " was not met in time, and no permanent fault of yours explains that. Either the protocol has a liveness bug, or the scenario's time limit only suits the unchanged run.");
+    }
     const faults = blocking.flatMap((entry, index) => [index ? " and " : "", make("b", { className: "fault-name" }, entry.replace(/, at: ([\d.]+)s.*/, (_, at) => " at " + rough(at * 1e9)))]);
     const [noun, ending] = blocking.length > 1 ? ["faults", "these faults end"] : ["fault", "that fault ends"];
     const why = run.violation === null
@@ -53,7 +62,7 @@ Object.assign(Panel.prototype, {
       : run.property === "answered_within"
         ? ["Requests are not answered in time because of your " + noun + " ", ...faults, "."]
         : [run.property + " cannot be met because of your permanent " + noun + " ", ...faults, ". It is met if " + ending + "."];
-    return make("p", { className: "notice", role: "status" }, ...why, " This is not a safety violation.");
+    return notice(...why);
   },
 
   /** The time of the next change: right after the current time. */
@@ -79,10 +88,13 @@ Object.assign(Panel.prototype, {
     return this.run.bands.find(holds)?.kind ?? "";
   },
 
-  /** Adds an entry to a list of the scenario. */
+  /** Adds an entry to a list of the scenario. The time limits of liveness properties count from the last fault, so any
+      other change comes with a fault that has no effect. Otherwise a late election would count against the protocol. */
   change(list, entry) {
-    const { changes } = this.run.about.play;
-    visit([...changes, [list, entry]], seedHere(), this.shown);
+    const { run } = this;
+    const running = run.nodes.find((node) => !this.stateOf(node));
+    const marker = list === "faults" || running === undefined ? [] : [["faults", "resume: " + run.places[running].name + this.moment() + MARKER]];
+    visit([...run.about.play.changes, ...marker, [list, entry]], seedHere(), this.shown);
   },
 
   /** Chooses a node for the buttons. */
@@ -221,7 +233,7 @@ Object.assign(Panel.prototype, {
   ways() {
     const { changes } = this.run.about.play;
     const undo = make("button", { type: "button", className: "act", disabled: !changes.length }, "undo last change");
-    undo.onclick = () => visit(changes.slice(0, -1), seedHere(), this.shown);
+    undo.onclick = () => visit(changes.slice(0, changes.length > 1 && isMarker(changes.at(-2)) ? -2 : -1), seedHere(), this.shown);
     const another = make("button", { type: "button", className: "act" }, "try another seed");
     another.onclick = () => visit(changes, String(BigInt(this.run.seed) + 1n), -1);
     return make("div", { className: "hand" }, this.save(), undo, another);

@@ -15,6 +15,7 @@ interface Run {
   places: { name: string; client: boolean }[];
   operations: { from: number; until: number | null; ok: boolean; told: string | null }[];
   texts: string[];
+  is_whole: boolean;
   bands: Band[];
   instants: number[];
   violation: number | null;
