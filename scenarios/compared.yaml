@@ -6,7 +6,8 @@ nodes: [A, B, C]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }
 network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
-clients: { count: 10, rate: 100/s, timeout: 1s, mix: { put: 50%, get: 50% } }
+# With slow disks, 100 requests per second are more than the systems with a leader can serve. Without `queue`, they collapse.
+clients: { count: 10, rate: 100/s, queue: true, timeout: 1s, mix: { put: 50%, get: 50% } }
 matrix:
   system:
     raft: {}
@@ -25,7 +26,7 @@ matrix:
     proof_of_work:
       protocol: nakamoto
       config: { hash_power: 33%, interval: 1s, confirmations: 6 }
-      clients: { count: 1_000, rate: 100/s, timeout: 60s, retry: 10s, keys: 1_000_000 }
+      clients: { count: 1_000, rate: 100/s, queue: true, timeout: 60s, retry: 10s, keys: 1_000_000 }
       run.for: 75s
       expect: { always: [most_work, spent_once], eventually: { reply: 45s } }
   danger:

@@ -50,7 +50,23 @@ step_sweeps() {
     fi
 }
 
-step_grids() { sweep <<<"$(scenario_files -l)"; }
+# Repeats the manual's commands for the tables in results/reference, and compares the tables with the stored ones.
+compare_tables() {
+    needs_release_build
+    local arguments table
+    mkdir -p "$out/reference"
+    while read -ra arguments; do
+        show "$sim" run "${arguments[@]}" --out "$out/reference" --quiet </dev/null
+    done < <(sed -n 's|^sim run \(.*\) --out results/reference$|\1|p' docs/*.md | shard)
+    while read -r table; do
+        show diff "results/reference/$table" "$out/reference/$table"
+    done < <(cd "$out/reference" && find . -name matrix.csv)
+}
+
+step_grids() {
+    sweep <<<"$(scenario_files -l)"
+    compare_tables
+}
 
 # Seeds that no earlier run has tried. The time budget, not a number of seeds, keeps the job within its limit.
 step_swarms() {

@@ -4,7 +4,8 @@ about: >
   read 8, 5 and 10. After another increment and a full synchronisation, all of them read 11.
 protocol: crdt
 nodes: [node1, node2, node3]
-config: { type: g_counter, spread: state, anti_entropy: 100ms }
+# Each round picks one of two peers at random, so a link must be up for many rounds to be used for certain.
+config: { type: g_counter, spread: state, anti_entropy: 25ms }
 network: { latency: 1ms }
 disk: { fsync: 1ms }
 script:

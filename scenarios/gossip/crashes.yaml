@@ -13,6 +13,10 @@ faults:
   - crash: it
     when: { step: request, chance: 5%, after: 0ms..30ms, until: 8s }
     lasting: 10ms..200ms
+  - crash: it                           # the write is durable, but its reply is never sent
+    when: { step: persisted, chance: 2%, until: 8s }
+    mid_step: true
+    lasting: 10ms
 run: { for: 12s, seeds: 0..1_000 }
 expect:
   always: all

@@ -11,7 +11,8 @@ nodes:
   - { name: Q, config: { roles: [proposer] } }
   - { name: R, config: { roles: [proposer] } }
   - { name: L, config: { roles: [learner] } }
-config: { patience: 50ms..200ms, back_off: 1ms..50ms }
+# Duelling proposers only stop if one can back off for as long as another needs for both phases: four latencies.
+config: { patience: 50ms..200ms, back_off: 1ms..400ms }
 network: { latency: 1ms..100ms, loss: 10%, duplicate: 20% }
 disk: { fsync: 1ms }
 clients: { count: 3, think: 10ms, timeout: 2s, until: 2s }

@@ -11,7 +11,8 @@ network:
   duplicate: 5%
   reorder: 5%
 disk: { fsync: 1ms..5ms }
-clients: { count: 3, rate: 40/s, timeout: 2s, until: 13s, mix: { put: 40%, get: 40%, cas: 20% } }
+# With few keys, so many requests for one key overlap during an outage that the linearizability check can give up.
+clients: { count: 3, rate: 40/s, timeout: 2s, until: 13s, keys: 10, mix: { put: 40%, get: 40%, cas: 20% } }
 faults:
   - { crash: "A,B,C", at: 2s, until: 4s }
   - { crash: "D,E,F", at: 5s, until: 7s, mid_step: true }

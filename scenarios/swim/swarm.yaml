@@ -31,8 +31,10 @@ swarm:
     clock_stops: { every: 1s..5s, lasting: 10ms..1s, at_most: any }
     clog: { every: 1s..5s, lasting: 50ms..2s, swizzle: 50% }
     traps: { at: [declared_dead, refuted, helped], count: 3, after: 0ms..150ms, lasting: 50ms..2s }
-run: { chaos: 15s, calm: 20s, seeds: 0..1_000 }
+# With `targets: random`, a member that missed the news of a crash has no deadline for probing that node itself. Among 20
+# nodes, it has not done so after 19 s in one case in 12, and after 79 s in one case in 40,000.
+run: { chaos: 15s, calm: 80s, seeds: 0..1_000 }
 expect:
   always: all
-  eventually: { completeness: 19s, accuracy: 19s }
+  eventually: { completeness: 79s, accuracy: 19s }
   sometimes: [helped, late_ack, declared_dead, refuted, outdated]

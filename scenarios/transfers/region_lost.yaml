@@ -11,14 +11,15 @@ network:
   latency: 1ms
   regions: { eu -> us: 40ms..50ms, us -> asia: 50ms..60ms, eu -> asia: 100ms..120ms }
 disk: { fsync: 1ms }
-clients: { timeout: 9s, retry: 1s }
+# The two survivors need each other's votes. They can split them several times in a row, and each round takes over 1 s.
+clients: { timeout: 19s, retry: 1s }
 script:
   - { at: 2s, through: us, do: transfer 30 from x to y, expect: value done }
   - { at: 7s, through: asia, do: audit x and y, expect: value 70 and 130 }
 faults:
   - { crash: eu, at: 2250ms }
-run: { for: 12s, seeds: 0..1_000 }
+run: { for: 27s, seeds: 0..1_000 }
 expect:
   always: all
-  eventually: { settled: 8s }
+  eventually: { settled: 18s }
   sometimes: [locks_taken_over]

@@ -151,3 +151,16 @@ fn a_fault_strikes_the_node_that_has_a_role_at_its_time() {
     let (crash, restart) = (line("6000.000ms  crash "), line("8000.000ms  restart "));
     assert!(crash.is_some() && crash < restart, "{}", said.out);
 }
+
+#[test]
+fn a_timer_that_shares_its_name_with_a_message_can_be_named() {
+    let place = Place::new();
+    let crash = |step: &str| {
+        let entry =
+            format!("{{ crash: A, when: {{ step: {step}#2, after_effect: 0 }}, lasting: 9ms }}");
+        let schedule = format!("--set=schedule=[{entry}]");
+        place.sim(&["run", "replicated_log/lossy", "--seeds=1", &schedule]).words()
+    };
+    assert!(crash("timer Heartbeat").contains("applied in 1 run"));
+    assert!(crash("Heartbeat").contains("NEVER APPLIED"), "a broker receives no heartbeats");
+}

@@ -44,8 +44,8 @@ impl Subject for ControlledPartition {
     fn review(review: &mut Review<'_, Config>) {
         let cluster = review.cluster();
         let controllers = cluster.config(NodeId(0)).controllers.get();
-        let reason = "there are no more nodes";
-        review.at_most("controllers", |config| config.controllers.get(), cluster.size(), reason);
+        let reason = "the partition needs a broker, and the first nodes are controllers";
+        review.needs_nodes(controllers.saturating_add(1), reason);
         let brokers = cluster.len().saturating_sub(controllers as usize);
         if brokers > 0 {
             let reason = "each replica needs a broker of its own";

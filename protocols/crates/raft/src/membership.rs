@@ -204,10 +204,17 @@ impl<M: Machine> Raft<M> {
     }
 
     pub(super) fn apply_latest_configuration(&mut self) {
-        self.members = Rc::clone(self.configurations.latest().1);
+        let before =
+            std::mem::replace(&mut self.members, Rc::clone(self.configurations.latest().1));
         let last = self.log.last().index;
         if let Role::Leader(leadership) = &mut self.role {
             leadership.admit(&self.members, last);
+            // Every new member begins as a learner.
+            let is_new =
+                |node: &NodeId| !before.has_voter(*node) && !before.learners().contains(*node);
+            for node in self.members.learners().iter().filter(is_new) {
+                leadership.readmit(node, last);
+            }
         }
     }
 

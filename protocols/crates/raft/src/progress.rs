@@ -62,6 +62,13 @@ impl Leadership {
         }
     }
 
+    /// Forgets what a node had acknowledged before it was removed. It may return with an empty disk.
+    pub(super) fn readmit(&mut self, node: NodeId, last: Index) {
+        if self.matched(node) > Index(0) {
+            self.nodes[node.index()] = Progress::new(last);
+        }
+    }
+
     /// The last entry that a member is known to have.
     pub(super) fn matched(&self, member: NodeId) -> Index {
         self.nodes.get(member.index()).map_or(Index(0), |progress| progress.matched)

@@ -31,12 +31,17 @@ impl Invariant<Discovery> for Leased {
         }
         // The registry measures a lease by its own clock, which may run a little slow.
         let longest = Duration::from_nanos(registry.config.lease.as_nanos() / 100 * 101);
+        // A reply that waits for a sync leaves late, which is no different from a slow network. Only the registry's clock
+        // shows when it was decided.
+        let has_waited = step.effects.iter().any(|effect| matches!(effect, Effect::Flush));
+        let silence_since = |(renewed, heard): (Time, Time)| match has_waited {
+            true => registry.answered.since(renewed),
+            false => step.time.since(heard),
+        };
         for (id, list) in step.replies() {
-            let silent = self.heard.iter().find(|(service, (_, heard))| {
-                list.0.contains(&key(**service)) && step.time.since(*heard) > longest
-            });
-            if let Some((service, (_, heard))) = silent {
-                let silence = step.time.since(*heard);
+            let listed = self.heard.iter().filter(|(service, _)| list.0.contains(&key(**service)));
+            let mut silences = listed.map(|(service, heard)| (service, silence_since(*heard)));
+            if let Some((service, silence)) = silences.find(|(_, silence)| *silence > longest) {
                 return Err(format!(
                     "the reply to {id} listed service {service}, which had been silent \
                      for {silence}"

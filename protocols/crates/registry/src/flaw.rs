@@ -23,4 +23,9 @@ pub enum Flaw {
     #[breaks(remembers)]
     #[flaw(trigger = "registered", scenario = "registry/registry_restarts")]
     TellsUnwritten,
+    /// After a pause, the registry announces a new service before it handles its overdue timers, so
+    /// the list includes a service whose lease has expired.
+    #[breaks(leased)]
+    #[flaw(trigger = "registered", scenario = "registry/paused")]
+    WaitsForTheTimer,
 }

@@ -13,7 +13,7 @@
 //! for that long, it removes its key.
 //!
 //! The registry remembers what it told each client last. A client that watches gets a reply as soon as the list is another
-//! one.
+//! one. This memory does not survive a restart, so the first watch after a restart returns at once.
 //!
 //! # Assumptions
 //!

@@ -14,6 +14,12 @@ impl Registry {
         now.since(renewed) >= self.config.lease && self.config.flaw != Some(Flaw::KeepsTheSilent)
     }
 
+    /// A registration sends the list to the watching clients, so expired leases end with it. A registry that was paused may
+    /// handle the registration before their timers.
+    pub(super) fn checks_leases_first(&self) -> bool {
+        self.config.flaw != Some(Flaw::WaitsForTheTimer)
+    }
+
     /// Whether a client that watches is told the list at once: it may have changed since the client was told, and the next
     /// change may never come.
     pub(super) fn is_news(&self, client: ClientId) -> bool {

@@ -14,6 +14,8 @@ pub struct Registry {
     renewed: BTreeMap<NodeId, Time>,
     /// The last reply to each client.
     pub(super) sessions: BTreeMap<ClientId, Session>,
+    /// When it last replied, by its own clock.
+    pub(super) answered: Time,
     /// The clients that wait for a change.
     waiting: BTreeMap<ClientId, RequestId>,
 }
@@ -79,18 +81,29 @@ impl Registry {
             *renewed = cx.now();
         } else {
             cx.reached("registered");
-            self.change(cx, &[Change::Added(service)]);
+            let mut changes =
+                if self.checks_leases_first() { self.expired(cx) } else { Vec::new() };
+            changes.push(Change::Added(service));
+            self.change(cx, &changes);
         }
     }
 
     /// Removes the services whose leases are over, all at once: no client is told of a list with some of them.
     pub(super) fn end_leases(&mut self, cx: &mut Context<Discovery>) {
+        let over = self.expired(cx);
+        if !over.is_empty() {
+            self.change(cx, &over);
+        }
+    }
+
+    /// The removals of the services whose leases are over.
+    fn expired(&self, cx: &mut Context<Discovery>) -> Vec<Change> {
         let over = self.renewed.iter().filter(|(_, renewed)| self.is_over(**renewed, cx.now()));
         let over: Vec<Change> = over.map(|(service, _)| Change::Removed(*service)).collect();
         if !over.is_empty() {
             cx.reached("lease_over");
-            self.change(cx, &over);
         }
+        over
     }
 
     fn change(&mut self, cx: &mut Context<Discovery>, changes: &[Change]) {
@@ -122,6 +135,7 @@ impl Registry {
 
     fn answer(&mut self, cx: &mut Context<Discovery>, id: RequestId) {
         self.sessions.insert(id.client, Session { id, told: self.list.clone() });
+        self.answered = cx.now();
         cx.reply(id, self.list.clone());
     }
 }

@@ -140,6 +140,11 @@ impl Invariant<ReplicatedLog> for SameBelowHighWatermark {
             let row = usize::try_from(offset).unwrap_or(usize::MAX);
             match self.committed.get(row) {
                 None => self.committed.push((digest, node)),
+                Some(&(known, other)) if known != digest && other == node => {
+                    return Err(format!(
+                        "{node} committed a different record at offset {offset} than it had before"
+                    ));
+                }
                 Some(&(known, other)) if known != digest => {
                     return Err(format!(
                         "{node} and {other} committed different records at offset {offset}"

@@ -39,4 +39,9 @@ pub enum Flaw {
     #[breaks(files_exist)]
     #[flaw(trigger = "orphan_removed", scenario = "table_commits/swarm")]
     RemembersTheNew,
+    /// The cleanup treats a delayed list of the files in use as current, and removes a file that
+    /// has since been committed.
+    #[breaks(files_exist)]
+    #[flaw(trigger = "Used", scenario = "table_commits/late_lists", no_swarm)]
+    TrustsLateLists,
 }

@@ -23,7 +23,7 @@
 //!
 //! Writers that crash leave files that no snapshot names (*orphans*). The store removes a file when the current
 //! snapshot has not had it for the time of `retention`. Until then it may belong to a commit in progress, or a reader
-//! may need it.
+//! may need it. Because replies may be delayed, a snapshot counts as of the time at which the store asked for it.
 //!
 //! # Assumptions
 //!
@@ -76,6 +76,9 @@ sim_protocol_parts::engine!(TableCommits);
 pub const CATALOGUE: NodeId = NodeId(0);
 /// The object store: the second node. All others are query engines.
 pub const STORE: NodeId = NodeId(1);
+
+/// How long a client is redirected to the same engine.
+const TURN: Duration = Duration::from_millis(500);
 
 type Cx = Context<Node>;
 
@@ -137,7 +140,11 @@ impl Protocol for Node {
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, transaction: Transaction) {
         match self {
             Self::Engine(engine) => engine.execute(cx, id, transaction),
-            _ => cx.redirect(id, in_turn(cx, STORE, id.client.index())),
+            _ => {
+                // The choice moves on with time, or a client would be sent to a dead engine forever.
+                let turns = usize::try_from(cx.now().as_nanos() / TURN.as_nanos()).unwrap_or(0);
+                cx.redirect(id, in_turn(cx, STORE, id.client.index() + turns));
+            }
         }
     }
 

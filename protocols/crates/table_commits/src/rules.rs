@@ -20,6 +20,13 @@ impl Store {
         let at_once = self.flaw == Some(Flaw::RemovesOrphansAtOnce);
         if at_once { Duration::ZERO } else { self.config.retention }
     }
+
+    /// A list of the files in use has no date. It may have been delayed for longer than the retention period, and so lack a
+    /// file that was committed long ago. The store therefore loads the snapshot before it removes a file, and counts the
+    /// reply as of the time at which it asked.
+    pub(super) fn trusts_undated_lists(&self) -> bool {
+        matches!(self.flaw, Some(Flaw::TrustsLateLists | Flaw::RemovesOrphansAtOnce))
+    }
 }
 
 /// Whether a file that was unused still is. If a snapshot has it now, its time begins anew when no snapshot has it any more.

@@ -5,7 +5,7 @@ use sim_protocol_parts::transactions::List;
 
 use super::flaw::Flaw;
 use super::rules::remains_unused;
-use super::{CATALOGUE, Config, Cx, File, Files, Message, Record, Timer};
+use super::{Attempt, CATALOGUE, Config, Cx, File, Files, Message, Record, Timer};
 
 /// The node that has the data files.
 #[derive(Clone, Debug)]
@@ -38,7 +38,11 @@ impl Store {
                 cx.send(from, Message::Written(attempt));
             }
             Message::Delete(files) => files.into_iter().for_each(|file| self.remove(cx, file)),
-            Message::Used(files) => self.clean(cx, &files),
+            Message::Used(files) => self.on_used(cx, &files),
+            Message::Loaded(scan, snapshot, _) => {
+                self.mark(&snapshot.files, cx.now());
+                self.sweep(cx, Time::from_nanos(scan.number));
+            }
             _ => {}
         }
     }
@@ -50,20 +54,35 @@ impl Store {
         }
     }
 
-    /// Removes the files that no snapshot has had for some time.
-    fn clean(&mut self, cx: &mut Cx, used: &Files) {
-        let retention = self.retention();
+    /// Takes in a list of the files in use. If some seem to be orphans, loads the snapshot to confirm that.
+    fn on_used(&mut self, cx: &mut Cx, used: &Files) {
+        self.mark(used, cx.now());
+        if self.trusts_undated_lists() {
+            self.sweep(cx, cx.now());
+        } else if self.orphans_at(cx.now()).next().is_some() {
+            cx.send(CATALOGUE, Message::Load(Attempt::scan(cx.now())));
+        }
+    }
+
+    /// Notes which files a snapshot does not have.
+    fn mark(&mut self, used: &Files, now: Time) {
         let used: BTreeSet<&File> = used.values().collect();
         let flaw = self.flaw;
         self.unused.retain(|file, _| remains_unused(used.contains(file), flaw));
-        let now = cx.now();
         for file in self.files.keys().filter(|file| !used.contains(file)) {
             self.unused.entry(*file).or_insert(now);
         }
-        let is_over =
-            |(file, since): (&File, &Time)| (now.since(*since) >= retention).then_some(*file);
-        let orphans: Vec<File> = self.unused.iter().filter_map(is_over).collect();
-        for file in orphans {
+    }
+
+    /// The files that had been unused for the whole retention period at this time.
+    fn orphans_at(&self, time: Time) -> impl Iterator<Item = File> {
+        let is_over = move |since: Time| since.saturating_add(self.retention()) <= time;
+        self.unused.iter().filter(move |(_, since)| is_over(**since)).map(|(file, _)| *file)
+    }
+
+    /// Removes the files that were orphans at this time.
+    fn sweep(&mut self, cx: &mut Cx, time: Time) {
+        for file in self.orphans_at(time).collect::<Vec<File>>() {
             cx.reached("orphan_removed");
             self.remove(cx, file);
         }
@@ -82,31 +101,59 @@ mod tests {
     use sim_core::Protocol;
     use sim_core::time::Duration;
 
+    use super::super::Snapshot;
     use super::super::testing::{attempt, node};
     use super::*;
     use sim_protocol_parts::kv::Key;
 
+    fn file(number: u64) -> File {
+        File { by: NodeId(2), number }
+    }
+
+    fn at(seconds: u64) -> Time {
+        Time::ZERO.saturating_add(Duration::from_secs(seconds))
+    }
+
+    fn used() -> Rc<Files> {
+        Rc::new([(Key(0), file(1))].into())
+    }
+
+    /// The reply to the scan that began at this time.
+    fn loaded(seconds: u64) -> Message {
+        let snapshot = Snapshot { files: used(), ..Snapshot::default() };
+        Message::Loaded(Attempt::scan(at(seconds)), snapshot, None)
+    }
+
+    /// The effects of a message at this time, on a store whose second file has been unused from the start.
+    fn effects(flaw: Option<Flaw>, seconds: u64, message: Message) -> Vec<String> {
+        let mut store = node(1, flaw);
+        let files = [1, 2].map(|number| (file(number), List::default())).to_vec();
+        let written = store.hears(2, Message::Write(attempt(1), files));
+        assert_eq!(written.last().map(String::as_str), Some("-> n2 Written(c1#1 n2.1)"));
+        let mut receive = |now: Time, message: Message| {
+            store.does(|store, cx| {
+                cx.set_clocks(now, now);
+                store.on_message(cx, CATALOGUE, message);
+            })
+        };
+        receive(at(0), Message::Used(used()));
+        receive(at(seconds), message)
+    }
+
+    const REMOVED: [&str; 2] = ["reached orphan_removed", "write Removed(n2.2)"];
+
     #[test]
     fn a_file_is_removed_when_no_snapshot_has_had_it_for_some_time() {
-        let file = |number| File { by: NodeId(2), number };
-        let removes = |flaw, seconds| {
-            let mut store = node(1, flaw);
-            let files = [1, 2].map(|number| (file(number), List::default())).to_vec();
-            let written = store.hears(2, Message::Write(attempt(1), files));
-            assert_eq!(written.last().map(String::as_str), Some("-> n2 Written(c1#1 n2.1)"));
-            let mut told = Vec::new();
-            for at in [0, seconds] {
-                let now = Time::ZERO.saturating_add(Duration::from_secs(at));
-                told = store.does(|store, cx| {
-                    cx.set_clocks(now, now);
-                    let used = Message::Used(Rc::new([(Key(0), file(1))].into()));
-                    store.on_message(cx, CATALOGUE, used);
-                });
-            }
-            told
-        };
-        assert!(removes(None, 9).is_empty());
-        assert_eq!(removes(None, 10), ["reached orphan_removed", "write Removed(n2.2)"]);
-        assert!(removes(Some(Flaw::RemovesOrphansAtOnce), 9).is_empty(), "it was removed before");
+        assert!(effects(None, 9, Message::Used(used())).is_empty());
+        assert_eq!(effects(None, 10, Message::Used(used())), ["-> n0 Load(scan at 10s)"]);
+        assert_eq!(effects(None, 11, loaded(10)), REMOVED);
+        let at_once = effects(Some(Flaw::RemovesOrphansAtOnce), 9, Message::Used(used()));
+        assert!(at_once.is_empty(), "it was removed before");
+    }
+
+    #[test]
+    fn a_delayed_snapshot_counts_as_of_the_time_at_which_it_was_requested() {
+        assert!(effects(None, 60, loaded(9)).is_empty());
+        assert_eq!(effects(Some(Flaw::TrustsLateLists), 60, Message::Used(used())), REMOVED);
     }
 }

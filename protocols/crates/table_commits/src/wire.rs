@@ -3,6 +3,8 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
 
+use super::STORE;
+
 /// The name of a data file. Each file has a new one, and never changes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{by:?}.{number}")]
@@ -28,8 +30,7 @@ pub struct Snapshot {
 }
 
 /// An attempt to execute a request.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
-#[debug("{id} {by:?}.{number}")]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Attempt {
     /// The request.
     pub id: RequestId,
@@ -39,10 +40,26 @@ pub struct Attempt {
     pub number: u64,
 }
 
+impl Attempt {
+    /// The store's scan for orphans that begins at this time. It belongs to no request: those are numbered from 1.
+    pub(super) const fn scan(now: Time) -> Self {
+        Self { id: RequestId { client: ClientId(0), number: 0 }, by: STORE, number: now.as_nanos() }
+    }
+}
+
+impl fmt::Debug for Attempt {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self { by: STORE, number, .. } => write!(f, "scan at {}", Duration::from_nanos(number)),
+            Self { id, by, number } => write!(f, "{id} {by:?}.{number}"),
+        }
+    }
+}
+
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
-    /// An engine asks the catalogue for the current snapshot.
+    /// An engine or the store asks the catalogue for the current snapshot.
     Load(Attempt),
     /// The snapshot; and the attempt that committed this request, if one did.
     Loaded(Attempt, Snapshot, Option<Attempt>),

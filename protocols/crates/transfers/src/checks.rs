@@ -90,6 +90,9 @@ impl Goal<Bank> for Settled {
 
     fn waiting_for(&self) -> String {
         let shards = self.shards.values();
+        if let Some(since) = self.since {
+            return format!("the transfers were settled only from {since} on");
+        }
         if let (0, gained) = self.sums() {
             let balances = shards.flat_map(|shard| &shard.balances);
             let each = balances.map(|(key, sum)| format!("{key:?} has {sum}")).join(", ");

@@ -5,13 +5,13 @@ use sim_core::check::builtin;
 use sim_core::explore::Counterexample;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::{NodeId, Seat};
-use sim_core::schedule::{Chosen, StepName};
+use sim_core::schedule::Chosen;
 use sim_core::time::Time;
 use sim_yaml::{Node, document, list, map, scalar};
 
-use super::schedule_entry::{as_node, entry_of, mid_step_crash};
+use super::schedule_entry::{as_node, entry_of, mid_step_crash, step_name};
 use super::{place, tree_of};
-use sim_text::names::{self, Names};
+use sim_text::names::Names;
 
 /// The scenario of the counterexample, built from the text of the scenario that was searched.
 ///
@@ -80,14 +80,8 @@ fn crash(fault: &Fault, names: &Names) -> Node {
 
 fn decision(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> Node {
     if let Chosen::Crash { seat: Seat(seat), step, nth, crash } = chosen {
-        let step = match step {
-            StepName::Start => "start",
-            StepName::Message(kind) => names::message(messages, *kind),
-            StepName::Timer(timer) => timer,
-            StepName::Request => "request",
-            StepName::Disk => "disk",
-        };
-        let (node, step) = (names.node(NodeId(*seat)), format!("{step}#{nth}"));
+        let step = format!("{}#{nth}", step_name(step, messages));
+        let node = names.node(NodeId(*seat));
         return mid_step_crash(&node, &step, crash.after, crash.lasting);
     }
     as_node(&entry_of(chosen, names, messages))

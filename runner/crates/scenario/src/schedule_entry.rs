@@ -3,7 +3,7 @@
 use sim_core::Duration;
 use sim_core::decide::{Left, Parcel, Sent};
 use sim_core::id::{NodeId, Seat};
-use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::schedule::{Chosen, ChosenFate, StepName};
 use sim_core::world::Endpoint;
 use sim_yaml::{Node, map, scalar};
 
@@ -63,6 +63,18 @@ pub fn entry_of(chosen: &Chosen, names: &Names, messages: &[&'static str]) -> En
         Chosen::Gap { client, nth, is } => {
             vec![("gap", format!("{client}#{nth}")), ("is", is.to_string())]
         }
+    }
+}
+
+/// The name of a step, as a scenario writes it.
+pub fn step_name(step: &StepName, messages: &[&'static str]) -> String {
+    match step {
+        StepName::Start => "start".into(),
+        StepName::Message(kind) => names::message(messages, *kind).into(),
+        StepName::Timer(timer) if messages.contains(&timer.as_str()) => format!("timer {timer}"),
+        StepName::Timer(timer) => timer.clone(),
+        StepName::Request => "request".into(),
+        StepName::Disk => "disk".into(),
     }
 }
 

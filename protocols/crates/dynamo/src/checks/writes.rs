@@ -80,6 +80,8 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                 self.latest = Some(placement.clone());
             }
         }
+        // A step that a crash interrupted has no state, so the ring by which the node decided is unknown.
+        let knows_the_ring = step.state.is_some();
         for effect in step.effects {
             match effect {
                 Effect::Write { record: Record::Copy { key, copy, write } } => {
@@ -89,7 +91,7 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                 Effect::Write { record: Record::Dropped(key) } => {
                     let dropped = self.disks.entry(node).or_default().durable.remove(key);
                     let Some(copy) = dropped else { continue };
-                    if !self.is_handed_over(step, *key, copy.seen()) {
+                    if knows_the_ring && !self.is_handed_over(step, *key, copy.seen()) {
                         return Err(format!(
                             "{node} discarded {key:?} = {copy:?} before all replicas had stored it"
                         ));
@@ -105,7 +107,7 @@ impl Invariant<Dynamo> for AcknowledgedIsHeld {
                     let seen = [*dot].into_iter().collect();
                     let mut known = self.placements(step);
                     let is_held = known.any(|it| self.is_held(it, write.level, key, &seen));
-                    if write.id == *request && !is_held {
+                    if knows_the_ring && write.id == *request && !is_held {
                         let level = write.level.name();
                         return Err(format!(
                             "{request} was acknowledged at consistency level `{level}`, but \

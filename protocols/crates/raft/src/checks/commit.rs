@@ -8,6 +8,7 @@ use sim_protocol_parts::rows::grow_to;
 use super::Seen;
 use super::node::Node;
 use crate::log::{Index, Log, Term};
+use crate::members::Members;
 
 /// The committed log, as a digest for each entry: that of the log up to it at the first node that
 /// committed it. `None` if that node had discarded the entry, and no other node had committed it
@@ -149,10 +150,13 @@ impl LeaderCompleteness {
 /// `commit_monotone`: commit indexes and terms never decrease.
 ///
 /// The commit index of a process stays within its log and never decreases, and the term of a node never decreases, even
-/// after a crash.
+/// after a crash. Only a node that is not a member may start again from term 0, with an empty disk.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommitMonotone {
     seen: Seen<Marks>,
+    /// The highest commit index of any node, and the members at that index.
+    highest: Index,
+    members: Option<Members>,
 }
 
 /// The marks that a process has reached.
@@ -168,6 +172,12 @@ impl<N: Node> Invariant<N> for CommitMonotone {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term, commit) = (step.incarnation, state.term(), state.commit());
         let now = Marks { incarnation, term, commit };
+        if commit > self.highest {
+            self.highest = commit;
+            if self.members.as_ref() != state.committed_members() {
+                self.members = state.committed_members().cloned();
+            }
+        }
         match self.seen.get_mut(step.seat.index()) {
             Some(before) if before.may_become(now) && commit <= state.log().last().index => {
                 *before = now;
@@ -192,9 +202,13 @@ impl CommitMonotone {
         let (incarnation, term, commit) = (step.incarnation, state.term(), state.commit());
         let before = self.seen.note(step.seat.index(), Marks { incarnation, term, commit });
         let (node, last) = (step.node, state.log().last().index);
+        let is_outsider = |it: &Members| !it.has_voter(node) && !it.learners().contains(node);
+        let starts_again = before.incarnation != incarnation
+            && term == Term::default()
+            && self.members.as_ref().is_some_and(is_outsider);
         if commit > last {
             Err(format!("{node} has committed entry {commit}, but its log ends at index {last}"))
-        } else if term < before.term {
+        } else if term < before.term && !starts_again {
             Err(format!("{node} went back from term {} to term {term}", before.term))
         } else if before.incarnation == incarnation && commit < before.commit {
             Err(format!("{node} went back from commit index {} to {commit}", before.commit))

@@ -4,6 +4,7 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
 use crate::log::{Index, Log, Term};
+use crate::members::Members;
 use crate::wire::Message;
 use crate::{Raft, Reply};
 
@@ -22,6 +23,10 @@ pub trait Node: Protocol {
     fn commit(&self) -> Index;
     /// Whether it leads its term.
     fn is_leader(&self) -> bool;
+    /// The members at its commit index, if the implementation reveals them.
+    fn committed_members(&self) -> Option<&Members> {
+        None
+    }
 
     /// The role that the sender of a message claims, and the term. After a step that a crash
     /// interrupted, messages are all that is known of it.
@@ -47,6 +52,10 @@ impl<M: Machine> Node for Raft<M> {
     #[inline]
     fn term(&self) -> Term {
         self.term
+    }
+
+    fn committed_members(&self) -> Option<&Members> {
+        Some(self.configurations.at(self.commit))
     }
 
     #[inline]

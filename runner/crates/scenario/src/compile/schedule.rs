@@ -289,7 +289,8 @@ fn step(check: &mut Checker<'_>, words: &Vocabulary, at: &At<WhenSpec>) -> Optio
     Some((step_name(check, words, &name, &[])?, nth))
 }
 
-/// The step of this name. An unknown name is compared with `others` too.
+/// The step of this name. An unknown name is compared with `others` too. If a message and a timer share a name, it means the
+/// message, and `timer NAME` means the timer.
 pub(super) fn step_name(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -298,12 +299,13 @@ pub(super) fn step_name(
 ) -> Option<StepName> {
     let message = words.messages.iter().position(|known| *known == name.text);
     let message = message.and_then(|kind| u8::try_from(kind).ok());
+    let timer = name.text.strip_prefix("timer ").unwrap_or(name.text);
     match (name.text, message) {
         (_, Some(kind)) => Some(StepName::Message(Kind(kind))),
         ("start", _) => Some(StepName::Start),
         ("request", _) => Some(StepName::Request),
         ("disk", _) => Some(StepName::Disk),
-        (timer, _) if words.timers.is_empty() || words.timers.contains(&head(timer)) => {
+        _ if words.timers.is_empty() || words.timers.contains(&head(timer)) => {
             Some(StepName::Timer(timer.into()))
         }
         (unknown, _) => {
