@@ -39,12 +39,23 @@ sweep_sample() {
     echo "The measurements of $(wc -l <<<"$summaries") sweeps need more seeds than the sample has."
 }
 
+# Writes a scenario that is only `swarm: all` for each protocol of this run, and lists the files. The protocol
+# `maelstrom` needs a program.
+default_swarms() {
+    local name folder=target/swarm-all
+    mkdir -p "$folder"
+    for name in $(protocols | grep -vx maelstrom); do
+        printf 'protocol: %s\nswarm: all\n' "$name" >"$folder/$name-all.yaml"
+        echo "$folder/$name-all.yaml"
+    done | shard
+}
+
 step_sweeps() {
     local seeds=${SEEDS:-100}
     if is_nightly; then
-        sweep <<<"$(scenario_files -L)"
+        sweep <<<"$(scenario_files -L; default_swarms)"
     else
-        sweep_sample --seeds "$first..$((first + seeds))" <<<"$(scenario_files -L)"
+        sweep_sample --seeds "$first..$((first + seeds))" <<<"$(scenario_files -L; default_swarms)"
         # Each cell of a grid is a sweep of its own.
         sweep_sample --seeds "$first..$((first + 2))" <<<"$(scenario_files -l)"
     fi
@@ -70,7 +81,8 @@ step_grids() {
 
 # Seeds that no earlier run has tried. The time budget, not a number of seeds, keeps the job within its limit.
 step_swarms() {
-    sweep --salt "${SALT:-$(date -u +%F)}" --budget "${BUDGET:-20m}" <<<"$(scenario_files -L | grep '/swarm\.yaml$')"
+    sweep --salt "${SALT:-$(date -u +%F)}" --budget "${BUDGET:-20m}" \
+        <<<"$(scenario_files -L | grep '/swarm\.yaml$'; default_swarms)"
 }
 
 # Each known flaw is found by the property that it is said to violate, and the same seeds pass without it.

@@ -4,6 +4,7 @@
 //! Messages, timers and flaws are declared once, as enums; [`Named`] and [`Flaws`] derive the lists from them. A
 //! property is declared by its checker: [`Described`](trait@Described).
 
+mod fault_model;
 mod highlights;
 mod operations;
 mod quantity;
@@ -62,6 +63,7 @@ pub use sim_derive::Flaws;
 #[cfg(feature = "derive")]
 pub use sim_derive::Named;
 
+pub use self::fault_model::{Deaths, FaultModel, Hazard};
 pub use self::highlights::Highlights;
 pub use self::operations::{NodeByName, Operations, Scope};
 pub use self::quantity::{Gauge, Law, Quantity, RunOf};
@@ -136,6 +138,9 @@ pub trait Subject: 'static {
     const SITES: &'static [Point] = &[];
     /// The properties that can be judged.
     const PROPERTIES: &'static [Property<Self>];
+    /// The faults that it tolerates, and the settings and cluster sizes to test. `swarm: all` is
+    /// derived from this.
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY;
     /// The quantities that a sweep can measure, besides its points and those of every protocol.
     const QUANTITIES: &'static [Quantity<Self>] = &[];
     /// Those of its quantities that are numbers, such as the hops of a lookup. Their

@@ -349,3 +349,13 @@ fn a_grid_ends_with_a_verdict() {
     let broken = grid("matrix={ config.flaw: [none, acknowledged_before_committed] }", 1);
     assert_eq!(broken, "FAILED: 1 of 2 cells failed");
 }
+
+#[test]
+fn a_swarm_lists_what_no_run_has_seen() {
+    let place = Place::new();
+    let report = |more: &[&str]| place.sim(&[&["run", "--seeds=20"], more].concat()).words();
+    let without_pauses = report(&["registry/swarm", "--set=swarm.faults.pause=~"]);
+    assert!(without_pauses.contains("never seen faults: pauses, disk faults "), "{without_pauses}");
+    let scripted = report(&["registry/paused"]);
+    assert!(!scripted.contains("never seen"), "{scripted}");
+}

@@ -20,7 +20,7 @@ fn read(path: &str, overrides: &[&str]) -> Source {
 
 /// Runs a seed as it is, and as its own scenario; returns that scenario.
 #[track_caller]
-fn check(source: &Source, seed: u64) -> String {
+pub(super) fn check(source: &Source, seed: u64) -> String {
     let scenario = prepare(source);
     let text = scenario.as_scenario(&source.text, seed, None);
     let explicit = Source::new("explicit.yaml", text.clone());

@@ -17,6 +17,7 @@ mod register;
 mod remedies;
 mod roles;
 mod stories;
+mod swarm_all;
 mod transcripts;
 
 use std::fs;

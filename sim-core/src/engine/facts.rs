@@ -3,7 +3,7 @@
 use std::any::Any;
 
 use super::Tracer;
-use crate::subject::{Check, Flaw, Gauge, Highlights, Point, Subject};
+use crate::subject::{Check, FaultModel, Flaw, Gauge, Highlights, Point, Subject};
 
 /// A description of a protocol: all names that a scenario can use and a table can list.
 ///
@@ -37,6 +37,8 @@ pub struct Facts {
     pub sites: &'static [Point],
     /// Whether all runs of a small cluster can be searched exhaustively.
     pub is_explorable: bool,
+    /// The conditions under which it keeps its guarantees.
+    pub fault_model: FaultModel,
     /// Its flaws.
     pub flaws: &'static [Flaw],
     /// The kinds of requests whose replies no property can judge, each with the reason.
@@ -170,6 +172,7 @@ impl Facts {
             points: S::POINTS,
             sites: S::SITES,
             is_explorable: S::EXPLORE.is_some(),
+            fault_model: S::FAULT_MODEL,
             flaws: S::FLAWS,
             unjudged: S::UNJUDGED,
             properties,

@@ -28,6 +28,13 @@ impl Subject for BinaryConsensus {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const SCHEDULERS: &'static [Scheduler<Self>] = SCHEDULERS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .without(&[Hazard::MessageLoss, Hazard::Partitions, Hazard::Restarts])
+        .cluster_sizes(&[3, 4, 5, 6, 7])
+        .survives(Deaths::Minority)
+        .latency_up_to(Duration::from_millis(20))
+        .recovers_within(Duration::from_secs(4))
+        .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

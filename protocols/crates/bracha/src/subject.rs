@@ -24,6 +24,10 @@ impl Subject for ReliableBroadcast {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .without(&[Hazard::MessageLoss, Hazard::Partitions, Hazard::Restarts])
+        .with(&[Hazard::Byzantine])
+        .cluster_sizes(&[4, 5, 6, 7, 10]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

@@ -29,6 +29,22 @@ impl Subject for ByzantineGenerals {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Every message must arrive within its round.
+        .without(&[
+            Hazard::MessageLoss,
+            Hazard::LongDelays,
+            Hazard::Partitions,
+            Hazard::Restarts,
+            Hazard::Pauses,
+            Hazard::StoppedClocks,
+        ])
+        .with(&[Hazard::Byzantine])
+        .cluster_sizes(&[7, 8])
+        .configured(&[("traitors", "2")])
+        .varies(&[("messages", &["signed"])])
+        .latency_up_to(Duration::from_millis(4))
+        .does_not_guarantee(&["reply"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

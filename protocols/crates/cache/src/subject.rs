@@ -32,6 +32,16 @@ impl Subject for DistributedCache {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Leases assume that clocks keep running.
+        .without(&[Hazard::StoppedClocks])
+        .cluster_sizes(&[4, 5, 6, 8])
+        .varies(&[
+            ("ttl", &["100ms", "2s"]),
+            ("places", &["3", "100"]),
+            ("replicas", &["2", "3"]),
+            ("capacity", &["2", "100"]),
+        ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

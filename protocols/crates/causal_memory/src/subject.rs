@@ -59,6 +59,10 @@ impl Subject for CausallyConsistent {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 5])
+        .varies(&[("anti_entropy", &["50ms", "1s"]), ("resolve", &["sum", "last_writer"])])
+        .may_not_answer(&["retire"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 

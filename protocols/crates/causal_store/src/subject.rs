@@ -40,6 +40,9 @@ impl Subject for CausalKv {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 5])
+        .varies(&[("anti_entropy", &["50ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

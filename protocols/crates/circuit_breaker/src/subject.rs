@@ -33,6 +33,14 @@ impl Subject for Payments {
     )];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 6])
+        .varies(&[
+            ("attempts", &["1", "2", "5"]),
+            ("failures", &["1", "3", "10"]),
+            ("rest", &["200ms", "1s"]),
+        ])
+        .answers_within(Duration::from_secs(5));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

@@ -30,6 +30,9 @@ impl Subject for LogicalClocks {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const LAWS: &'static [Law<Self>] = LAWS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 5, 7])
+        .varies(&[("max_offset", &["50ms", "250ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn quorum(_: &Cluster<Config>) -> usize {

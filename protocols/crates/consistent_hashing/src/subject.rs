@@ -35,6 +35,10 @@ impl Subject for ConsistentHashing {
         point("removed", "a server was removed from the ring"),
     ];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2])
+        .varies(&[("virtual_nodes", &["1"]), ("replicas", &["1", "2"])])
+        .configured(&[("virtual_nodes", "10"), ("keys", "50")]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn review(review: &mut Review<'_, Config>) {

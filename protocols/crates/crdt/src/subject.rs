@@ -35,6 +35,9 @@ impl Subject for ReplicatedData {
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [Law<Self>] = LAWS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 5, 7])
+        .varies(&[("spread", &["state", "delta"]), ("anti_entropy", &["20ms", "200ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 

@@ -57,6 +57,16 @@ impl Subject for ReplicatedRing {
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const LAWS: &'static [Law<Self>] = LAWS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[3, 4, 5, 7])
+        .varies(&[
+            ("places", &["1", "16"]),
+            ("random_places", &["true"]),
+            ("failover", &["600ms", "1h"]),
+            ("patience", &["100ms", "400ms"]),
+            ("interval", &["20ms", "100ms", "500ms"]),
+        ])
+        .may_not_answer(&["add", "remove"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     /// A request at `one` needs a single replica.

@@ -27,6 +27,9 @@ impl Subject for ErasureCode {
         Operations { names: kv::OPERATIONS.names.split_at(2).0, ..kv::OPERATIONS };
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[3, 4, 6, 8])
+        .varies(&[("parity", &["1", "2", "4"]), ("heal", &["100ms", "500ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

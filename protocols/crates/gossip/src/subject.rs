@@ -45,6 +45,15 @@ impl Subject for GossipMap {
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [Law<Self>] = LAWS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 5, 8])
+        .varies(&[
+            ("spread", &["push", "pull", "push_pull", "rumours"]),
+            ("fanout", &["1", "3"]),
+            ("round", &["50ms", "200ms"]),
+            ("stop", &["counter", "coin", "blind_counter", "blind_coin"]),
+        ])
+        .may_not_answer(&["add", "remove"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn highlight(node: &Gossip, highlights: &mut dyn subject::Highlights) {

@@ -34,6 +34,15 @@ impl Subject for DistributedHashTable {
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [Law<Self>] = LAWS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[5, 12, 20])
+        .survives(Deaths::Minority)
+        .varies(&[
+            ("k", &["1", "3", "20"]),
+            ("alpha", &["1", "3"]),
+            ("cache", &["0s", "1s"]),
+            ("patience", &["200ms", "500ms"]),
+        ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 }

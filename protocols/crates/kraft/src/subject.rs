@@ -39,6 +39,17 @@ impl Subject for ControlledPartition {
     };
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        .without(&[Hazard::SilentClients])
+        .cluster_sizes(&[6, 7, 8])
+        .varies(&[
+            ("controllers", &["1"]),
+            ("min_insync_replicas", &["1"]),
+            ("session_timeout", &["800ms"]),
+            ("replica_lag", &["2s"]),
+        ])
+        .may_not_answer(&["reassign"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn review(review: &mut Review<'_, Config>) {

@@ -29,6 +29,10 @@ impl Subject for LockedStore {
     };
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[3, 4, 5, 6])
+        .varies(&[("lease", &["100ms", "500ms"]), ("retry", &["20ms", "80ms"])])
+        .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

@@ -30,6 +30,10 @@ impl Subject for ReplicatedLocks {
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 4, 5, 6])
+        .varies(&[("lease", &["200ms", "1s"])])
+        .does_not_guarantee(&["reply"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     /// The store, and a majority of the managers.

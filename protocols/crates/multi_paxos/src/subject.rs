@@ -30,6 +30,11 @@ impl Subject for MultiPaxosKv {
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        .without(&[Hazard::SilentClients])
+        .cluster_sizes(&[3, 4, 5, 6, 7])
+        .survives(Deaths::Minority);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

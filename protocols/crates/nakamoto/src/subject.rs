@@ -35,6 +35,13 @@ impl Subject for ProofOfWork {
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const LAWS: &'static [Law<Self>] = LAWS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[3, 5, 8])
+        .varies(&[("retarget", &["4", "10", "1_000"]), ("ties", &["first_seen", "random"])])
+        .does_not_guarantee(&["shipped_goods_stay_paid", "fair_share"])
+        .latency_up_to(Duration::from_secs(300))
+        .configured(&[("hash_power", "20%"), ("confirmations", "3")])
+        .answers_within(Duration::from_secs(12 * 3_600));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

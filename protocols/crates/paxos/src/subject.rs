@@ -27,6 +27,13 @@ impl Subject for SingleDecree {
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // No value is chosen unless a client proposes one.
+        .without(&[Hazard::SilentClients])
+        .cluster_sizes(&[3, 4, 5, 6, 7])
+        .survives(Deaths::Minority)
+        .latency_up_to(Duration::from_millis(50))
+        .recovers_within(Duration::from_secs(5));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

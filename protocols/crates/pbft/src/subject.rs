@@ -34,6 +34,20 @@ impl Subject for PbftKv {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [Point] = UNJUDGED;
     const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        .without(&[Hazard::SilentClients])
+        .with(&[Hazard::Byzantine])
+        .cluster_sizes(&[4, 5, 6, 7])
+        .varies(&[
+            ("patience", &["200ms", "400ms"]),
+            ("max_batch", &["1", "64"]),
+            ("max_in_flight", &["1", "8"]),
+            ("checkpoint_after", &["2", "16"]),
+        ])
+        .latency_up_to(Duration::from_millis(50))
+        .recovers_within(Duration::from_secs(25))
+        .answers_within(Duration::from_secs(2));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

@@ -29,6 +29,10 @@ impl Subject for SnapshotStore {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [Point] = UNJUDGED;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[1, 2, 3, 4, 5])
+        .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
+        .does_not_guarantee(&["serializable"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

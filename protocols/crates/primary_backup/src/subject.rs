@@ -26,6 +26,9 @@ impl Subject for PrimaryBackupKv {
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[3, 4, 6])
+        .varies(&[("ping", &["20ms"]), ("retry", &["20ms", "50ms", "200ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

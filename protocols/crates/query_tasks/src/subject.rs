@@ -28,6 +28,13 @@ impl Subject for QueryTasks {
         Operations { names: &["sum"], draw, parse, parse_told, ..Operations::NONE };
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[3, 4, 5, 7])
+        .survives(Deaths::OneAfter(2))
+        // With less patience or more tasks, retries overload an exchange that has a slow disk.
+        .configured(&[("patience", "1s")])
+        .varies(&[("tasks", &["1", "4"]), ("work", &["10ms"])])
+        .answers_within(Duration::from_secs(10));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

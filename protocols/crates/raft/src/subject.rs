@@ -34,6 +34,24 @@ impl Subject for RaftKv {
     const POINTS: &'static [Point] = POINTS;
     const SITES: &'static [Point] = SITES;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Lease reads assume that clocks keep running. Without `noop`, a new leader commits nothing
+        // until a client writes.
+        .without(&[Hazard::StoppedClocks, Hazard::SilentClients])
+        .with(&[Hazard::DiskCorruption])
+        .cluster_sizes(&[3, 4, 5, 6, 7])
+        .survives(Deaths::Minority)
+        .configured(&[("clock_bound", "200ppm")])
+        .varies(&[
+            ("max_batch", &["1", "8"]),
+            ("snapshot_after", &["1", "50"]),
+            ("pipeline", &["1", "8"]),
+            ("disk", &["parallel"]),
+            ("noop", &["false"]),
+            ("pre_vote", &["true"]),
+            ("reads", &["read_index", "lease"]),
+        ])
+        .may_not_answer(&["transfer", "add", "remove", "learn", "members"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

@@ -46,6 +46,13 @@ impl Subject for Regions {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Leases assume that clocks keep running.
+        .without(&[Hazard::StoppedClocks])
+        .cluster_sizes(&[3, 4, 5, 6])
+        .varies(&[("pinned", &["1"]), ("lease", &["300ms", "1s"]), ("hot", &["40%", "100%"])])
+        .may_not_answer(&["split"])
+        .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 

@@ -25,6 +25,13 @@ impl Subject for ServiceDiscovery {
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Leases assume that clocks keep running.
+        .without(&[Hazard::StoppedClocks])
+        .cluster_sizes(&[2, 3, 4, 6])
+        .survives(Deaths::OneAfter(1))
+        .varies(&[("lease", &["200ms", "2s"])])
+        .may_not_answer(&["watch"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 

@@ -31,6 +31,16 @@ impl Subject for PartitionLog {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Logs that are still empty do not count as converged, so the clients must outlast the faults.
+        .without(&[Hazard::SilentClients])
+        .cluster_sizes(&[3, 4, 6])
+        .varies(&[
+            ("min_insync_replicas", &["1", "2"]),
+            ("session_timeout", &["800ms"]),
+            ("replica_lag", &["200ms", "2s"]),
+            ("fetch_wait", &["20ms", "100ms"]),
+        ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

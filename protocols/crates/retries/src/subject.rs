@@ -27,6 +27,14 @@ impl Subject for RetriedCalls {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 6])
+        .varies(&[
+            ("attempts", &["1", "2", "5"]),
+            ("base", &["50ms", "200ms"]),
+            ("jitter", &["0ms", "300ms"]),
+        ])
+        .answers_within(Duration::from_secs(10));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 

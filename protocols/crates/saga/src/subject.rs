@@ -83,6 +83,14 @@ impl Subject for KindsOfTrips {
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, AllSettled>();
     const UNJUDGED: &'static [Point] = UNJUDGED;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[2, 3, 4, 6])
+        .varies(&[
+            ("retry", &["20ms", "100ms", "500ms"]),
+            ("attempts", &["1", "2", "5"]),
+            ("seats", &["1", "3", "10"]),
+        ])
+        .does_not_guarantee(&["isolated"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

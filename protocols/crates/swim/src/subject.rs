@@ -30,6 +30,16 @@ impl Subject for Membership {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
     const LAWS: &'static [Law<Self>] = LAWS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[3, 5, 8, 20])
+        .survives(Deaths::Minority)
+        .varies(&[
+            ("helpers", &["1", "3"]),
+            ("suspicion", &["500ms", "2s"]),
+            ("period", &["200ms", "400ms"]),
+            ("timeout", &["50ms", "100ms"]),
+        ])
+        .recovers_within(Duration::from_secs(6));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn review(review: &mut Review<'_, Config>) {

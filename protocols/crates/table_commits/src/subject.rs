@@ -39,6 +39,14 @@ impl Subject for TableCommits {
         }),
     }];
     const NUMBERS: &'static [&'static str] = &["files"];
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // An engine derives the names of its files from its clock.
+        .without(&[Hazard::StoppedClocks])
+        .cluster_sizes(&[3, 4, 5, 7])
+        .survives(Deaths::OneAfter(2))
+        // No fault may delay a commit for half of the retention period.
+        .configured(&[("retention", "24s")])
+        .varies(&[("clean", &["10ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 }

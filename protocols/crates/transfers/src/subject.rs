@@ -31,6 +31,10 @@ impl Subject for Transfers {
     };
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[1, 3, 4, 5])
+        .varies(&[("shards", &["1", "2", "3"])])
+        .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn quorum(cluster: &Cluster<Config>) -> usize {

@@ -27,6 +27,8 @@ impl Subject for AtomicCommit {
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel =
+        FaultModel::CRASH_RECOVERY.cluster_sizes(&[2, 3, 4, 6]).varies(&[("refuse", &["10%"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

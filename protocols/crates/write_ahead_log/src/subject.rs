@@ -22,6 +22,9 @@ impl Subject for LoggedKv {
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const POINTS: &'static [Point] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .cluster_sizes(&[1])
+        .varies(&[("checkpoint_every", &["1", "3", "30"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

@@ -80,8 +80,8 @@ impl<O> Reply<O> {
 
 /// The operations: first those of the store, then those of an administrator.
 pub const OPERATIONS: Operations<Request<Command>, Request<Command>, Reply<Output>> = Operations {
-    names: &["put", "get", "delete", "cas", "transfer", "add", "remove"],
-    orders: 3,
+    names: &["put", "get", "delete", "cas", "transfer", "add", "remove", "learn", "members"],
+    orders: 5,
     draw,
     parse,
     parse_told: |text| kv::parse_output(text).map(Reply::Applied),
@@ -97,7 +97,12 @@ fn draw(operation: usize, scope: Scope, id: RequestId, draw: &mut Draw) -> Reque
     Request::Order(match OPERATIONS.names[operation] {
         "transfer" => Order::Transfer(node),
         "add" => Order::Add(node),
-        _ => Order::Remove(node),
+        "remove" => Order::Remove(node),
+        "learn" => Order::Learn(node),
+        _ => {
+            let others = (0..scope.nodes).filter(|_| draw.below(3) > 0).map(NodeId);
+            Order::Members(others.chain([node]).collect())
+        }
     })
 }
 

@@ -45,6 +45,7 @@ use super::knobs::Knobs;
 use super::remedy::{meant, set, set_at, write};
 use super::schema::{Document, RunSpec};
 use super::{Compiled, Outline};
+use crate::swarm_all;
 use crate::vocabulary::Vocabulary;
 
 /// Compiles the scenario of a protocol with these facts; `terms` read the protocol's own values. Returns the
@@ -56,8 +57,13 @@ pub(super) fn scenario(
     terms: &mut dyn Terms,
 ) -> Result<(Compiled, Vec<Problem>), Vec<Problem>> {
     let words = &Vocabulary::new(facts);
+    let (written, expanded) = (tree, swarm_all::expanded(tree, facts));
+    let tree = expanded.as_ref().unwrap_or(written);
     let arranged = roles::arranged(text, tree, words, terms);
     let tree = arranged.as_ref().unwrap_or(tree);
+    if let Some(problem) = swarm::unknown_name(tree) {
+        return Err(vec![problem]);
+    }
     let mut problems = Vec::new();
     let Some(document) = de::read::<Document>(tree, &mut problems) else { return Err(problems) };
     let mut check = Checker { text, problems, warnings: Vec::new(), chaos: None };
@@ -158,6 +164,9 @@ pub(super) fn scenario(
     let spared = topology.spared.clone();
     let names = clients::names_beside_data(tree, topology.names, terms);
     let implied = expect::implied(&document, &expect);
+    // A protocol may lower a default of `swarm: all` to fit a small cluster. The author wrote no such value.
+    let defaults = swarm_all::requested(written).map(|word| word.span.clone());
+    check.warnings.retain(|warning| defaults.is_none() || warning.span != defaults);
     let warnings = check.warnings.iter().map(|warning| warning.in_a_line(text)).collect();
     let outline = Outline {
         about,

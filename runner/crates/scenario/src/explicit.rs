@@ -15,7 +15,7 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 use super::compile::{Kind, merged};
 use super::knobs::Knobs;
 use super::schedule_entry::Entry;
-use super::yaml;
+use super::{swarm_all, yaml};
 use sim_text::names::Names;
 
 /// The scenario of this text, with the world of a seed written out and with these decisions in its schedule.
@@ -30,6 +30,7 @@ pub fn explicit(
     decisions: &[Entry],
 ) -> String {
     let tree = yaml::parse(text).expect("it was read before");
+    let tree = swarm_all::expanded(&tree, facts).unwrap_or(tree);
     let drawn_config = Knobs::of(&tree).drawn(seed);
     let mut made = Made { tree, names, world };
     let about = made.get("about").and_then(Node::text).map(|about| scalar(about.trim()));

@@ -9,6 +9,7 @@ use sim_core::engine::{Facts, Tense, Terms};
 
 use super::schema::Document;
 use super::shape::{Shape, shape_of, shape_read_by};
+use super::swarm_all;
 use super::vocabulary::{ALWAYS_JUDGED, COMMON};
 
 /// A name and its description.
@@ -20,6 +21,11 @@ pub fn of_scenarios(protocols: &[Word], parts: impl Iterator<Item = Value>) -> V
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
     schema["title"] = "A sim scenario".into();
     schema["properties"]["protocol"] = one_of(protocols);
+    let everything = one_of(&[[swarm_all::ALL, "every fault that the protocol tolerates"]]);
+    let mut swarm = schema["properties"]["swarm"].take();
+    swarm["properties"][swarm_all::EXTENDS] = everything.clone();
+    // Where a swarm extends `all`, `~` removes a part of it.
+    schema["properties"]["swarm"] = json!({ "anyOf": [everything, or_null(swarm)] });
     let (mut all, mut definitions) = (Vec::new(), Map::new());
     for mut part in parts {
         if let Some(Value::Object(own)) = part.as_object_mut().and_then(|part| part.remove(NAMED)) {
@@ -95,6 +101,18 @@ pub fn of_protocol(facts: &Facts, terms: &mut dyn Terms) -> Value {
 fn one_of(words: &[Word]) -> Value {
     let words = words.iter().map(|[name, about]| json!({ "const": name, "description": about }));
     json!({ "anyOf": words.collect::<Vec<_>>() })
+}
+
+/// The schema of a map in which any key, at any depth, may also have the value `~`.
+fn or_null(mut schema: Value) -> Value {
+    let keys = schema.get_mut("properties").and_then(Value::as_object_mut);
+    for value in keys.into_iter().flat_map(Map::values_mut) {
+        *value = or_null(value.take());
+        if let Some(kinds) = value.get_mut("type").and_then(Value::as_array_mut) {
+            kinds.push("null".into());
+        }
+    }
+    schema
 }
 
 /// One of these values, or a list of them.

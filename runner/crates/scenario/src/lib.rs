@@ -2,7 +2,7 @@
 //!
 //! The stages are `source` (bytes to text, and `--set`), `yaml` (text to a tree with positions), `schema` through `de`
 //! (tree to keys and quantities) and `compile` (names to numbers, and every check). The protocol's name decides the
-//! type of `config`, so it is read first.
+//! type of `config`, so it is read first. `swarm_all` adds the defaults of `swarm: all` to the tree.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
@@ -34,6 +34,7 @@ pub mod seeds;
 mod shape;
 mod source;
 mod splice;
+mod swarm_all;
 
 pub mod vocabulary;
 mod warnings;

@@ -5,6 +5,7 @@ use sim_yaml::{Node, Value};
 
 use super::error::Problem;
 use super::splice::{self, follow, plain, quoted};
+use super::swarm_all::{ALL, EXTENDS};
 use super::yaml;
 
 /// Why an override cannot be made.
@@ -49,6 +50,11 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, Refusal> {
         return refuse("the value cannot use YAML block style", help);
     };
     let tree = yaml::parse(text).map_err(Refusal::Scenario)?;
+    if let ["swarm", _, ..] = keys[..]
+        && tree.get("swarm").and_then(Node::text) == Some(ALL)
+    {
+        return apply(&apply(text, &format!("swarm={{ {EXTENDS}: {ALL} }}"))?, given);
+    }
     let splice = splice::set(text, &tree, &keys, &written).map_err(Refusal::Override)?;
     let changed = splice.applied_to(text);
     // Only a YAML parser knows whether the value was placed well beside comments, anchors and block texts.

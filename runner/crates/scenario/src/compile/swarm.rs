@@ -10,12 +10,14 @@ use sim_yaml::Node;
 
 use super::checker::{Checker, given, section, span_of};
 use crate::de::{At, OneOrMore};
+use crate::error::Problem;
 use crate::remedy::{meant, remove_at, set, set_at, write};
 use crate::schema::{
     Document, Maybe, SwarmClients, SwarmDecay, SwarmDisk, SwarmFaults, SwarmPause, SwarmPriorities,
     SwarmSpec,
 };
 use crate::shape::keys_of;
+use crate::swarm_all::{ALL, EXTENDS};
 
 pub(super) fn swarm(
     check: &mut Checker<'_>,
@@ -67,6 +69,15 @@ pub(super) fn swarm(
         check.error(&at.span, "`swarm` does not specify anything to randomise", help);
     }
     Some(swarm)
+}
+
+/// The error in a swarm that is given by a name, or extends one, other than `all`.
+pub(super) fn unknown_name(tree: &Node) -> Option<Problem> {
+    let swarm = tree.get("swarm")?;
+    let word = swarm.get(EXTENDS).unwrap_or(swarm);
+    let name = word.text().filter(|name| *name != ALL)?;
+    let help = write(ALL).because("it generates every kind of fault that the protocol tolerates");
+    Some(Problem::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
 }
 
 fn keep_each(check: &mut Checker<'_>, at: &At<SwarmSpec>, spec: &SwarmSpec) -> Chance {

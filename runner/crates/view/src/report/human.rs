@@ -1,6 +1,8 @@
 //! A sweep for people: the properties, the totals, and each violation with the command that replays it. 80 columns;
 //! colour only for problems and for the verdict.
 
+mod untested;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use anstyle::Style;
@@ -16,6 +18,7 @@ use sim_record::measure::Sort;
 use sim_record::property_results::{PropertyResult, Standing, Tense, groups, property_results};
 use sim_record::run::stopwatch::{pace, speed_up};
 use sim_record::summary::{Failure, Failures, Summary, Way};
+use sim_scenario::Source;
 use sim_text::durations::{rough, spent};
 use sim_text::paths::visible;
 use sim_text::table::{Cell, aligned};
@@ -38,6 +41,7 @@ pub fn summary(report: &Report<'_>, session: &Session<'_>) -> String {
     lines.push(String::new());
     lines.extend(measured(report.summary));
     lines.extend(exercised(report.summary));
+    lines.extend(untested(report));
     lines.extend(coverage(report.summary));
     lines.push(String::new());
     lines.extend(about_the_sweep(report, session));
@@ -333,8 +337,22 @@ fn coverage(summary: &Summary) -> Vec<String> {
         .map(|((from, into), times)| format!("{from} -> {into} {}", grouped(times)))
         .collect();
     lines.extend(paragraph("transitions", &turns));
-    let mut label = "not covered";
-    for (sort, words) in coverage.never(words, &summary.reached) {
+    lines.extend(by_sort("not covered", coverage.never(words, &summary.reached)));
+    lines
+}
+
+/// What a swarm never tried. Other scenarios describe one situation, and leave out the rest on purpose.
+fn untested(report: &Report<'_>) -> Vec<String> {
+    if report.summary.ran == 0 || !Source::new(report.name, report.text).has_swarm() {
+        return Vec::new();
+    }
+    by_sort("never seen", untested::never_seen(report.summary))
+}
+
+/// A label with lists of names, none of them empty. Each list starts a line: `messages: Ping, Pong`.
+fn by_sort(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (sort, words) in sorts {
         let mut words: Vec<String> = words.into_iter().map(String::from).collect();
         words[0] = format!("{sort}: {}", words[0]);
         lines.extend(paragraph(std::mem::take(&mut label), &words));

@@ -1,0 +1,343 @@
+//! `swarm: all`: the swarm that follows from a protocol's [`FaultModel`].
+//!
+//! It is expanded into the keys of an ordinary scenario before that is compiled. Whatever the author writes takes
+//! precedence, so every part can be narrowed with the usual syntax, or removed with `~`.
+
+use std::ops::Range;
+
+use sim_core::adversary::How;
+use sim_core::check::builtin;
+use sim_core::engine::{Facts, Tense};
+use sim_core::subject::{Deaths, FaultModel, Hazard};
+use sim_core::swarm::{Aim, Shape};
+use sim_core::time::Duration;
+use sim_yaml::{Node, Value, list, map, scalar};
+
+/// The name of the swarm.
+pub(crate) const ALL: &str = "all";
+/// The key with which a swarm that has further keys starts from [`ALL`].
+pub(crate) const EXTENDS: &str = "extends";
+
+/// The weight of an operation in the default mix. Administrative ones are rare.
+const fn weight(facts: &Facts, operation: usize) -> u32 {
+    if operation < facts.usual_operations { 8 } else { 1 }
+}
+
+/// The word `all` in `swarm: all` or `swarm: { extends: all }`, if the scenario has it.
+pub(crate) fn requested(tree: &Node) -> Option<&Node> {
+    let swarm = tree.get("swarm")?;
+    Some(swarm.get(EXTENDS).unwrap_or(swarm)).filter(|word| word.text() == Some(ALL))
+}
+
+/// The scenario with `swarm: all` and its defaults written out; `None` if it has no such swarm.
+pub(crate) fn expanded(tree: &Node, facts: &Facts) -> Option<Node> {
+    let span = &requested(tree)?.span;
+    let defaults = Defaults { written: tree, facts, model: &facts.fault_model };
+    let mut expanded = tree.clone();
+    if tree.get("swarm").is_some_and(|swarm| swarm.text().is_some()) {
+        expanded.set("swarm", None);
+    }
+    overlay(&mut expanded, &placed(defaults.scenario(), span));
+    let swarm = expanded.get_mut("swarm")?;
+    // A trap may crash, pause or isolate any number of nodes, so the default ones go if the swarm rules out any of that.
+    let is_unbounded =
+        |kind| at(swarm, &["faults", kind, "at_most"]).and_then(Node::text) == Some("any");
+    let allows_traps = is_unbounded("crash")
+        && is_unbounded("pause")
+        && at(swarm, &["faults", "partition"]).is_some();
+    if !allows_traps
+        && at(tree, &["swarm", "faults", "traps"]).is_none()
+        && let Some(faults) = swarm.get_mut("faults")
+    {
+        faults.set("traps", None);
+    }
+    Some(expanded)
+}
+
+/// The value at a path of keys.
+fn at<'t>(tree: &'t Node, path: &[&str]) -> Option<&'t Node> {
+    path.iter().try_fold(tree, |node, key| node.get(key))
+}
+
+/// Adds the entries of `defaults` that `written` lacks, at any depth. A `~` removes the default.
+fn overlay(written: &mut Node, defaults: &Node) {
+    let Value::Map(entries) = &mut written.value else { return };
+    for (key, default) in defaults.entries() {
+        match entries.iter().position(|(known, _)| known.text() == key.text()) {
+            Some(place) if entries[place].1.value == Value::Null => drop(entries.remove(place)),
+            Some(place) => overlay(&mut entries[place].1, default),
+            None => entries.push((key.clone(), default.clone())),
+        }
+    }
+}
+
+/// Gives a generated value the position of the word `all`, where any error in it is reported.
+fn placed(node: Node, span: &Range<usize>) -> Node {
+    let value = match node.value {
+        Value::List(items) => Value::List(items.into_iter().map(|it| placed(it, span)).collect()),
+        Value::Map(entries) => {
+            let entry = |(key, value)| (placed(key, span), placed(value, span));
+            Value::Map(entries.into_iter().map(entry).collect())
+        }
+        value => value,
+    };
+    Node { value, span: span.clone(), ..node }
+}
+
+/// A map of the entries that have a value.
+fn map_of<const N: usize>(entries: [(&str, Option<Node>); N]) -> Node {
+    map(entries.into_iter().filter_map(|(key, value)| Some((key, value?))))
+}
+
+fn words<T: ToString>(words: impl IntoIterator<Item = T>) -> Node {
+    list(words.into_iter().map(|word| scalar(word.to_string())).collect())
+}
+
+/// This many hundredths of a length.
+const fn percent(length: Duration, percent: u64) -> Duration {
+    Duration::from_nanos((length.as_nanos() / 100).saturating_mul(percent))
+}
+
+/// The defaults for a scenario and its protocol.
+struct Defaults<'a> {
+    written: &'a Node,
+    facts: &'a Facts,
+    model: &'a FaultModel,
+}
+
+impl Defaults<'_> {
+    fn scenario(&self) -> Node {
+        let (chaos, calm) = self.phases();
+        let run = map([("chaos", scalar(chaos.to_string())), ("calm", scalar(calm.to_string()))]);
+        let config = map(self.model.config.iter().map(|(key, value)| (*key, scalar(*value))));
+        let nodes = self.model.sizes.first().copied().unwrap_or(USUAL_NODES);
+        map_of([
+            ("nodes", Some(scalar(nodes.to_string()))),
+            ("config", (!config.entries().is_empty()).then_some(config)),
+            ("network", Some(map([("latency", self.range(1, 10))]))),
+            ("disk", Some(map([("fsync", scalar(self.disk_time(2).to_string()))]))),
+            ("clients", self.has_clients().then(|| self.clients(chaos, calm))),
+            ("swarm", Some(self.swarm())),
+            ("run", Some(run)),
+            ("expect", self.lacks(&["expect"]).then(|| self.expect(calm))),
+        ])
+    }
+
+    fn lacks(&self, path: &[&str]) -> bool {
+        at(self.written, path).is_none()
+    }
+
+    /// A length in hundredths of the model's latency. With the default latency, these are milliseconds.
+    const fn time(&self, hundredths: u64) -> Duration {
+        percent(self.model.latency, hundredths)
+    }
+
+    fn range(&self, from: u64, to: u64) -> Node {
+        scalar(format!("{}..{}", self.time(from), self.time(to)))
+    }
+
+    /// The same for disks, which are no slower for a protocol with a slow network.
+    fn disk_time(&self, hundredths: u64) -> Duration {
+        self.time(hundredths).min(Duration::from_millis(hundredths))
+    }
+
+    fn timeout(&self) -> Duration {
+        self.model.timeout.unwrap_or_else(|| self.time(2_000))
+    }
+
+    fn phases(&self) -> (Duration, Duration) {
+        let written = |key| at(self.written, &["run", key])?.text()?.parse().ok();
+        let recovery = self.model.recovery.unwrap_or_else(|| self.time(5_000).max(self.timeout()));
+        let calm = written("calm").unwrap_or_else(|| percent(recovery, 400));
+        (written("chaos").unwrap_or_else(|| self.time(10_000)), calm)
+    }
+
+    /// Whether there is a random workload. A script replaces it, unless the scenario has `clients` as well.
+    fn has_clients(&self) -> bool {
+        let is_scripted = || {
+            let lines = self.written.get("script").map_or(&[][..], Node::items);
+            lines.iter().any(|line| line.get("by").is_some())
+        };
+        match self.written.get("clients") {
+            Some(clients) => clients.value != Value::Null && !is_scripted(),
+            None => self.lacks(&["script"]) && !self.facts.operations.is_empty(),
+        }
+    }
+
+    /// The calm phase has four quarters. The cluster recovers during the first, so the requests that begin the second
+    /// must be answered. Then the clients stop, and the cluster has time to settle.
+    fn clients(&self, chaos: Duration, calm: Duration) -> Node {
+        let length = |length: Duration| Some(scalar(length.to_string()));
+        let weighted = |(index, name): (usize, &&'static str)| {
+            let weight = weight(self.facts, index);
+            (!self.model.unanswered.contains(name)).then(|| (*name, scalar(weight.to_string())))
+        };
+        let mix = map(self.facts.operations.iter().enumerate().filter_map(weighted));
+        map_of([
+            ("count", Some(scalar("4"))),
+            ("think", self.lacks(&["clients", "rate"]).then(|| self.range(10, 100))),
+            ("timeout", length(self.timeout())),
+            ("retry", length(self.time(200))),
+            ("mix", (self.lacks(&["clients", "mix"]) && !mix.entries().is_empty()).then_some(mix)),
+            ("until", length(chaos.saturating_add(percent(calm, 35)))),
+        ])
+    }
+
+    fn expect(&self, calm: Duration) -> Node {
+        let is_guaranteed = |name: &str| !self.model.unguaranteed.contains(&name);
+        let (mut always, mut goals) = (vec![ALL.to_owned()], Vec::new());
+        if self.has_clients() && is_guaranteed(builtin::REPLY) {
+            goals.push((builtin::REPLY, scalar(percent(calm, 25).to_string())));
+        }
+        for property in &self.facts.properties {
+            match (property.tense == Tense::Eventually, is_guaranteed(property.name)) {
+                (true, true) => goals.push((property.name, scalar(percent(calm, 90).to_string()))),
+                (false, false) => always.push(format!("not {}", property.name)),
+                _ => {}
+            }
+        }
+        let eventually = (!goals.is_empty()).then(|| map(goals));
+        map_of([("always", Some(words(always))), ("eventually", eventually)])
+    }
+
+    /// A value that is a default only if the protocol tolerates this kind of fault.
+    fn under(&self, hazard: Hazard, value: Node) -> Option<Node> {
+        self.model.tolerates(hazard).then_some(value)
+    }
+
+    fn swarm(&self) -> Node {
+        let network = map_of([
+            ("latency", Some(self.range(1, 100))),
+            ("loss", self.under(Hazard::MessageLoss, scalar("0%..20%"))),
+            ("duplicate", self.under(Hazard::Duplication, scalar("0%..20%"))),
+            ("reorder", self.under(Hazard::Reordering, scalar("0%..30%"))),
+        ]);
+        let disk = map_of([
+            ("fsync", Some(scalar(format!("0s..{}", self.disk_time(20))))),
+            ("lose_unsynced", self.under(Hazard::Restarts, scalar("0%..100%"))),
+            ("torn_write", self.under(Hazard::Restarts, scalar("0%..50%"))),
+        ]);
+        let clock = map_of([
+            ("skew", self.under(Hazard::ClockSkew, self.range(0, 2_000))),
+            ("drift", self.under(Hazard::ClockDrift, scalar("0ppm..200ppm"))),
+        ]);
+        // The nodes outside the remaining majority are paused or cut off, as well as crashed.
+        let remains = self.model.deaths == Deaths::Minority
+            && [Hazard::Partitions, Hazard::Pauses].iter().all(|it| self.model.tolerates(*it))
+            && ["partition", "pause", "crash"].iter().all(|kind| self.keeps_fault(kind));
+        map_of([
+            ("keep_each", Some(scalar("50%"))),
+            ("node_count", Some(words(self.sizes()))),
+            ("network", Some(network)),
+            ("disk", Some(disk)),
+            ("clock", Some(clock)),
+            ("clients", self.has_clients().then(|| self.workloads())),
+            ("config", Some(self.settings())),
+            ("majority_remains", remains.then(|| scalar("25%"))),
+            ("faults", Some(self.faults())),
+        ])
+    }
+
+    /// Whether the scenario leaves this kind of fault in the swarm.
+    fn keeps_fault(&self, kind: &str) -> bool {
+        let is_removed = |path| at(self.written, path).is_some_and(|it| it.value == Value::Null);
+        !is_removed(&["swarm", "faults"]) && !is_removed(&["swarm", "faults", kind])
+    }
+
+    /// The sizes of the cluster. The scenario may refer to the nodes that it lists, so no run has fewer.
+    fn sizes(&self) -> Vec<u32> {
+        let written = self.written.get("nodes").and_then(|nodes| match nodes.text() {
+            Some(count) => count.replace('_', "").parse().ok(),
+            None => u32::try_from(nodes.items().len()).ok(),
+        });
+        let least =
+            written.filter(|count| *count > 0).or_else(|| self.model.sizes.first().copied());
+        let least = least.unwrap_or(USUAL_NODES);
+        if self.model.sizes.is_empty() {
+            return (least..=least.saturating_add(2)).collect();
+        }
+        let larger = self.model.sizes.iter().copied().filter(|size| *size > least);
+        std::iter::once(least).chain(larger).collect()
+    }
+
+    /// The variations of the workload, except for the settings that the scenario fixes.
+    fn workloads(&self) -> Node {
+        let is_free = |key| self.lacks(&["clients", key]);
+        map_of([
+            ("think", (is_free("think") && is_free("rate")).then(|| self.range(5, 200))),
+            ("keys", is_free("keys").then(|| words([1, 2, 3, 10, 30]))),
+        ])
+    }
+
+    /// The protocol's settings, except for those that the scenario fixes.
+    fn settings(&self) -> Node {
+        let free = self.model.settings.iter().filter(|(key, _)| self.lacks(&["config", key]));
+        map(free.map(|(key, values)| (*key, words(*values))))
+    }
+
+    fn faults(&self) -> Node {
+        let fault = |every: (u64, u64), lasting: (u64, u64), more: Vec<(&str, Node)>| {
+            let every = ("every", self.range(every.0, every.1));
+            map([every, ("lasting", self.range(lasting.0, lasting.1))].into_iter().chain(more))
+        };
+        let any = || ("at_most", scalar("any"));
+        let (often, seldom) = ((500, 4_000), (1_000, 5_000));
+        let shapes = ("shape", words(Shape::ALL.map(|(name, _)| name)));
+        let swizzle = ("swizzle", scalar("50%"));
+        let slow = ("fsync", self.range(20, 200));
+        let rots = map([("every", self.range(500, 5_000)), ("at_most", scalar("minority"))]);
+        let traps = map([
+            ("at", scalar("messages")),
+            ("count", scalar("3")),
+            ("after", self.range(0, 50)),
+            ("lasting", self.range(10, 400)),
+        ]);
+        map_of([
+            ("partition", self.under(Hazard::Partitions, fault(often, (50, 3_000), vec![shapes]))),
+            ("crash", self.crashes()),
+            ("pause", self.under(Hazard::Pauses, fault(often, (10, 1_500), vec![any()]))),
+            ("clog", self.under(Hazard::LongDelays, fault(seldom, (50, 2_000), vec![swizzle]))),
+            (
+                "clock_stops",
+                self.under(Hazard::StoppedClocks, fault(seldom, (10, 1_000), vec![any()])),
+            ),
+            ("disk_fails", self.under(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()]))),
+            ("disk_full", self.under(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()]))),
+            (
+                "disk_slow",
+                self.under(Hazard::SlowDisks, fault(seldom, (100, 1_000), vec![any(), slow])),
+            ),
+            ("disk_rots", self.under(Hazard::DiskCorruption, rots)),
+            ("corrupt", self.under(Hazard::Byzantine, self.byzantine())),
+            ("buggify", (!self.facts.sites.is_empty()).then(|| scalar(ALL))),
+            ("traps", (!self.facts.messages.is_empty()).then_some(traps)),
+        ])
+    }
+
+    fn crashes(&self) -> Option<Node> {
+        let minority_may_die = self.model.deaths == Deaths::Minority;
+        let (at_most, for_ever) = match (self.model.tolerates(Hazard::Restarts), minority_may_die) {
+            (true, true) => ("any", "5%"),
+            (true, false) => ("any", "0%"),
+            (false, true) => ("minority", "100%"),
+            (false, false) => return None,
+        };
+        Some(map([
+            ("every", self.range(300, 4_000)),
+            ("lasting", self.range(10, 2_000)),
+            ("at_most", scalar(at_most)),
+            ("aim", words(Aim::ALL.map(|(name, _)| name))),
+            ("mid_step", scalar("50%")),
+            ("for_ever", scalar(for_ever)),
+        ]))
+    }
+
+    fn byzantine(&self) -> Node {
+        let forgeries = self.facts.forgeries.iter().map(|[name, _]| *name);
+        let how = How::PLAIN.map(How::name).into_iter().chain(["late"]).chain(forgeries);
+        map([("at_most", scalar("f")), ("how", words(how)), ("late", self.range(10, 2_000))])
+    }
+}
+
+/// The size of a cluster about which neither the scenario nor the protocol says anything.
+const USUAL_NODES: u32 = 3;

@@ -1,0 +1,44 @@
+//! What a swarm never tried. A passed sweep says nothing about these conditions.
+
+use sim_core::fault::Family;
+use sim_record::summary::Summary;
+
+/// The kinds of faults that most protocols should survive, each with the families that count as it.
+const FAULTS: [(&str, &[Family]); 4] = [
+    ("partitions", &[Family::Partition, Family::Cut]),
+    ("crashes", &[Family::Crash]),
+    ("pauses", &[Family::Pause]),
+    (
+        "disk faults",
+        &[
+            Family::DiskFails,
+            Family::DiskFull,
+            Family::DiskSlow,
+            Family::DiskRots,
+            Family::DiskForgets,
+        ],
+    ),
+];
+
+/// The faults, messages and coverage points that did not occur in any run, by sort. Empty sorts are left out.
+pub(super) fn never_seen(summary: &Summary) -> Vec<(&'static str, Vec<&'static str>)> {
+    let (totals, words) = (&summary.totals, &summary.expectations.words);
+    let injected =
+        |families: &[Family]| families.iter().map(|it| totals.faults[*it as usize]).sum::<u64>();
+    let faults = [
+        ("message loss", totals.lost + injected(&[Family::Drop])),
+        ("duplicated messages", totals.duplicated + injected(&[Family::Copy])),
+    ];
+    let faults =
+        faults.into_iter().chain(FAULTS.map(|(name, families)| (name, injected(families))));
+    let faults = faults.filter(|(_, count)| *count == 0).map(|(name, _)| name);
+    let is_unsent = |(kind, _): &(usize, &&str)| totals.kinds.get(*kind).is_none_or(|it| *it == 0);
+    let messages = words.messages.iter().enumerate().filter(is_unsent).map(|(_, name)| *name);
+    let points = words.points.iter().copied().filter(|point| !summary.reached.contains_key(point));
+    let sorts: [(&str, Vec<&str>); 3] = [
+        ("faults", faults.collect()),
+        ("messages", messages.collect()),
+        ("coverage points", points.collect()),
+    ];
+    sorts.into_iter().filter(|(_, names)| !names.is_empty()).collect()
+}

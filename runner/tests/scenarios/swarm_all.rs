@@ -1,0 +1,115 @@
+//! `swarm: all`: what it draws from a protocol's fault model, and how a scenario narrows it.
+
+use sim_core::fault::Family;
+use sim_runner::Catalogue;
+use sim_runner::scenario::Source;
+use sim_runner::summary::{Summary, SweepVerdict};
+
+use crate::as_scenario::check;
+use crate::fingerprints::run;
+
+fn source(protocol: &str, overrides: &[&str]) -> Source {
+    let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
+    let source = Source::new("all.yaml", format!("protocol: {protocol}\nswarm: all\n"));
+    source.with_overrides(&overrides).unwrap_or_else(|errors| panic!("{errors}"))
+}
+
+fn sweep(source: &Source, seeds: u64) -> Summary {
+    let prepared = Catalogue::standard().prepare(source);
+    run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
+}
+
+/// The first seeds, each written as a scenario of its own, without running them.
+fn written(source: &Source, seeds: u64) -> Vec<String> {
+    let prepared = Catalogue::standard().prepare(source);
+    let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
+    (0..seeds).map(|seed| prepared.as_scenario(&source.text, seed, None)).collect()
+}
+
+fn count(texts: &[String], part: &str) -> usize {
+    texts.iter().filter(|text| text.contains(part)).count()
+}
+
+/// The entries of `faults` that crash a node at a fixed time.
+fn crashes(texts: &[String]) -> Vec<&str> {
+    let lists =
+        texts.iter().filter_map(|text| text.split_once("\nfaults:")?.1.split("\nrun:").next());
+    let entries = lists.flat_map(|list| list.split("\n  - "));
+    entries.filter(|entry| entry.contains("crash: ") && !entry.contains("when:")).collect()
+}
+
+fn error(source: &Source) -> String {
+    Catalogue::standard().prepare(source).err().expect("an error").to_string()
+}
+
+#[test]
+fn every_fault_model_names_what_its_protocol_has() {
+    for facts in sim_protocols::engines().iter().map(|engine| engine.facts()) {
+        let (name, model) = (facts.name, facts.fault_model);
+        assert!(model.unanswered.iter().all(|it| facts.operations.contains(it)), "{name}");
+        let is_property = |it: &&str| facts.properties.iter().any(|known| known.name == *it);
+        assert!(model.unguaranteed.iter().all(|it| *it == "reply" || is_property(it)), "{name}");
+        // The settings are checked when the scenario is compiled. `maelstrom` needs a program.
+        if name != "maelstrom" {
+            assert!(!sweep(&source(name, &[]), 1).has_failed(), "{name}");
+        }
+    }
+}
+
+#[test]
+fn raft_passes_and_its_flaws_are_found() {
+    let correct = sweep(&source("raft", &[]), 40);
+    assert_eq!(correct.verdict(), SweepVerdict::Held, "{:?}", correct.failures);
+    // The second needs a cluster of even size, and the third a setting that only the model names.
+    for flaw in ["no_up_to_date_check", "half_quorum_of_even", "snapshot_without_sessions"] {
+        let flawed = source("raft", &[&format!("config.flaw={flaw}")]);
+        assert!(sweep(&flawed, 2_000).has_failed(), "{flaw}");
+    }
+}
+
+#[test]
+fn every_seed_can_be_written_as_a_scenario_with_the_same_run() {
+    for (protocol, seeds) in [("raft", 20), ("registry", 20), ("ben_or", 5), ("mvcc", 5)] {
+        let source = source(protocol, &[]);
+        (0..seeds).for_each(|seed| drop(check(&source, seed)));
+    }
+}
+
+#[test]
+fn only_the_faults_of_the_model_are_drawn() {
+    let texts = written(&source("ben_or", &[]), 100);
+    for part in ["partition:", "cut:", "drop:", "disk_rots:", "corrupt:"] {
+        assert_eq!(count(&texts, part), 0, "{part}");
+    }
+    let crashes = crashes(&texts);
+    assert!(!crashes.is_empty() && crashes.iter().all(|it| !it.contains("until")), "{crashes:?}");
+    assert!(count(&written(&source("bracha", &[]), 20), "corrupt:") > 0);
+    assert!(count(&written(&source("raft", &[]), 20), "disk_rots:") > 0);
+}
+
+#[test]
+fn a_removed_kind_of_fault_never_occurs() {
+    let faults = |overrides| sweep(&source("raft", overrides), 20).totals.faults;
+    let (all, fewer) = (faults(&[]), faults(&["swarm.faults.pause=~"]));
+    assert!(all[Family::Pause as usize] > 0 && fewer[Family::Crash as usize] > 0);
+    assert_eq!(fewer[Family::Pause as usize], 0);
+}
+
+#[test]
+fn what_the_scenario_writes_is_kept() {
+    let fixed =
+        ["nodes=[P, Q, R, S, T]", "config.max_batch=5", "clients.keys=7", "clients.rate=9/s"];
+    let texts = written(&source("raft", &fixed), 50);
+    for part in [" T", "max_batch: 5", "keys: 7", "rate: 9/s"] {
+        assert_eq!(count(&texts, part), 50, "{part}");
+    }
+    assert!((1..50).contains(&count(&texts, "pre_vote: true")), "other settings still vary");
+}
+
+#[test]
+fn mistakes_are_reported() {
+    assert!(error(&source("raft", &["swarm=everything"])).contains("unknown swarm `everything`"));
+    assert!(error(&source("raft", &["swarm.extends=al"])).contains("unknown swarm `al`"));
+    assert!(error(&source("raft", &["swarm.faults.crsh=~"])).contains("unknown key `crsh`"));
+    assert!(error(&source("raft", &["run.for=5s"])).contains("`chaos` and `calm`"));
+}

@@ -1,0 +1,218 @@
+//! The conditions under which a protocol keeps its guarantees: see [`FaultModel`].
+
+use crate::values::time::Duration;
+
+/// The conditions under which a protocol keeps its guarantees. A scenario with `swarm: all` injects
+/// only the faults that the model allows.
+///
+/// A model starts from [`FaultModel::CRASH_RECOVERY`] and states how the protocol differs:
+///
+/// ```
+/// use sim_core::subject::{Deaths, FaultModel, Hazard};
+///
+/// const MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+///     .without(&[Hazard::StoppedClocks])
+///     .cluster_sizes(&[3, 4, 5])
+///     .survives(Deaths::Minority)
+///     .varies(&[("max_batch", &["1", "64"])]);
+///
+/// assert!(MODEL.tolerates(Hazard::Partitions) && !MODEL.tolerates(Hazard::StoppedClocks));
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug)]
+pub struct FaultModel {
+    /// One bit for each tolerated [`Hazard`].
+    hazards: u32,
+    /// See [`cluster_sizes`](Self::cluster_sizes).
+    pub sizes: &'static [u32],
+    /// See [`survives`](Self::survives).
+    pub deaths: Deaths,
+    /// See [`configured`](Self::configured).
+    pub config: &'static [(&'static str, &'static str)],
+    /// See [`varies`](Self::varies).
+    pub settings: &'static [(&'static str, &'static [&'static str])],
+    /// See [`may_not_answer`](Self::may_not_answer).
+    pub unanswered: &'static [&'static str],
+    /// See [`does_not_guarantee`](Self::does_not_guarantee).
+    pub unguaranteed: &'static [&'static str],
+    /// See [`latency_up_to`](Self::latency_up_to).
+    pub latency: Duration,
+    /// See [`recovers_within`](Self::recovers_within).
+    pub recovery: Option<Duration>,
+    /// See [`answers_within`](Self::answers_within).
+    pub timeout: Option<Duration>,
+}
+
+/// A kind of fault that a protocol may tolerate.
+///
+/// ```
+/// use sim_core::subject::{FaultModel, Hazard};
+///
+/// assert!(!FaultModel::CRASH_RECOVERY.tolerates(Hazard::Byzantine));
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Hazard {
+    /// Messages are lost.
+    MessageLoss,
+    /// Messages arrive more than once.
+    Duplication,
+    /// Messages overtake each other.
+    Reordering,
+    /// Messages take far longer than the usual latency.
+    LongDelays,
+    /// Links are cut for a while, in one direction or both.
+    Partitions,
+    /// Any number of nodes crash and restart. Their unsynced writes may be lost or torn.
+    Restarts,
+    /// Processes are suspended for a while.
+    Pauses,
+    /// Wall clocks are offset from each other.
+    ClockSkew,
+    /// Clocks run up to 200 ppm fast or slow.
+    ClockDrift,
+    /// Clocks stand still for a while.
+    StoppedClocks,
+    /// Syncs are slow.
+    SlowDisks,
+    /// Syncs fail for a while, or a disk is full.
+    DiskErrors,
+    /// Synced records become unreadable, on fewer than half of the nodes.
+    DiskCorruption,
+    /// Clients stop sending requests before the faults end, so no later request helps the cluster
+    /// to recover.
+    SilentClients,
+    /// As many nodes are Byzantine as [`Subject::liars`](super::Subject::liars) allows.
+    Byzantine,
+}
+
+/// The nodes that may crash and never restart, while the others must still make progress.
+///
+/// ```
+/// use sim_core::subject::{Deaths, FaultModel};
+///
+/// assert_eq!(FaultModel::CRASH_RECOVERY.deaths, Deaths::None);
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Deaths {
+    /// Every node must come back.
+    None,
+    /// Fewer than half of the nodes.
+    Minority,
+    /// One of the nodes that follow this many, provided that another of those remains. The first
+    /// nodes have special roles, such as that of a coordinator.
+    OneAfter(u32),
+}
+
+impl FaultModel {
+    /// An asynchronous network, unreliable clocks, and nodes that crash and restart with what they
+    /// have synced. This is every [`Hazard`] except [`DiskCorruption`](Hazard::DiskCorruption) and
+    /// [`Byzantine`](Hazard::Byzantine).
+    pub const CRASH_RECOVERY: Self = Self {
+        hazards: !bits(&[Hazard::DiskCorruption, Hazard::Byzantine]),
+        sizes: &[],
+        deaths: Deaths::None,
+        config: &[],
+        settings: &[],
+        unanswered: &[],
+        unguaranteed: &[],
+        latency: Duration::from_millis(100),
+        recovery: None,
+        timeout: None,
+    };
+
+    /// Whether the protocol keeps its guarantees under this kind of fault.
+    #[must_use]
+    pub const fn tolerates(&self, hazard: Hazard) -> bool {
+        self.hazards & bits(&[hazard]) != 0
+    }
+
+    /// The protocol also tolerates these faults.
+    #[must_use]
+    pub const fn with(self, hazards: &[Hazard]) -> Self {
+        Self { hazards: self.hazards | bits(hazards), ..self }
+    }
+
+    /// The protocol does not tolerate these faults.
+    #[must_use]
+    pub const fn without(self, hazards: &[Hazard]) -> Self {
+        Self { hazards: self.hazards & !bits(hazards), ..self }
+    }
+
+    /// The numbers of nodes to test. By default these are the scenario's number and the next two.
+    #[must_use]
+    pub const fn cluster_sizes(self, sizes: &'static [u32]) -> Self {
+        Self { sizes, ..self }
+    }
+
+    /// The nodes that may stay down forever. By default there are none.
+    #[must_use]
+    pub const fn survives(self, deaths: Deaths) -> Self {
+        Self { deaths, ..self }
+    }
+
+    /// Keys of the protocol's config whose defaults do not suit a test, each with the value to use
+    /// instead, written as in a scenario.
+    #[must_use]
+    pub const fn configured(self, config: &'static [(&'static str, &'static str)]) -> Self {
+        Self { config, ..self }
+    }
+
+    /// Keys of the protocol's config, each with the values to test besides its usual one. The
+    /// guarantees must hold for every combination.
+    #[must_use]
+    pub const fn varies(
+        self,
+        settings: &'static [(&'static str, &'static [&'static str])],
+    ) -> Self {
+        Self { settings, ..self }
+    }
+
+    /// Operations that may rightly stay unanswered, or that can keep the cluster from settling, such
+    /// as a watch or a membership change. By default every operation must be answered.
+    #[must_use]
+    pub const fn may_not_answer(self, operations: &'static [&'static str]) -> Self {
+        Self { unanswered: operations, ..self }
+    }
+
+    /// Properties that the protocol can be checked for, but does not guarantee.
+    #[must_use]
+    pub const fn does_not_guarantee(self, properties: &'static [&'static str]) -> Self {
+        Self { unguaranteed: properties, ..self }
+    }
+
+    /// The longest usual latency of a message: 100 ms by default. It sets the timescale of a test,
+    /// because the lengths of runs, faults and timeouts are multiples of it.
+    ///
+    /// # Panics
+    /// If it is shorter than a microsecond.
+    #[must_use]
+    pub const fn latency_up_to(self, latency: Duration) -> Self {
+        assert!(latency.as_nanos() >= 1_000, "the latency must be at least a microsecond");
+        Self { latency, ..self }
+    }
+
+    /// The time after the last fault from which on requests must be answered again. By default it is
+    /// 50 latencies, or the time of [`answers_within`](Self::answers_within) if that is longer.
+    #[must_use]
+    pub const fn recovers_within(self, time: Duration) -> Self {
+        Self { recovery: Some(time), ..self }
+    }
+
+    /// The longest time that a healthy cluster takes to answer a request: 20 latencies by default.
+    /// Clients give up after it.
+    #[must_use]
+    pub const fn answers_within(self, time: Duration) -> Self {
+        Self { timeout: Some(time), ..self }
+    }
+}
+
+const fn bits(mut hazards: &[Hazard]) -> u32 {
+    let mut bits = 0;
+    while let [hazard, rest @ ..] = hazards {
+        bits |= 1 << *hazard as u32;
+        hazards = rest;
+    }
+    bits
+}
