@@ -113,3 +113,55 @@ fn mistakes_are_reported() {
     assert!(error(&source("raft", &["swarm.faults.crsh=~"])).contains("unknown key `crsh`"));
     assert!(error(&source("raft", &["run.for=5s"])).contains("`chaos` and `calm`"));
 }
+
+#[test]
+fn seeds_differ_in_their_tactics() {
+    let texts = written(&source("raft", &[]), 400);
+    // A quarter of 400 is 100, with a standard deviation of 9.
+    assert!((64..136).contains(&count(&texts, "eventually:")));
+    for part in ["step: persisted", "reached:", "role:", "delay:", "drop:", "members:"] {
+        assert!(count(&texts, part) > 0, "no seed drew `{part}`");
+    }
+    let has_both = |text: &String| text.contains("eventually:") && text.contains("members:");
+    assert!(!texts.iter().any(has_both), "such requests need not be answered");
+    let most_crashes = texts.iter().map(|text| text.matches("crash:").count()).max();
+    assert!(most_crashes > Some(60), "no storm: {most_crashes:?}");
+}
+
+#[test]
+fn a_scenario_with_a_plan_keeps_its_length() {
+    let texts = written(&source("raft", &["faults=[{ crash: A, at: 9s, until: 10s }]"]), 20);
+    assert_eq!(count(&texts, "for: 30s"), 20);
+}
+
+#[test]
+fn services_may_stay_dead_but_the_registry_may_not() {
+    let texts = written(&source("registry", &[]), 200);
+    let mut deaths = crashes(&texts);
+    deaths.retain(|entry| !entry.contains("until"));
+    assert!(!deaths.is_empty() && deaths.iter().all(|it| !it.contains("crash: A")), "{deaths:?}");
+}
+
+#[test]
+fn what_a_swarm_never_varies_is_listed() {
+    let unvaried = |overrides: &[&str]| {
+        let prepared = Catalogue::standard().prepare(&source("registry", overrides));
+        prepared.unwrap_or_else(|errors| panic!("{errors}")).unvaried().to_vec()
+    };
+    assert_eq!(unvaried(&[]), [""; 0]);
+    let narrow = [
+        "swarm={ keep_each: 50%, network: { loss: 0%..5% } }",
+        "nodes=3",
+        "clients={ count: 1, think: 10ms, mix: { list: 1 } }",
+        "run={ chaos: 1s, calm: 1s }",
+        "expect={ always: all }",
+    ];
+    let fixed = [
+        "cluster size (3 nodes)",
+        "latency",
+        "clock error",
+        "the protocol's settings",
+        "no `watch` request",
+    ];
+    assert_eq!(unvaried(&narrow), fixed);
+}

@@ -7,11 +7,12 @@ use sim_core::decide::{Decider, MidStepCrash, Sent, StepBegun, StepCause};
 use sim_core::events::{Event, Follower};
 use sim_core::fault::Fault;
 use sim_core::id::{ClientId, NodeId, RequestId, Seat};
+use sim_core::schedule::StepName;
 use sim_core::{Duration, Fate, Time};
 use sim_yaml::Node;
 
 use crate::variation::{chosen_fate, next};
-use sim_scenario::schedule_entry::entry_of;
+use sim_scenario::schedule_entry::{entry_of, step_name};
 use sim_text::names::{self, Names};
 
 /// The draws of a run that a script or a schedule can express.
@@ -122,7 +123,9 @@ impl DrawRecorder {
         match cause {
             StepCause::Start => "start".into(),
             StepCause::Message(kind) => names::message(self.messages, *kind).into(),
-            StepCause::Timer(timer) => format!("{timer:?}"),
+            StepCause::Timer(timer) => {
+                step_name(&StepName::Timer(format!("{timer:?}")), self.messages)
+            }
             StepCause::Request => "request".into(),
             StepCause::Disk => "disk".into(),
         }

@@ -46,6 +46,8 @@ use super::remedy::{meant, set, set_at, write};
 use super::schema::{Document, RunSpec};
 use super::{Compiled, Outline};
 use crate::swarm_all;
+use crate::tactics::Tactics;
+use crate::unvaried::unvaried;
 use crate::vocabulary::Vocabulary;
 
 /// Compiles the scenario of a protocol with these facts; `terms` read the protocol's own values. Returns the
@@ -183,6 +185,9 @@ pub(super) fn scenario(
         quorum_remains,
     };
     let configs = configs.clone();
+    let tactics = || Tactics::new(written, facts, &outline.expect, !spared.is_empty());
+    let tactics = expanded.is_some().then(tactics);
+    let unvaried = unvaried(tree, facts, &outline, tactics.as_ref());
     let compiled = Compiled {
         outline,
         configs,
@@ -196,6 +201,8 @@ pub(super) fn scenario(
         spared,
         implied,
         warnings,
+        unvaried,
+        tactics,
     };
     Ok((compiled, check.warnings))
 }

@@ -14,7 +14,7 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 
 use super::compile::{Kind, merged};
 use super::knobs::Knobs;
-use super::schedule_entry::Entry;
+use super::schedule_entry::{Entry, step_name};
 use super::{swarm_all, yaml};
 use sim_text::names::Names;
 
@@ -179,7 +179,7 @@ impl Made<'_> {
     }
 
     /// The planned faults as they are written, followed by the drawn faults and the drawn traps.
-    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], messages: &[&str]) {
+    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], messages: &[&'static str]) {
         let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
             let_outages_meet(&mut faults);
@@ -202,18 +202,20 @@ impl Made<'_> {
         }
     }
 
-    fn trap(&self, trap: &Trap, messages: &[&str]) -> Node {
+    fn trap(&self, trap: &Trap, messages: &[&'static str]) -> Node {
         let moment = match &trap.when {
             Trigger::Role(role) => ("role", scalar(*role)),
             Trigger::Reached(point) => ("reached", scalar(*point)),
             Trigger::Message(kind) => ("message", scalar(messages[usize::from(kind.0)])),
-            other => unreachable!("no swarm waits for {other:?}"),
+            Trigger::Step(step) => ("step", scalar(step_name(step, messages))),
+            Trigger::Persisted => ("step", scalar("persisted")),
         };
         let (what, extras) = match &trap.blow {
             Blow::Fault(kind) => self.kind(kind),
             Blow::CutStep => (("crash", scalar("it")), vec![("mid_step", scalar("true"))]),
             Blow::Tamper(Tampering::Copy(after)) => (("copy", delay(*after)), Vec::new()),
-            Blow::Tamper(other) => unreachable!("no swarm sets {other:?}"),
+            Blow::Tamper(Tampering::Delay(by)) => (("delay", delay(*by)), Vec::new()),
+            Blow::Tamper(Tampering::Drop) => (("drop", scalar("true")), Vec::new()),
         };
         let strikes_nodes = matches!(trap.blow, Blow::Fault(_));
         let when = [
@@ -241,6 +243,9 @@ impl Made<'_> {
             && new_pace
         {
             clients.set("think", Some(delay(think)));
+        }
+        if was.until != is.until {
+            clients.set("until", Some(scalar(is.until.since(Time::ZERO).to_string())));
         }
         if was.mix != is.mix {
             let asked = operations.iter().zip(&is.mix).filter(|(_, weight)| **weight > 0);

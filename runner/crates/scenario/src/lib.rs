@@ -35,6 +35,8 @@ mod shape;
 mod source;
 mod splice;
 mod swarm_all;
+mod tactics;
+mod unvaried;
 
 pub mod vocabulary;
 mod warnings;
@@ -51,6 +53,7 @@ use sim_core::engine::{ConfigId, Facts, ResultId, TaskId, Terms, TermsOf};
 use sim_core::explore::Budget;
 use sim_core::id::{NodeId, Seat};
 use sim_core::protocol::Cluster;
+use sim_core::rng::Keys;
 use sim_core::schedule::Chosen;
 use sim_core::subject::{ConfigOf, Subject, TaskOf, ToldOf};
 use sim_core::swarm::Swarm;
@@ -76,6 +79,7 @@ use self::remedy::{choose, meant, set_at, write};
 pub use self::seeds::Seeds;
 pub use self::source::Source;
 pub use self::source::files_below;
+use self::tactics::Tactics;
 use sim_text::names::Names;
 use sim_text::suggest;
 use sim_text::words::many;
@@ -120,6 +124,10 @@ pub struct Compiled {
     pub implied: Vec<&'static str>,
     /// The settings that are not applied as written, each as a sentence.
     pub warnings: Vec<String>,
+    /// The conditions that its swarm never varies, in words.
+    pub unvaried: Vec<String>,
+    /// The further choices of each seed under `swarm: all`.
+    pub(crate) tactics: Option<Tactics>,
 }
 
 /// The parts of a scenario that do not depend on the protocol's types.
@@ -288,6 +296,18 @@ impl<S: Subject> Scenario<S> {
 }
 
 impl Compiled {
+    /// The world of a seed.
+    pub fn world_of(&self, seed: u64) -> World {
+        let (base, keys) = (&self.outline.world, Keys::new(seed));
+        let mut world = match (&self.outline.swarm, &self.tactics) {
+            (Some(swarm), Some(tactics)) => tactics.draw(swarm, base, &keys),
+            (Some(swarm), None) => swarm.draw(base, &keys),
+            (None, _) => base.clone(),
+        };
+        world.seat_twins();
+        world
+    }
+
     /// The nodes' configs in the run of a seed.
     pub fn configs_of(&self, seed: u64) -> &Configs<ConfigId> {
         configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
@@ -422,9 +442,9 @@ where
     let Compiled { traffic, answered_within, asks, queue, measured, .. } = &compiled;
     let waits = *queue && asks.is_empty();
     let is_judged = answered_within.is_some() || !measured.is_empty();
-    if *traffic != Traffic::default() || is_judged || waits {
+    if *traffic != Traffic::default() || is_judged || waits || compiled.tactics.is_some() {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
-             `measured` or `queue`";
+             `measured`, `queue` or `swarm: all`";
         return Err(source.errors(vec![Problem::new(what).help("run it through a `Catalogue`")]));
     }
     Ok(compiled.typed(&terms))

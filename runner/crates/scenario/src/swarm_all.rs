@@ -19,7 +19,7 @@ pub(crate) const ALL: &str = "all";
 pub(crate) const EXTENDS: &str = "extends";
 
 /// The weight of an operation in the default mix. Administrative ones are rare.
-const fn weight(facts: &Facts, operation: usize) -> u32 {
+pub(crate) const fn weight(facts: &Facts, operation: usize) -> u32 {
     if operation < facts.usual_operations { 8 } else { 1 }
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn expanded(tree: &Node, facts: &Facts) -> Option<Node> {
 }
 
 /// The value at a path of keys.
-fn at<'t>(tree: &'t Node, path: &[&str]) -> Option<&'t Node> {
+pub(crate) fn at<'t>(tree: &'t Node, path: &[&str]) -> Option<&'t Node> {
     path.iter().try_fold(tree, |node, key| node.get(key))
 }
 
@@ -94,7 +94,7 @@ fn words<T: ToString>(words: impl IntoIterator<Item = T>) -> Node {
 }
 
 /// This many hundredths of a length.
-const fn percent(length: Duration, percent: u64) -> Duration {
+pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
     Duration::from_nanos((length.as_nanos() / 100).saturating_mul(percent))
 }
 
@@ -266,6 +266,7 @@ impl Defaults<'_> {
         map_of([
             ("think", (is_free("think") && is_free("rate")).then(|| self.range(5, 200))),
             ("keys", is_free("keys").then(|| words([1, 2, 3, 10, 30]))),
+            ("mix", Some(scalar("some"))),
         ])
     }
 

@@ -31,6 +31,11 @@ pub trait Prepared: Send + Sync {
     fn invariants(&self) -> Vec<&'static str> {
         Vec::new()
     }
+    /// The conditions that the scenario's swarm never varies, in words.
+    #[doc(hidden)]
+    fn unvaried(&self) -> &[String] {
+        &[]
+    }
     /// The scenario's seeds.
     fn seeds(&self) -> Range<u64>;
     /// The scenario's expectations.

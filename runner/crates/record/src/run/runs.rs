@@ -65,7 +65,7 @@ impl Runs {
 
     /// The world of a seed.
     pub(crate) fn world_of(&self, seed: u64) -> World {
-        let mut world = outline::world_of(self.outline(), seed);
+        let mut world = self.scenario.world_of(seed);
         if !self.scenario.spared.is_empty() {
             spare(&mut world, &self.outline().world.faults, &self.scenario.spared);
         }

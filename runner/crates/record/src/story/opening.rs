@@ -162,9 +162,7 @@ fn traps(named: &NamedWorld) -> impl Iterator<Item = String> + '_ {
 fn calm(named: &NamedWorld) -> Option<String> {
     let world = &named.world;
     if world.safety_only {
-        return Some(
-            "  checks  safety only: there are more faults than the protocol tolerates".into(),
-        );
+        return Some("  checks  safety only: this run need not make progress".into());
     }
     let seats: Vec<Seat> = world.core.iter().map(|node| Seat(node.0)).collect();
     (!seats.is_empty()).then(|| {

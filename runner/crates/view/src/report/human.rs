@@ -346,7 +346,9 @@ fn untested(report: &Report<'_>) -> Vec<String> {
     if report.summary.ran == 0 || !Source::new(report.name, report.text).has_swarm() {
         return Vec::new();
     }
-    by_sort("never seen", untested::never_seen(report.summary))
+    let mut lines = paragraph("not varied", report.prepared.unvaried());
+    lines.extend(by_sort("never seen", untested::never_seen(report.summary)));
+    lines
 }
 
 /// A label with lists of names, none of them empty. Each list starts a line: `messages: Ping, Pong`.

@@ -1,4 +1,4 @@
-//! The world, the schedule and the expectations of runs, as far as they do not depend on the protocol.
+//! The schedule and the expectations of runs, as far as they do not depend on the protocol.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -6,25 +6,13 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::fault::Family;
 use sim_core::id::ClientId;
-use sim_core::rng::Keys;
 use sim_core::schedule::{Chosen, Schedule};
 use sim_core::swarm::Swarm;
-use sim_core::world::World;
 
 use crate::measure::Measure;
 use crate::summary::Expectations;
 use sim_scenario::Outline;
 use sim_scenario::vocabulary::Vocabulary;
-
-/// The world of a seed.
-pub(super) fn world_of(outline: &Outline, seed: u64) -> World {
-    let mut world = match &outline.swarm {
-        Some(swarm) => swarm.draw(&outline.world, &Keys::new(seed)),
-        None => outline.world.clone(),
-    };
-    world.seat_twins();
-    world
-}
 
 /// The fixed decisions of one run: those of the scenario, the times of scripted requests, and `more`. If two decide
 /// the same, the last one counts.

@@ -64,6 +64,10 @@ impl Prepared for Runs {
         roles?.told(self.names())
     }
 
+    fn unvaried(&self) -> &[String] {
+        &self.scenario.unvaried
+    }
+
     fn seeds(&self) -> Range<u64> {
         self.outline().seeds.clone()
     }

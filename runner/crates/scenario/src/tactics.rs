@@ -1,0 +1,272 @@
+//! How `swarm: all` differs from seed to seed, beyond the ranges of an ordinary [`Swarm`].
+//!
+//! Uniform ranges give every run about the same density of faults, at times that have nothing to do with the protocol.
+//! Bugs that need several coinciding events are found sooner if some runs are storms, and if faults follow steps of the
+//! protocol. Each seed chooses by itself, so seeds stay independent.
+
+use sim_core::chance::{Chance, Delay};
+use sim_core::engine::Facts;
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::hash::content;
+use sim_core::id::Seat;
+use sim_core::protocol::Kind;
+use sim_core::rng::{Draw, Keys};
+use sim_core::schedule::StepName;
+use sim_core::subject::{Deaths, Hazard};
+use sim_core::swarm::{Outages, Span, Swarm};
+use sim_core::time::{Duration, Time};
+use sim_core::trap::{Blow, IT, REST, Tampering, Trap, Trigger, another};
+use sim_core::world::{Endpoint, World};
+use sim_yaml::Node;
+
+use crate::Expect;
+use crate::swarm_all::{at, percent, weight};
+
+/// The length of the chaos in a run that checks only safety, in percent of the scenario's.
+const LENGTHS: [u64; 3] = [100, 50, 25];
+/// The intervals between faults, in percent of the swarm's ranges.
+const INTERVALS: [u64; 4] = [100, 100, 30, 10];
+/// The durations of faults, in percent of the swarm's ranges.
+const DURATIONS: [u64; 4] = [100, 100, 20, 2];
+/// The think time of clients, in percent of the swarm's range.
+const THINK_TIMES: [u64; 3] = [100, 100, 20];
+
+/// The choices that each seed of a `swarm: all` makes.
+#[derive(Clone, Debug)]
+pub(crate) struct Tactics {
+    /// The model's longest usual latency, of which all durations here are multiples.
+    latency: Duration,
+    deaths: Deaths,
+    /// The number of kinds of messages.
+    messages: usize,
+    /// The roles and coverage points: events that are rare, compared with messages.
+    milestones: Vec<Trigger>,
+    /// The operations that only runs without liveness checks send, each with its weight.
+    unanswered: Vec<(usize, u32)>,
+    /// Whether a run has something to check besides liveness.
+    checks_safety: bool,
+    /// Whether the scenario plans nothing for a particular time, so that a run may end early.
+    may_end_early: bool,
+    /// Whether faults may follow the events of any node.
+    may_trap_nodes: bool,
+    /// Whether the clients may stop before the faults do.
+    may_silence_clients: bool,
+}
+
+impl Tactics {
+    /// The tactics for a scenario as it is written, before its defaults are added.
+    pub(crate) fn new(written: &Node, facts: &Facts, expect: &Expect, spares_nodes: bool) -> Self {
+        let model = &facts.fault_model;
+        let lacks = |path: &[&str]| at(written, path).is_none();
+        let roles = facts.roles.iter().map(|role| Trigger::Role(role));
+        let points = facts.points.iter().map(|point| Trigger::Reached(point.name));
+        let operations = facts.operations.iter().enumerate();
+        let unanswered = operations
+            .filter(|(_, name)| model.unanswered.contains(name) && lacks(&["clients", "mix"]))
+            .map(|(index, _)| (index, weight(facts, index)));
+        let violates_a_goal = expect.violated.iter().any(|name| expect.within(name).is_some());
+        let has_invariants = !expect.always.is_empty() || !expect.violated.is_empty();
+        let plans = [&["script"][..], &["faults"], &["schedule"], &["clients", "from"]];
+        Self {
+            latency: model.latency,
+            deaths: model.deaths,
+            messages: facts.messages.len(),
+            milestones: roles.chain(points).collect(),
+            unanswered: unanswered.collect(),
+            checks_safety: has_invariants && !violates_a_goal,
+            may_end_early: plans.into_iter().all(lacks),
+            may_trap_nodes: !spares_nodes,
+            may_silence_clients: model.tolerates(Hazard::SilentClients)
+                && lacks(&["clients", "until"])
+                && lacks(&["clients", "from"]),
+        }
+    }
+
+    /// Whether some runs add this operation to the scenario's mix.
+    pub(crate) fn sends(&self, operation: usize) -> bool {
+        self.checks_safety && self.unanswered.iter().any(|(index, _)| *index == operation)
+    }
+
+    /// The world of one seed.
+    pub(crate) fn draw(&self, swarm: &Swarm, base: &World, keys: &Keys) -> World {
+        let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
+        let (mut swarm, mut base) = (swarm.clone(), base.clone());
+        let safety_only = self.checks_safety && !about("liveness").chance(liveness_share(&base));
+        if safety_only {
+            self.drop_liveness(&mut swarm, &mut base, &mut about("length"));
+        }
+        // Most bugs need both reads and writes, and so does the progress that a liveness property looks for.
+        swarm.some_operations &= safety_only && about("operations").below(3) == 0;
+        set_pace(&mut swarm, &mut about("pace"));
+        if !self.may_trap_nodes {
+            swarm.traps = None;
+        }
+        let mut world = swarm.draw(&base, keys);
+        // Set only now, because `Swarm::draw` takes it as permission to exceed the fault model.
+        world.safety_only |= safety_only;
+        if swarm.traps.is_some() {
+            self.trap_steps(&mut world, &mut about("steps"));
+        }
+        self.tamper(&swarm, &mut world, &mut about("tampering"));
+        self.kill_a_node(&swarm, &mut world, &mut about("death"));
+        self.silence_clients(&mut world, &mut about("silence"));
+        world
+    }
+
+    /// Shortens a run that checks only safety, and lets its clients send any operation.
+    fn drop_liveness(&self, swarm: &mut Swarm, base: &mut World, draw: &mut Draw) {
+        swarm.remains = Chance::NEVER;
+        if self.may_end_early {
+            let chaos = percent(swarm.chaos.since(Time::ZERO), pick(&LENGTHS, draw)).max(INSTANT);
+            swarm.chaos = Time::ZERO + chaos;
+            // A short recovery shows what the last faults have destroyed.
+            base.end = base.end.min(swarm.chaos + percent(chaos, 15).max(INSTANT));
+        }
+        if base.clients.count > 0 && draw.below(3) > 0 {
+            for &(operation, weight) in &self.unanswered {
+                base.clients.mix[operation] = weight;
+            }
+        }
+    }
+
+    /// In two of three runs, sets up to six traps that strike a node right after an event.
+    fn trap_steps(&self, world: &mut World, draw: &mut Draw) {
+        if draw.below(3) == 0 {
+            return;
+        }
+        for _ in 0..=draw.below(6) {
+            let (when, chance) = self.trigger(draw);
+            let longest = percent(self.latency, pick(&[5, 50, 400, 1_500], draw));
+            let lasting = Some(Delay::Uniform { from: percent(longest, 10), to: longest });
+            // The pause leaves the protocol time to make progress that the next fault can destroy.
+            let rest = longest.saturating_add(percent(self.latency, pick(&[0, 300], draw)));
+            let trap = Trap::set(when, blow(world.nodes, draw), world.chaos);
+            world.traps.push(Trap { chance, rest, lasting, ..trap });
+        }
+    }
+
+    /// An event, and the probability that a fault follows it.
+    fn trigger(&self, draw: &mut Draw) -> (Trigger, Chance) {
+        let (when, percents) = match draw.below(8) {
+            0 => (Trigger::Persisted, [1, 5, 20]),
+            1 => (Trigger::Step(StepName::Request), [1, 5, 20]),
+            2 | 3 if !self.milestones.is_empty() => (pick(&self.milestones, draw), [20, 50, 100]),
+            4 | 5 => (Trigger::Step(StepName::Message(self.kind(draw))), [2, 10, 50]),
+            _ => (Trigger::Message(self.kind(draw)), [2, 10, 50]),
+        };
+        (when, Chance::from_percent(pick(&percents, draw)))
+    }
+
+    fn kind(&self, draw: &mut Draw) -> Kind {
+        Kind(u8::try_from(draw.below(self.messages as u64)).unwrap_or(u8::MAX))
+    }
+
+    /// In half of the runs, up to three kinds of messages are often late, lost or repeated, while the others are not.
+    fn tamper(&self, swarm: &Swarm, world: &mut World, draw: &mut Draw) {
+        if self.messages == 0 || draw.below(2) == 0 {
+            return;
+        }
+        let chaos = world.chaos.since(Time::ZERO);
+        for _ in 0..=draw.below(3) {
+            let longest = percent(self.latency, pick(&[100, 500, 2_500], draw));
+            let longest = longest.min(percent(chaos, 40));
+            let delay = Delay::Uniform { from: percent(longest, 10), to: longest };
+            let (tampering, is_allowed) = match draw.below(4) {
+                0 => (Tampering::Drop, swarm.loss.is_some()),
+                1 => (Tampering::Copy(delay), swarm.duplicate.is_some() && swarm.clog.is_some()),
+                _ => (Tampering::Delay(delay), swarm.reorder.is_some() && swarm.clog.is_some()),
+            };
+            // The last late message arrives before the calm.
+            let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
+            let trap = Trap::set(Trigger::Message(self.kind(draw)), Blow::Tamper(tampering), until);
+            let chance = Chance::from_percent(pick(&[10, 40, 80], draw));
+            world.traps.extend(is_allowed.then_some(Trap { chance, ..trap }));
+        }
+    }
+
+    /// In a quarter of the runs, one of the nodes without a special role crashes and never restarts.
+    fn kill_a_node(&self, swarm: &Swarm, world: &mut World, draw: &mut Draw) {
+        let Deaths::OneAfter(special) = self.deaths else { return };
+        let ordinary = world.nodes.saturating_sub(special);
+        if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
+            return;
+        }
+        let seats = vec![pick(&(special..world.nodes).map(Seat).collect::<Vec<_>>(), draw)];
+        let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
+        let place = world.faults.partition_point(|fault| fault.at <= at);
+        let kind = FaultKind::Crash { seats, mid_step: false };
+        world.faults.insert(place, Fault { at, until: None, kind });
+    }
+
+    /// In a quarter of the runs that check liveness, the clients stop before the faults do. The protocol must then
+    /// recover without the help of further requests.
+    fn silence_clients(&self, world: &mut World, draw: &mut Draw) {
+        if self.may_silence_clients && !world.safety_only && draw.below(4) == 0 {
+            let chaos = world.chaos.since(Time::ZERO);
+            world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
+        }
+    }
+}
+
+/// The shortest length of time.
+const INSTANT: Duration = Duration::from_nanos(1);
+
+/// The share of runs that check liveness: a quarter, or down to a tenth where the calm phase is very long. That phase takes
+/// most of the time of a run, and finds few safety bugs.
+fn liveness_share(world: &World) -> Chance {
+    let percent = u128::from(world.chaos.as_nanos()) * 75 / u128::from(world.end.as_nanos());
+    Chance::from_percent(u32::try_from(percent.clamp(10, 25)).expect("at most 25"))
+}
+
+/// Makes the faults of a run more frequent or shorter, and its clients busier, than the swarm's ranges say.
+fn set_pace(swarm: &mut Swarm, draw: &mut Draw) {
+    let scale = |span: &mut Span<Duration>, by: u64| {
+        if by < 100 {
+            *span = (percent(span.0, by).max(INSTANT), percent(span.1, by).max(INSTANT));
+        }
+    };
+    // Faults end with the chaos, so a short run needs short faults.
+    let mut pace = |every: &mut Span<Duration>, lasting: &mut Span<Duration>| {
+        let interval = pick(&INTERVALS, draw);
+        scale(every, interval);
+        scale(lasting, pick(&DURATIONS, draw).min(interval * 2));
+    };
+    let Swarm { partition, clog, crash, pause, clock_stops, disks, .. } = swarm;
+    partition.iter_mut().for_each(|it| pace(&mut it.every, &mut it.lasting));
+    clog.iter_mut().for_each(|it| pace(&mut it.every, &mut it.lasting));
+    let outages = [crash, pause, clock_stops, &mut disks.fails, &mut disks.full, &mut disks.slow];
+    for Outages { every, lasting, .. } in outages.into_iter().flatten() {
+        pace(every, lasting);
+    }
+    let think = pick(&THINK_TIMES, draw);
+    swarm.think.iter_mut().for_each(|span| scale(span, think));
+}
+
+/// A fault for the node at which an event occurred.
+fn blow(nodes: u32, draw: &mut Draw) -> Blow {
+    let ends = |seats: &[Seat]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
+    let apart = |seats: &[Seat]| FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] };
+    let crash = |seats: &[Seat]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
+    // The later kinds need more nodes.
+    let kinds = match nodes {
+        1 => 4,
+        2 => 9,
+        _ => 10,
+    };
+    Blow::Fault(match draw.below(kinds) {
+        0 | 1 => return Blow::CutStep,
+        2 => crash(&[IT]),
+        3 => FaultKind::Pause { seats: vec![IT] },
+        4 => crash(&[another(0)]),
+        5 => crash(&[IT, REST]),
+        6 => apart(&[IT]),
+        7 => FaultKind::Cut { from: ends(&[IT]), to: ends(&[REST]) },
+        8 => FaultKind::Cut { from: ends(&[REST]), to: ends(&[IT]) },
+        _ => apart(&[IT, another(0)]),
+    })
+}
+
+fn pick<T: Clone>(from: &[T], draw: &mut Draw) -> T {
+    let index = usize::try_from(draw.below(from.len() as u64)).expect("below a length");
+    from[index].clone()
+}

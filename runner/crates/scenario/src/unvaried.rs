@@ -1,0 +1,59 @@
+//! What is the same in every run of a swarm.
+
+use sim_core::engine::Facts;
+use sim_core::fault::{Family, Fault};
+use sim_text::words::many;
+use sim_yaml::Node;
+
+use crate::Outline;
+use crate::tactics::Tactics;
+
+/// The conditions that a swarm never varies, in words; empty for a scenario without a swarm.
+pub(crate) fn unvaried(
+    tree: &Node,
+    facts: &Facts,
+    outline: &Outline,
+    tactics: Option<&Tactics>,
+) -> Vec<String> {
+    let Outline { swarm: Some(swarm), world, knobs, .. } = outline else { return Vec::new() };
+    let mut fixed = Vec::new();
+    let size = swarm.node_count.first().copied().unwrap_or(world.nodes);
+    if swarm.node_count.iter().all(|other| *other == size) {
+        fixed.push(format!("cluster size ({})", many(size.into(), "node")));
+    }
+    let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
+    let trapped = world.traps.iter().map(|trap| trap.blow.family());
+    let families: Vec<Family> = planned.chain(trapped).chain(swarm.families()).collect();
+    let has_any = |wanted: &[Family]| wanted.iter().any(|family| families.contains(family));
+    let (network, clocks) = (&world.network, &world.clocks);
+    let latencies = network.overrides.values().map(|link| &link.latency);
+    let latency_varies = swarm.latency.is_some()
+        || swarm.priorities.is_some()
+        || has_any(&[Family::Link, Family::Delay, Family::Clog])
+        || (latencies.chain(network.regions.latency.values()).chain([&network.link.latency]))
+            .any(|latency| latency.shortest() < latency.longest());
+    let clocks_differ = swarm.skew.is_some()
+        || swarm.drift_ppm.is_some()
+        || has_any(&[Family::Jump, Family::ClockStops])
+        || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
+    let conditions = [
+        ("latency", latency_varies),
+        ("clock error", clocks_differ),
+        ("the protocol's settings", knobs.ways() > 1),
+    ];
+    fixed.extend(conditions.into_iter().filter(|(_, varies)| !varies).map(|(name, _)| name.into()));
+    let lines = tree.get("script").map_or(&[][..], Node::items);
+    let is_scripted = |name: &str| {
+        let mut tasks = lines.iter().filter_map(|line| line.get("do")?.text());
+        tasks.any(|task| name.split(' ').all(|word| task.split(' ').any(|part| part == word)))
+    };
+    let is_random = world.clients.count > 0 && lines.iter().all(|line| line.get("by").is_none());
+    for (index, name) in facts.operations.iter().enumerate() {
+        let is_mixed = world.clients.mix.get(index).is_some_and(|weight| *weight > 0)
+            || tactics.is_some_and(|tactics| tactics.sends(index));
+        if !(is_random && is_mixed || is_scripted(name)) {
+            fixed.push(format!("no `{name}` request"));
+        }
+    }
+    fixed
+}
