@@ -106,7 +106,7 @@ step_linux() {
         skip "Linux programs: this machine is not x86-64 Linux, or does not allow ptrace"
         return
     fi
-    with_oldest_rust cargo test --workspace --test guests -- --ignored
+    with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored
 
     local examples=runner/crates/programs/examples ids=$scratch/linux/ids bug failures
     mkdir -p "$scratch/linux"

@@ -103,8 +103,10 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
             || goals().any(|(goal, _)| *goal == property)
     };
     let script = (expectations.scripted > 0).then_some(builtin::SCRIPT);
-    let broken = summary.failures.keys().copied().filter(|property| Some(*property) != script);
-    let unasked = script.into_iter().chain(broken).filter(|property| !listed(property));
+    let undecided = summary.undecided.keys().filter(|it| !summary.failures.contains_key(*it));
+    let found = summary.failures.keys().chain(undecided).copied();
+    let found = found.filter(|property| Some(*property) != script);
+    let unasked = script.into_iter().chain(found).filter(|property| !listed(property));
     rows.extend(unasked.map(|property| always(summary, property)));
     rows.extend(goals().map(|&(property, within)| {
         let (tense, within) = (Tense::Eventually, Some(within));

@@ -1,6 +1,7 @@
 //! Programs, written as WebAssembly text, as the nodes of whole scenarios.
 
 mod limits;
+mod linux;
 mod messages;
 mod published;
 mod runtimes;

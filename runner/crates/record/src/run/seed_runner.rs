@@ -185,6 +185,11 @@ impl<'a> SeedRunner<'a> {
         let is_expected =
             |it: &Violation| self.runs.outline().expect.violated.contains(&it.property);
         let (mut verdict, mut place) = match simulation.violation().cloned() {
+            Some(Violation { property: property @ builtin::NO_PANIC, message: why, .. })
+                if why.starts_with(NOT_SIMULATED) =>
+            {
+                (Verdict::Inconclusive { property, why }, None)
+            }
             // A violation that the scenario expects must not hide one in the history so far.
             Some(violation) if is_expected(&violation) => {
                 let history =
@@ -250,6 +255,10 @@ impl<'a> SeedRunner<'a> {
         recorder.borrow().signature()
     }
 }
+
+/// How the message starts with which a node ends a run because its program needs something that is
+/// not simulated. That is no evidence against the program.
+const NOT_SIMULATED: &str = "sim cannot simulate ";
 
 /// Judges the history of a run whose steps violated nothing; adds the properties that hold to `judged`.
 fn judge(

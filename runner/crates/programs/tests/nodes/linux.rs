@@ -1,0 +1,26 @@
+//! Linux programs as nodes.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use sim_runner_lib::Catalogue;
+use sim_runner_lib::scenario::Source;
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let script = folder.path().join("forks");
+    std::fs::write(&script, "#!/bin/sh\nsleep 1 | sleep 1\n").expect("a file");
+    let text = format!(
+        "protocol: maelstrom\nnodes: [n0]\nconfig: {{ program: '{}' }}\n\
+         run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_runaway] }}",
+        script.display()
+    );
+    let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
+    let prepared = catalogue.prepare(&Source::new("test.yaml", text)).expect("it is valid");
+    let mut summary = prepared.summary(prepared.seeds(), 1);
+    summary.add(&prepared.worker().run(0));
+    let verdict = format!("{:?}", summary.verdict());
+    assert!(verdict.starts_with("Inconclusive"), "{verdict}");
+    assert!(verdict.contains("to start another process, which is not simulated"), "{verdict}");
+}
