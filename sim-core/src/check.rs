@@ -417,6 +417,22 @@ pub trait Goal<P: Protocol> {
         false
     }
 
+    /// Whether a request can undo the state, as a write undoes the convergence of replicas.
+    ///
+    /// If such a goal is not met in time, its deadline counts from the last request instead of the last fault. If the
+    /// run ends before that later deadline, the goal is reported as not checked rather than as violated.
+    fn is_undone_by_requests(&self) -> bool {
+        false
+    }
+
+    /// What the run lacks for the state to be reachable at all, such as a running node in a required role.
+    ///
+    /// The engine asks when the deadline has passed. If something is lacking, the goal is reported as not checked,
+    /// with this text as the reason, rather than as violated.
+    fn unmet_precondition(&self) -> Option<String> {
+        None
+    }
+
     /// The missing part, in a few words.
     fn waiting_for(&self) -> String;
 }

@@ -11,6 +11,7 @@
 //!   for an event.
 //! - A [`Tracer`] judges what the nodes of another implementation logged.
 
+mod drawn;
 mod facts;
 mod plan;
 mod simulator;
@@ -18,7 +19,7 @@ mod terms;
 mod tracer;
 
 pub use self::facts::{Facts, PropertyFacts, QuantityFacts, Tense, Unit};
-pub use self::plan::{ConfigId, Demand, Load, OnTask, Plan, ResultId, TaskId};
+pub use self::plan::{ConfigId, Demand, Load, OnDraw, OnTask, Plan, ResultId, TaskId};
 pub use self::simulator::{Amount, Operation, Simulator};
 pub use self::terms::{Terms, TermsOf};
 pub use self::tracer::{TracedNodes, tracer};

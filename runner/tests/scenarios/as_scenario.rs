@@ -100,3 +100,24 @@ fn a_schedule_and_overrides_stay_in_place() {
     }
     assert_eq!(differs, 5, "a schedule changes something");
 }
+
+/// The register prints a generated request as `""`, which its parser rejects.
+#[test]
+fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again() {
+    let catalogue = Catalogue::empty().with::<crate::register::Register>();
+    let prepare = |requests: &str| {
+        let text = format!(
+            "protocol: register\nnodes: [A]\n{requests}\nrun: {{ for: 1s, seeds: 0..1 }}\n\
+             expect: {{ always: [linearizable] }}\n"
+        );
+        catalogue.prepare(&Source::new("register.yaml", text)).map_err(|errors| errors.to_string())
+    };
+    let generated = prepare("clients: { count: 1, rate: 20/s }").unwrap();
+    let requests = generated.spell_out(0).asked.expect("a script can express them");
+    let script = |line: &str| format!("script: [{{ at: 0s, through: A, do: '{line}' }}]");
+    let line = &requests[0].what;
+    assert!(line.starts_with("\"\" [drawn "), "{line}");
+    assert_eq!(prepare(&script(line)).unwrap().history(0, None).len(), 1);
+    let edited = prepare(&script(&format!("x{line}"))).err().expect("it is rejected");
+    assert!(edited.contains("the line was edited"), "{edited}");
+}

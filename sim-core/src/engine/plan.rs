@@ -80,6 +80,8 @@ pub struct Plan {
     pub load: Load,
     /// Is called with each task of these that a client gets.
     pub on_task: Option<OnTask>,
+    /// Is called with each randomly generated task, before [`on_task`](Self::on_task).
+    pub on_draw: Option<OnDraw>,
     /// Whether a request that arrives while its client is busy begins when the client is free
     /// ([`begin_when_free`](crate::Simulation::begin_when_free)).
     pub begins_when_free: bool,
@@ -136,6 +138,16 @@ pub enum Load {
 /// ```
 pub type OnTask = Rc<dyn Fn(RequestId, &dyn Debug)>;
 
+/// Receives a line of a script that generates a random task again, whether or not the protocol can parse that task.
+///
+/// ```
+/// use sim_core::engine::OnDraw;
+///
+/// let on_draw: OnDraw = std::rc::Rc::new(|line| assert!(line.starts_with("Write(7) [drawn ")));
+/// on_draw("Write(7) [drawn 0-1-7-3-5-9f3a07c2e1d2b3a4]".into());
+/// ```
+pub type OnDraw = Rc<dyn Fn(String)>;
+
 /// A property to judge.
 ///
 /// ```
@@ -165,6 +177,7 @@ impl Plan {
             upgrades: Vec::new(),
             load: Load::Drawn,
             on_task: None,
+            on_draw: None,
             begins_when_free: false,
             swaps_a_reply: false,
             script: Vec::new(),

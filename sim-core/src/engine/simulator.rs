@@ -3,7 +3,8 @@
 use std::fmt::Debug;
 use std::rc::Rc;
 
-use super::plan::{Load, OnTask, Plan, TaskId};
+use super::drawn::Drawn;
+use super::plan::{Load, OnDraw, OnTask, Plan, TaskId};
 use super::terms::TermsOf;
 use crate::check::{Judgement, Violation};
 use crate::contract::protocol::Protocol;
@@ -65,6 +66,10 @@ pub trait Simulator {
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
     /// The liveness goals that were judged: those whose deadline lies within the run.
     fn judged_goals(&self) -> Vec<&'static str>;
+    /// A liveness goal that was not met in a run that lacks one of its preconditions, with the reason.
+    fn unchecked_goal(&self) -> Option<(&'static str, String)> {
+        None
+    }
     /// The hash over all events.
     fn fingerprint(&self) -> u64;
     /// Counters of events, messages and faults.
@@ -167,7 +172,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
     fn setup(&self, plan: Plan) -> Setup<S::Protocol, S::Client> {
         let safety_only = plan.world.safety_only;
         let cluster = self.terms.cluster(&plan.cluster);
-        let workload = self.workload(plan.load, plan.on_task, &plan.world);
+        let workload = self.workload(plan.load, plan.on_task, plan.on_draw, &plan.world);
         let mut setup = Setup::new(plan.seed, plan.world, cluster);
         setup.workload = workload;
         for config in &plan.upgrades {
@@ -205,6 +210,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
         &self,
         load: Load,
         on_task: Option<OnTask>,
+        on_draw: Option<OnDraw>,
         world: &World,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
         let next: Rc<Workload<TaskOf<S>>> = match load {
@@ -218,7 +224,15 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
             Load::Drawn => {
                 let mix = Mix::new(&world.clients.mix);
                 let scope = Scope { keys: world.clients.keys, nodes: world.nodes };
-                Rc::new(move |id, draw| (S::OPERATIONS.draw)(mix.draw(draw), scope, id, draw))
+                Rc::new(move |id, draw| {
+                    let kind = mix.draw(draw);
+                    let drawn = Drawn::new(kind, scope, id, draw);
+                    let task = (S::OPERATIONS.draw)(kind, scope, id, draw);
+                    if let Some(on_draw) = &on_draw {
+                        on_draw(drawn.line(&task));
+                    }
+                    task
+                })
             }
         };
         Some(match on_task {
@@ -288,6 +302,10 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
 
     fn judged_goals(&self) -> Vec<&'static str> {
         self.simulation().judged_goals().collect()
+    }
+
+    fn unchecked_goal(&self) -> Option<(&'static str, String)> {
+        self.simulation().unchecked_goal()
     }
 
     fn fingerprint(&self) -> u64 {

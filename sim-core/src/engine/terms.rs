@@ -3,6 +3,7 @@
 use erased_serde::Deserializer;
 use serde::de::DeserializeOwned;
 
+use super::drawn::Drawn;
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, SimulatorOf};
 use crate::check::builtin;
@@ -197,7 +198,8 @@ where
     }
 
     fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String> {
-        let task = (S::OPERATIONS.parse)(text, node)?;
+        let task = Drawn::repeat(text, &S::OPERATIONS)
+            .unwrap_or_else(|| (S::OPERATIONS.parse)(text, node))?;
         Ok(keep(&mut self.tasks, task, TaskId))
     }
 

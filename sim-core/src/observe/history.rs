@@ -78,11 +78,17 @@ pub struct History<O, R> {
     /// The pending operation of each client: a client has one at a time.
     open: Vec<Option<usize>>,
     moments: u64,
+    faults_ended: Option<Time>,
 }
 
 impl<O, R> Default for History<O, R> {
     fn default() -> Self {
-        Self { operations: Vec::new(), open: Vec::new(), moments: 0 }
+        Self {
+            operations: Vec::new(),
+            open: Vec::new(),
+            moments: 0,
+            faults_ended: Some(Time::ZERO),
+        }
     }
 }
 
@@ -91,6 +97,17 @@ impl<O, R> History<O, R> {
     #[must_use]
     pub fn operations(&self) -> &[Operation<O, R>] {
         &self.operations
+    }
+
+    /// When the last fault of the run ended; `None` if a fault lasted until the end. A check of the final state
+    /// should only rely on reads that began after this time, and after the system has had time to converge.
+    #[must_use]
+    pub const fn faults_ended(&self) -> Option<Time> {
+        self.faults_ended
+    }
+
+    pub(crate) const fn set_faults_ended(&mut self, time: Option<Time>) {
+        self.faults_ended = time;
     }
 
     /// The pending operation of a client.

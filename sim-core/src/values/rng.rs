@@ -81,6 +81,11 @@ pub struct Draw {
 }
 
 impl Draw {
+    /// The key whose numbers are those that this sequence has left.
+    pub(crate) const fn key(&self) -> Key {
+        Key(self.state)
+    }
+
     /// The next 64 bits.
     #[inline]
     pub const fn word(&mut self) -> u64 {

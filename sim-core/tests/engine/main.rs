@@ -17,6 +17,7 @@ mod fault;
 mod files;
 mod network;
 mod open_load;
+mod preconditions;
 mod process;
 mod schedule;
 mod symmetry;

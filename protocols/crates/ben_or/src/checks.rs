@@ -79,11 +79,13 @@ impl Invariant<BenOr> for OneVote {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Decides {
     undecided: Waiting<()>,
+    has_proposal: bool,
 }
 
 impl Goal<BenOr> for Decides {
     fn observe(&mut self, step: &Step<'_, BenOr>) {
         let Some(state) = step.state else { return };
+        self.has_proposal |= state.value.is_some();
         self.undecided.see(step.time, step.node, state.decided().is_none().then_some(()));
     }
 
@@ -93,6 +95,10 @@ impl Goal<BenOr> for Decides {
 
     fn met_since(&self) -> Option<Time> {
         self.undecided.nobody_since()
+    }
+
+    fn unmet_precondition(&self) -> Option<String> {
+        (!self.has_proposal).then(|| "no node received a value; add a `propose` request".into())
     }
 
     fn waiting_for(&self) -> String {

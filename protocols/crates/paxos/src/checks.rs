@@ -246,11 +246,17 @@ pub struct Learned {
     /// Whether each learner that is up knows the value.
     up: BTreeMap<NodeId, bool>,
     since: Option<Time>,
+    has_proposal: bool,
 }
 
 impl Learned {
     pub(super) fn among(cluster: &Cluster<Config>) -> Self {
-        Self { learners: Roles::of(cluster).learners, up: BTreeMap::new(), since: None }
+        Self {
+            learners: Roles::of(cluster).learners,
+            up: BTreeMap::new(),
+            since: None,
+            has_proposal: false,
+        }
     }
 
     fn look(&mut self, time: Time) {
@@ -261,6 +267,7 @@ impl Learned {
 
 impl Goal<Paxos> for Learned {
     fn observe(&mut self, step: &Step<'_, Paxos>) {
+        self.has_proposal |= step.state.is_some_and(|it| it.tried > 0 || it.promised.is_some());
         let Some(state) = step.state.filter(|_| self.learners.contains(step.node)) else { return };
         let knows = state.chosen.is_some();
         if self.up.insert(step.node, knows) != Some(knows) {
@@ -279,6 +286,10 @@ impl Goal<Paxos> for Learned {
 
     fn must_last(&self) -> bool {
         true
+    }
+
+    fn unmet_precondition(&self) -> Option<String> {
+        (!self.has_proposal).then(|| "no value was proposed; add a `propose` request".into())
     }
 
     fn waiting_for(&self) -> String {

@@ -286,6 +286,14 @@ impl Goal<Node> for Converged {
         true
     }
 
+    fn is_undone_by_requests(&self) -> bool {
+        true
+    }
+
+    fn unmet_precondition(&self) -> Option<String> {
+        self.nodes.is_empty().then(|| "no program is running; restart the crashed nodes".into())
+    }
+
     fn waiting_for(&self) -> String {
         if let Err(why) = self.fields.are_named() {
             return why;

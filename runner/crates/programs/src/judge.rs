@@ -37,22 +37,22 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property::of_the_history(
         "all_delivered",
         "every message eventually reaches every node (`broadcast` workload)",
-        || check(workloads::all_delivered),
+        || final_state(workloads::all_delivered),
     ),
     Property::of_the_history(
         "all_elements",
         "every element eventually reaches every node (`g-set` workload)",
-        || check(workloads::all_elements),
+        || final_state(workloads::all_elements),
     ),
     Property::of_the_history(
         "right_sum",
         "the counter eventually equals the sum of all additions (`g-counter` and `pn-counter` workloads)",
-        || check(workloads::right_sum),
+        || final_state(workloads::right_sum),
     ),
     Property::of_the_history(
         "logs_keep_order",
         "logs never lose, duplicate or reorder messages (`kafka` workload)",
-        || check(workloads::logs_keep_order),
+        || final_state(workloads::logs_keep_order),
     ),
     Property::of_the_history(
         "linearizable",
@@ -93,7 +93,7 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property::of_the_history(
         "no_lost_write",
         "a value is kept until a client that has read it overwrites it (for `put` requests)",
-        || check(siblings::no_lost_write),
+        || final_state(siblings::no_lost_write),
     ),
     Property::of_the_history(
         "no_stale_sibling",
@@ -103,7 +103,7 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
     Property::of_the_history(
         "same_siblings",
         "all nodes eventually have the same values (for `get` requests)",
-        || check(siblings::same_siblings),
+        || final_state(siblings::same_siblings),
     ),
     Property::of_the_history(
         "one_value_chosen",
@@ -138,29 +138,38 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
 /// An operation of a history.
 type Done = Operation<Ask, Answer>;
 
-/// A judge that is a function of the operations, in the order of their beginnings.
+/// A checker that is a function of the history.
 struct By<F>(F);
 
-impl<F: Fn(&[Done]) -> Judgement> Judge<Ask, Answer> for By<F> {
+impl<F: Fn(&History<Ask, Answer>) -> Judgement> Judge<Ask, Answer> for By<F> {
     fn judge(&mut self, history: &History<Ask, Answer>) -> Judgement {
-        self.0(history.operations())
+        self.0(history)
     }
 }
 
 type Boxed = Box<dyn Judge<Ask, Answer>>;
 
+fn checker(check: impl Fn(&History<Ask, Answer>) -> Judgement + 'static) -> Boxed {
+    Box::new(By(check))
+}
+
 /// Judges by a rule that returns the violation.
 fn by(rule: fn(&[Done]) -> Result<(), String>) -> Boxed {
-    Box::new(By(move |history: &[Done]| judgement(rule(history))))
+    checker(move |history| judgement(rule(history.operations())))
 }
 
 /// Checks by a function that may also be undecided.
 fn check(property: fn(&[Done]) -> Judgement) -> Boxed {
-    Box::new(By(property))
+    checker(move |history| property(history.operations()))
+}
+
+/// Checks a property that relies on final reads.
+fn final_state(property: fn(&[Done], finals::FaultsEnded) -> Judgement) -> Boxed {
+    checker(move |history| property(history.operations(), history.faults_ended()))
 }
 
 fn transactions(consistency: Consistency) -> Boxed {
-    Box::new(By(move |history: &[Done]| workloads::isolated(history, consistency)))
+    checker(move |history| workloads::isolated(history.operations(), consistency))
 }
 
 fn judgement(result: Result<(), String>) -> Judgement {
@@ -205,6 +214,8 @@ mod tests {
     use sim_core::{Duration, RequestId, Time};
 
     use super::*;
+
+    pub(super) const NO_FAULTS: finals::FaultsEnded = Some(Time::ZERO);
 
     /// Operations in the order of their beginnings, each as `CLIENT FROM UNTIL REQUEST => RESULT` with milliseconds.
     pub(super) fn history(lines: &str) -> Vec<Done> {

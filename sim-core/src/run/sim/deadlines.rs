@@ -44,6 +44,10 @@ pub(super) struct GoalDeadline {
     pub(super) must_last: bool,
     pub(super) reached: bool,
     window: Window,
+    /// The request from which the deadline counts, if it no longer counts from the last fault.
+    last_request: Option<Time>,
+    /// What the run lacked at the deadline for the goal to be reachable.
+    lacking: Option<String>,
 }
 
 /// The window in which a state is awaited.
@@ -69,7 +73,16 @@ impl Deadlines {
     /// Adds the deadline of the next goal.
     pub(super) fn watch(&mut self, name: &'static str, within: Duration, must_last: bool) {
         let (deadline, reached, window) = (self.calm_after(within), false, Window::First);
-        self.goals.push(GoalDeadline { name, within, deadline, must_last, reached, window });
+        self.goals.push(GoalDeadline {
+            name,
+            within,
+            deadline,
+            must_last,
+            reached,
+            window,
+            last_request: None,
+            lacking: None,
+        });
         self.open_goals();
     }
 
@@ -84,6 +97,7 @@ impl Deadlines {
         for watched in &mut self.goals {
             watched.deadline = now.saturating_add(watched.within);
             (watched.reached, watched.window) = (false, Window::First);
+            (watched.last_request, watched.lacking) = (None, None);
         }
         self.open_goals();
     }
@@ -126,9 +140,53 @@ impl Deadlines {
         self.open_goals();
     }
 
+    /// When the last fault ended.
+    pub(super) const fn last_fault(&self) -> Time {
+        self.last_fault
+    }
+
+    /// Gives a goal its full time after a request; returns whether that moves its deadline.
+    pub(super) fn count_from_request(&mut self, goal: usize, request: Time) -> bool {
+        let watched = &mut self.goals[goal];
+        let deadline = request.saturating_add(watched.within);
+        let is_later = deadline > watched.deadline;
+        if is_later {
+            (watched.deadline, watched.last_request) = (deadline, Some(request));
+        }
+        is_later
+    }
+
+    /// Removes the deadline of a goal that cannot be reached, for this reason.
+    pub(super) fn waive(&mut self, goal: usize, lacking: String) {
+        (self.goals[goal].deadline, self.goals[goal].lacking) = (Time::MAX, Some(lacking));
+    }
+
+    /// The first goal that was not met, but whose deadline was moved beyond the end of the run, and the reason.
+    pub(super) fn unchecked(&self) -> Option<(&'static str, String)> {
+        let mut moved = self.goals.iter().filter(|it| it.deadline > self.end && !it.is_settled());
+        moved.find_map(|goal| {
+            let too_short = |request: Time| {
+                format!(
+                    "the run ended {} after the last request, but the property has {} to become \
+                     true; stop the clients earlier with `clients.until`, or make the run longer",
+                    rounded(self.end.since(request)),
+                    goal.within
+                )
+            };
+            Some((goal.name, goal.lacking.clone().or_else(|| goal.last_request.map(too_short))?))
+        })
+    }
+
     /// The name of a goal that was missed, by its index, and the explanation.
     pub(super) fn missed(&self, goal: usize, waiting_for: &str) -> (&'static str, String) {
-        let GoalDeadline { name, deadline, window, .. } = self.goals[goal];
+        let GoalDeadline { name, within, deadline, window, last_request, .. } = self.goals[goal];
+        if last_request.is_some() {
+            let within = rounded(within);
+            return (
+                name,
+                format!("not satisfied within {within} of the last request: {waiting_for}"),
+            );
+        }
         if let Window::Last(length) = window {
             let length = rounded(length);
             return (name, format!("not satisfied in the last {length} of the run: {waiting_for}"));
@@ -139,8 +197,7 @@ impl Deadlines {
 
     /// The properties that were judged in a run with this end.
     pub(super) fn judged(&self, end: Time) -> Vec<&'static str> {
-        let reached = |watched: &GoalDeadline| watched.reached && !watched.must_last;
-        let goals = self.goals.iter().filter(|watched| reached(watched) || watched.deadline <= end);
+        let goals = self.goals.iter().filter(|it| it.is_settled() || it.deadline <= end);
         let in_time = |&within: &Duration| self.calm_after(within) < end && self.answered;
         let reply = self.reply_within.filter(in_time);
         goals.map(|watched| watched.name).chain(reply.map(|_| builtin::REPLY)).collect()
@@ -209,6 +266,11 @@ impl GoalDeadline {
     #[inline]
     pub(super) const fn is_open(&self) -> bool {
         !self.reached && !self.must_last
+    }
+
+    /// Whether it was reached, and need not last.
+    const fn is_settled(&self) -> bool {
+        self.reached && !self.must_last
     }
 
     /// The length of its last window in a run that is calm for so long, if the window is still to come.

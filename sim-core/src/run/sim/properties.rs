@@ -72,17 +72,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Opens the goals again whose last window begins, if a fault stays until the end.
-    #[cold]
-    fn look_again(&mut self) {
-        let now = self.state.now;
+    /// Whether a fault is in effect now.
+    fn has_fault(&self) -> bool {
         let is_hurt = |node: &Node<P>| {
             matches!(node.status, Status::Down | Status::Paused | Status::Left)
                 || node.is_byzantine
                 || node.disk.has_fault()
-                || node.clock.is_stopped(now)
+                || node.clock.is_stopped(self.state.now)
         };
-        if self.state.network.is_disturbed() || self.nodes.iter().any(is_hurt) {
+        self.state.network.is_disturbed() || self.nodes.iter().any(is_hurt)
+    }
+
+    /// Opens the goals again whose last window begins, if a fault stays until the end.
+    #[cold]
+    fn look_again(&mut self) {
+        if self.has_fault() {
             self.state.deadlines.open_again(self.state.now);
         } else {
             self.state.deadlines.look_again = Time::MAX;
@@ -105,9 +109,33 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
         self.state.deadlines.update_idle();
-        if let Some(index) = late {
-            self.miss_goal(index);
+        match late {
+            // Another goal may be late too, or this one may have been met before its new deadline.
+            Some(index) if self.moves_deadline(index) => self.check_open_goals(),
+            Some(index) => self.miss_goal(index),
+            None => {}
         }
+    }
+
+    /// Moves the deadline of a goal that is late, if the run has not given it what it needs; returns whether it did.
+    #[cold]
+    fn moves_deadline(&mut self, index: usize) -> bool {
+        let (_, _, goal) = &self.properties.goals[index];
+        if let Some(lacking) = goal.unmet_precondition() {
+            self.state.deadlines.waive(index, lacking);
+            return true;
+        }
+        let last = self.history.operations().last().filter(|_| goal.is_undone_by_requests());
+        last.is_some_and(|last| self.state.deadlines.count_from_request(index, last.invoked.time))
+    }
+
+    /// Whether a goal is missed, at the end of the run.
+    fn is_missed(&self, index: usize) -> bool {
+        let (watched, (_, _, goal)) =
+            (&self.state.deadlines.goals[index], &self.properties.goals[index]);
+        let is_late = || goal.met_since().is_none_or(|since| since > watched.deadline);
+        watched.deadline <= self.state.world.end
+            && if watched.must_last { is_late() } else { !watched.reached }
     }
 
     #[cold]
@@ -124,16 +152,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         self.state.now = self.state.world.end;
+        let ended = (!self.has_fault()).then(|| self.state.deadlines.last_fault());
+        self.history.set_faults_ended(ended);
         self.check_goals();
-        for (index, watched) in self.state.deadlines.goals.iter().enumerate() {
-            let (_, _, goal) = &self.properties.goals[index];
-            let is_missed = watched.deadline <= self.state.world.end
-                && if watched.must_last {
-                    goal.met_since().is_none_or(|since| since > watched.deadline)
-                } else {
-                    !watched.reached
-                };
-            if is_missed {
+        for index in 0..self.properties.goals.len() {
+            if self.is_missed(index) && (!self.moves_deadline(index) || self.is_missed(index)) {
                 return self.miss_goal(index);
             }
         }
@@ -171,6 +194,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     pub fn judged_goals(&self) -> impl Iterator<Item = &'static str> + '_ {
         self.state.deadlines.judged(self.state.world.end).into_iter()
+    }
+
+    /// A liveness goal that was not met, and why that is not a violation: the run lacks a
+    /// [precondition](Goal::unmet_precondition), or [ended too soon after a request](Goal::is_undone_by_requests).
+    #[must_use]
+    pub fn unchecked_goal(&self) -> Option<(&'static str, String)> {
+        self.state.deadlines.unchecked()
     }
 
     /// The first violation of the reply deadline that shows when the run ends.

@@ -1,17 +1,20 @@
 //! Which reads are final, for the properties about the state at the end of a run.
 //!
-//! A correct program may lag behind, so a read is only evidence against it if it began after all writes had ended and the
-//! nodes had time to converge. A history does not record faults: the scenario must end them before its final reads.
+//! A correct program may lag behind, so a read is only evidence against it if it began after all writes and faults had
+//! ended and the nodes had time to converge.
 
-use sim_core::Duration;
 use sim_core::check::Judgement;
 use sim_core::history::Outcome;
+use sim_core::{Duration, Time};
 
 use super::{Done, result};
 use crate::ask::{Ask, When};
 
 /// The least time that nodes get to converge. The exercises allow this much; Maelstrom allows 10 s.
 const PAUSE: Duration = Duration::from_secs(1);
+
+/// When the last fault ended; `None` if a fault lasted until the end of the run.
+pub(super) type FaultsEnded = Option<Time>;
 
 /// Tells whether a read counts as final.
 pub(super) type IsFinal<'a> = &'a dyn Fn(&Done) -> bool;
@@ -33,6 +36,7 @@ pub(super) const fn is_declared(ask: &Ask) -> bool {
 /// `example` is a final read of this workload, for the suggested fix.
 pub(super) fn check(
     operations: &[&Done],
+    faults_ended: FaultsEnded,
     example: &str,
     check: impl Fn(IsFinal<'_>) -> Judgement,
 ) -> Judgement {
@@ -49,6 +53,7 @@ pub(super) fn check(
         is_read(read)
             && is_meant_as_final(read, &writes)
             && unfinished(read).is_none()
+            && faults_ended.is_some_and(|ended| ended + PAUSE <= read.invoked.time)
             && writes.iter().all(|write| has_had_time(write, read))
     };
 

@@ -8,7 +8,7 @@ use sim_core::check::Judgement;
 use sim_core::history::Outcome;
 use sim_core::id::ClientId;
 
-use super::finals::{self, IsFinal};
+use super::finals::{self, FaultsEnded, IsFinal};
 use super::{Done, judgement, result, shown};
 use crate::ask::Ask;
 
@@ -22,10 +22,16 @@ fn read(done: &Done) -> Option<(u32, Vec<u64>)> {
 }
 
 /// Checks a rule that depends on which gets are final.
-fn in_the_end(history: &[Done], rule: fn(&[Done], IsFinal<'_>) -> Result<(), String>) -> Judgement {
+fn in_the_end(
+    history: &[Done],
+    faults_ended: FaultsEnded,
+    rule: fn(&[Done], IsFinal<'_>) -> Result<(), String>,
+) -> Judgement {
     let is_about = |done: &&Done| matches!(done.asked, Ask::Get(..) | Ask::Put(..));
     let operations: Vec<&Done> = history.iter().filter(is_about).collect();
-    finals::check(&operations, "get 0 finally", |is_final| judgement(rule(history, is_final)))
+    finals::check(&operations, faults_ended, "get 0 finally", |is_final| {
+        judgement(rule(history, is_final))
+    })
 }
 
 impl<'a> Puts<'a> {
@@ -59,9 +65,9 @@ impl<'a> Puts<'a> {
 
 /// A get returns each acknowledged put of its own client, and a final get those of all clients, unless it returns a
 /// value that supersedes the put.
-pub(super) fn no_lost_write(history: &[Done]) -> Judgement {
+pub(super) fn no_lost_write(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
     if history.iter().any(|done| finals::is_declared(&done.asked)) {
-        in_the_end(history, returns_puts)
+        in_the_end(history, faults_ended, returns_puts)
     } else {
         judgement(returns_puts(history, &|_| false))
     }
@@ -124,8 +130,8 @@ pub(super) fn no_stale_sibling(history: &[Done]) -> Result<(), String> {
 }
 
 /// The final gets of a key return the same values.
-pub(super) fn same_siblings(history: &[Done]) -> Judgement {
-    in_the_end(history, gets_agree)
+pub(super) fn same_siblings(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
+    in_the_end(history, faults_ended, gets_agree)
 }
 
 fn gets_agree(history: &[Done], is_final: IsFinal<'_>) -> Result<(), String> {
@@ -148,7 +154,7 @@ fn gets_agree(history: &[Done], is_final: IsFinal<'_>) -> Result<(), String> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::{history, verdict};
+    use super::super::tests::{NO_FAULTS, history, verdict};
     use super::*;
 
     fn outcome(judgement: Judgement) -> String {
@@ -169,7 +175,7 @@ mod tests {
 
     #[test]
     fn a_put_stays_until_a_client_that_read_it_puts_another() {
-        let judged = |get| outcome(no_lost_write(&after_four_puts(get)));
+        let judged = |get| outcome(no_lost_write(&after_four_puts(get), NO_FAULTS));
         assert_eq!(judged("4 20 21 get 0 finally => [5,9]"), "holds");
         assert_eq!(judged("4 2000 2001 get 0 finally => [5]"), "lost write");
         assert_eq!(judged("4 20 21 get 0 finally => [5]"), "unknown", "it is too early");
@@ -189,7 +195,7 @@ mod tests {
 
     #[test]
     fn replicas_end_with_the_same_siblings_in_any_order() {
-        let judged = |lines| outcome(same_siblings(&history(lines)));
+        let judged = |lines| outcome(same_siblings(&history(lines), NO_FAULTS));
         assert_eq!(judged("1 0 1 get 0 finally => [5,9]; 2 2 3 get 0 finally => [9,5]"), "holds");
         assert_eq!(
             judged("1 0 1 get 0 finally => [5,9]; 2 2 3 get 0 finally => [9]"),

@@ -6,7 +6,7 @@ use sim_core::history::Outcome;
 use sim_histories::{Consistency, Explanation, Format, Model, Question, Settings, Verdict, Wrong};
 
 use super::events::{Events, NOTHING};
-use super::finals::{self, IsFinal};
+use super::finals::{self, FaultsEnded, IsFinal};
 use super::{Done, result, successes};
 use crate::answer::Answer;
 use crate::ask::{Access, Ask};
@@ -25,22 +25,28 @@ pub(super) fn unique_ids(history: &[Done]) -> Judgement {
     checked(history, is_about, |operations| always(operations, workload("unique-ids")))
 }
 
-pub(super) fn all_delivered(history: &[Done]) -> Judgement {
+pub(super) fn all_delivered(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
     let is_about = |ask: &Ask| matches!(ask, Ask::Broadcast(_) | Ask::Messages(_));
-    checked(history, is_about, |operations| in_the_end(operations, "broadcast", "messages finally"))
+    checked(history, is_about, |operations| {
+        in_the_end(operations, faults_ended, "broadcast", "messages finally")
+    })
 }
 
-pub(super) fn all_elements(history: &[Done]) -> Judgement {
+pub(super) fn all_elements(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
     let is_about = |ask: &Ask| matches!(ask, Ask::Insert(_) | Ask::Elements(_));
-    checked(history, is_about, |operations| in_the_end(operations, "g-set", "elements finally"))
+    checked(history, is_about, |operations| {
+        in_the_end(operations, faults_ended, "g-set", "elements finally")
+    })
 }
 
-pub(super) fn right_sum(history: &[Done]) -> Judgement {
+pub(super) fn right_sum(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
     let is_about = |ask: &Ask| matches!(ask, Ask::Add(_) | Ask::Count(_));
-    checked(history, is_about, |operations| in_the_end(operations, "pn-counter", "count finally"))
+    checked(history, is_about, |operations| {
+        in_the_end(operations, faults_ended, "pn-counter", "count finally")
+    })
 }
 
-pub(super) fn logs_keep_order(history: &[Done]) -> Judgement {
+pub(super) fn logs_keep_order(history: &[Done], faults_ended: FaultsEnded) -> Judgement {
     let is_about = |ask: &Ask| {
         matches!(ask, Ask::Send(..) | Ask::Poll(_) | Ask::Drain(_) | Ask::Assign(_) | Ask::Commit)
     };
@@ -52,7 +58,7 @@ pub(super) fn logs_keep_order(history: &[Done]) -> Judgement {
             Ask::Send(key, _) => Some(u64::from(key) + 1),
             _ => None,
         });
-        in_the_end(&others, "kafka", &format!("drain {}", keys.max().unwrap_or(1)))
+        in_the_end(&others, faults_ended, "kafka", &format!("drain {}", keys.max().unwrap_or(1)))
     })
 }
 
@@ -163,8 +169,13 @@ fn always(operations: &[&Done], store: Store) -> Judgement {
 }
 
 /// Checks a workload that has final reads, such as `example`.
-fn in_the_end(operations: &[&Done], name: &str, example: &str) -> Judgement {
-    finals::check(operations, example, |is_final| {
+fn in_the_end(
+    operations: &[&Done],
+    faults_ended: FaultsEnded,
+    name: &str,
+    example: &str,
+) -> Judgement {
+    finals::check(operations, faults_ended, example, |is_final| {
         let has_final = operations.iter().any(|done| is_final(done));
         let is_proven =
             |why: &Explanation| has_final || !AT_THE_END.contains(&why.anomaly.as_str());
@@ -217,7 +228,7 @@ fn run(
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::history;
+    use super::super::tests::{NO_FAULTS, history};
     use super::*;
 
     /// Asserts how the judgement of each history begins.
@@ -230,6 +241,18 @@ mod tests {
             };
             assert!(found.starts_with(expected), "{lines}\n{found}");
         }
+    }
+
+    #[test]
+    fn a_read_is_final_only_after_the_faults_and_a_pause() {
+        let stale = history("1 0 1 add 2 => null; 2 5000 5001 count finally => 0");
+        let ended = |millis| Some(sim_core::Time::ZERO + sim_core::Duration::from_millis(millis));
+        assert!(matches!(right_sum(&stale, ended(4_000)), Judgement::Violated(_)));
+        for faults_ended in [ended(4_001), None] {
+            assert!(matches!(right_sum(&stale, faults_ended), Judgement::Unknown(_)));
+        }
+        let current = history("1 0 1 add 2 => null; 2 5000 5001 count finally => 2");
+        assert!(matches!(right_sum(&current, None), Judgement::Holds));
     }
 
     #[test]
@@ -278,7 +301,7 @@ mod tests {
         let commits = "1 0 1 send 0 7 => 0; 1 2 3 commit => refused; 1 4 5 commit => refused; \
                        1 6 7 commit => refused; 2 2000 2001 drain 1 => {\"0\":[[0,7]]}";
         assert_all(
-            logs_keep_order,
+            |history| logs_keep_order(history, NO_FAULTS),
             &[
                 (commits, "unknown: no `commit_offsets` request succeeded"),
                 (&commits.replacen("refused", "null", 1), "holds"),
@@ -319,7 +342,7 @@ mod tests {
     fn a_read_is_final_only_after_all_writes_and_a_pause() {
         let (early, hasty) = ("unknown: the final read", "unknown: the last reads are out of date");
         assert_all(
-            right_sum,
+            |history| right_sum(history, NO_FAULTS),
             &[
                 ("1 0 1 add 2 => null; 2 1001 1002 count finally => 2", "holds"),
                 ("1 0 1 add 2 => null; 2 1001 1002 count finally => 0", "violated"),
@@ -342,7 +365,7 @@ mod tests {
             ],
         );
         assert_all(
-            all_delivered,
+            |history| all_delivered(history, NO_FAULTS),
             &[
                 ("1 0 1 broadcast 7 => null; 2 2000 2001 messages finally => []", "violated: lost"),
                 ("1 0 1 broadcast 7 => null; 2 100 101 messages finally => []", hasty),
@@ -355,7 +378,7 @@ mod tests {
             ],
         );
         assert_all(
-            logs_keep_order,
+            |history| logs_keep_order(history, NO_FAULTS),
             &[
                 ("1 0 1 send 1 7 => 0; 2 2000 2001 drain 2 => {}", "violated: unseen message"),
                 ("1 0 1 send 1 7 => 0; 2 2000 2001 drain 1 => {}", hasty),

@@ -206,6 +206,9 @@ impl<'a> SeedRunner<'a> {
                 judge(self.runs, simulation, &self.judged, &mut judged, has_reply)
             }),
         };
+        if let (Verdict::Passed, Some((property, why))) = (&verdict, simulation.unchecked_goal()) {
+            verdict = Verdict::Inconclusive { property, why };
+        }
         let names = &self.runs.outline().names;
         let mut culprit = None;
         if let Verdict::Violated(violation) = &mut verdict {

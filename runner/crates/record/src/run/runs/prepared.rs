@@ -1,7 +1,6 @@
 //! Implements [`Prepared`] for the runs of a scenario.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::io;
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
@@ -24,7 +23,7 @@ use crate::run::prepared::{Notes, Prepared, Worker};
 use crate::run::runs::Runs;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
-use crate::spelt_out::{DrawRecorder, SpeltOut};
+use crate::spelt_out::{Asked, DrawRecorder, SpeltOut};
 use crate::story::{Story, opening};
 use crate::story_options::StoryOptions;
 use crate::summary::{Expectations, Summary};
@@ -129,20 +128,28 @@ impl Prepared for Runs {
         let recorder = Rc::new(RefCell::new(DrawRecorder::new(self.names(), self.facts.messages)));
         let schedule = self.schedule().map(|schedule| schedule as SharedDecider);
         plan.decider = in_turn(Some(Rc::clone(&recorder) as SharedDecider), schedule);
-        let (given, names) = (Rc::clone(&recorder), self.names().clone());
-        // Each task as a script would write it, and as the protocol prints it.
-        let printed = Rc::new(RefCell::new(BTreeMap::new()));
-        let tasks = Rc::clone(&printed);
+        // For each request: what `Debug` prints without the names of nodes, and a line that generates it again.
+        let (shown, generated) = (Rc::new(RefCell::new(Vec::new())), Rc::default());
+        let (given, names, texts) = (Rc::clone(&recorder), self.names().clone(), Rc::clone(&shown));
         plan.on_task = Some(Rc::new(move |id, task| {
             let line = names.format(format_args!("{task:?}"));
-            tasks.borrow_mut().insert(line.clone(), format!("{task:?}"));
+            texts.borrow_mut().push(format!("{task:?}"));
             given.borrow_mut().gave(id, line);
         }));
+        let lines: Rc<RefCell<Vec<String>>> = Rc::clone(&generated);
+        plan.on_draw = Some(Rc::new(move |line| lines.borrow_mut().push(line)));
         let simulation = self.unjudged(plan, Box::new(Rc::clone(&recorder)));
         let mut spelt = recorder.borrow_mut().spelt_out();
-        if !printed.borrow().iter().all(|(line, task)| self.is_read_as(line, task)) {
-            spelt.asked = None;
-        }
+        let (shown, generated) = (shown.borrow(), generated.borrow());
+        spelt.asked = spelt.asked.and_then(|requests| {
+            let in_script = |(number, request): (usize, Asked)| {
+                if self.is_read_as(&request.what, &shown[number]) {
+                    return Some(request);
+                }
+                Some(Asked { what: generated.get(number)?.clone(), ..request })
+            };
+            requests.into_iter().enumerate().map(in_script).collect()
+        });
         let sprung = &recorder.borrow().sprung;
         spelt.sprung = sim_scenario::spelt_faults(self.names(), simulation.world(), sprung);
         spelt

@@ -1,0 +1,113 @@
+//! Randomly generated requests that a script can repeat without parsing them.
+//!
+//! `sim shrink` writes the requests of a run into a script. That needs a parser that accepts what `Debug` prints, which
+//! is not the case if `Debug` is derived. Such a request is written with the arguments of
+//! [`Operations::draw`](crate::subject::Operations::draw) instead, which generate the same value again:
+//!
+//! ```text
+//! Write(7) [drawn 0-1-7-3-5-9f3a07c2e1d2b3a4]
+//! ```
+
+use std::fmt::{self, Debug};
+
+use crate::subject::{Operations, Scope};
+use crate::values::id::{ClientId, RequestId};
+use crate::values::rng::{Draw, Key};
+
+/// The text between a request and its arguments.
+const MARK: &str = " [drawn ";
+
+/// The arguments from which a request was generated.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Drawn {
+    /// The index of the operation's name.
+    kind: usize,
+    id: RequestId,
+    scope: Scope,
+    random: Key,
+}
+
+impl Drawn {
+    pub(super) const fn new(kind: usize, scope: Scope, id: RequestId, draw: &Draw) -> Self {
+        Self { kind, id, scope, random: draw.key() }
+    }
+
+    /// The line of a script that repeats the request.
+    pub(super) fn line(&self, request: &dyn Debug) -> String {
+        format!("{request:?}{MARK}{self}]")
+    }
+
+    /// Generates the request of a line again; `None` if the line is an ordinary one.
+    pub(super) fn repeat<Task: Debug, Asked, Told>(
+        line: &str,
+        operations: &Operations<Task, Asked, Told>,
+    ) -> Option<Result<Task, String>> {
+        let (printed, arguments) = line.strip_suffix(']')?.rsplit_once(MARK)?;
+        let Self { kind, id, scope, random } = Self::parse(arguments)?;
+        let is_valid = kind < operations.names.len() && scope.keys > 0 && scope.nodes > 0;
+        let task = is_valid.then(|| (operations.draw)(kind, scope, id, &mut random.draw()));
+        Some(task.filter(|task| format!("{task:?}") == printed).ok_or_else(|| {
+            "the line was edited, or the protocol now generates requests differently: shrink the \
+             failure again, or write the request in the protocol's own notation"
+                .into()
+        }))
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        let [kind, client, number, keys, nodes, random] = text.split('-').collect::<Vec<_>>()[..]
+        else {
+            return None;
+        };
+        Some(Self {
+            kind: kind.parse().ok()?,
+            id: RequestId { client: ClientId(client.parse().ok()?), number: number.parse().ok()? },
+            scope: Scope { keys: keys.parse().ok()?, nodes: nodes.parse().ok()? },
+            random: Key::new(u64::from_str_radix(random, 16).ok()?),
+        })
+    }
+}
+
+impl fmt::Display for Drawn {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { kind, id: RequestId { client, number }, scope: Scope { keys, nodes }, random } =
+            self;
+        write!(f, "{kind}-{}-{number}-{keys}-{nodes}-{:x}", client.0, random.word())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OPERATIONS: Operations<(u32, u64), (), ()> = Operations {
+        names: &["write"],
+        draw: |_, scope, id, draw| (id.number, draw.below(u64::from(scope.keys))),
+        ..Operations::NONE
+    };
+
+    fn line() -> ((u32, u64), String) {
+        let id = RequestId { client: ClientId(2), number: 7 };
+        let scope = Scope { keys: 1_000_000, nodes: 3 };
+        let mut draw = Key::new(5).draw();
+        draw.below(10);
+        let drawn = Drawn::new(0, scope, id, &draw);
+        let task = (OPERATIONS.draw)(0, scope, id, &mut draw);
+        (task, drawn.line(&task))
+    }
+
+    #[test]
+    fn a_line_generates_the_same_request() {
+        let (task, line) = line();
+        assert_eq!(Drawn::repeat(&line, &OPERATIONS), Some(Ok(task)));
+        assert_eq!(Drawn::repeat("write [drawn by hand]", &OPERATIONS), None);
+    }
+
+    #[test]
+    fn an_edited_line_is_refused() {
+        let (_, line) = line();
+        for (from, to) in [("(7,", "(8,"), ("drawn 0-", "drawn 1-"), ("-1000000-", "-0-")] {
+            let edited = line.replace(from, to);
+            assert!(matches!(Drawn::repeat(&edited, &OPERATIONS), Some(Err(_))), "{edited}");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! A run that lacks a precondition of a property is no evidence against it.
+
+use sim_core::check::{Goal, Step};
+use sim_core::{Context, Time};
+
+use crate::common::*;
+
+/// Each request is pending for as many milliseconds as its value says.
+fn works(node: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+    match input {
+        Input::Request(id, millis) => {
+            node.memory.push(millis);
+            cx.set_timer(0, ms(millis));
+            cx.reply(id, 0);
+        }
+        Input::Timer(_) => node.memory.clear(),
+        _ => {}
+    }
+}
+
+/// The goal that no request is pending.
+#[derive(Default)]
+struct Idle {
+    since: Option<Time>,
+    is_undone_by_requests: bool,
+    lacks: Option<&'static str>,
+}
+
+impl Goal<TestNode> for Idle {
+    fn observe(&mut self, step: &Step<'_, TestNode>) {
+        let is_idle = step.state.is_some_and(|node| node.memory.is_empty());
+        self.since = is_idle.then(|| self.since.unwrap_or(step.time));
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn is_undone_by_requests(&self) -> bool {
+        self.is_undone_by_requests
+    }
+
+    fn unmet_precondition(&self) -> Option<String> {
+        self.lacks.map(String::from)
+    }
+
+    fn waiting_for(&self) -> String {
+        "a request is pending".into()
+    }
+}
+
+/// The result of a run of 1000 ms with one request, in which the goal has 100 ms.
+fn result(goal: Idle, sent_at: u64, takes: u64) -> String {
+    let mut setup = test_setup(0, &world(1, ms(1), 1_000), works);
+    setup.script.push(request(sent_at, 0, takes));
+    setup.goals.push(("idle", ms(100), Box::new(goal)));
+    let (run, _) = simulate(setup);
+    match (run.violation(), run.unchecked_goal()) {
+        (Some(violation), _) => format!("violated: {}", violation.message),
+        (None, Some((_, why))) => format!("not checked: {why}"),
+        (None, None) => format!("held: {}", run.judged_goals().count()),
+    }
+}
+
+#[test]
+fn a_goal_that_requests_undo_gets_its_time_after_the_last_one() {
+    let goal = || Idle { is_undone_by_requests: true, ..Idle::default() };
+    assert_eq!(result(goal(), 500, 100), "held: 1");
+    assert_eq!(
+        result(goal(), 500, 101),
+        "violated: not satisfied within 100ms of the last request: a request is pending"
+    );
+    assert!(result(goal(), 950, 60).starts_with("not checked: the run ended 50ms after the last"));
+}
+
+#[test]
+fn other_goals_count_from_the_last_fault() {
+    let expected = "violated: not satisfied within 100ms of the last fault: a request is pending";
+    assert_eq!(result(Idle::default(), 500, 1), expected);
+}
+
+#[test]
+fn a_goal_that_cannot_be_reached_is_not_checked() {
+    let goal = || Idle { lacks: Some("there is no worker"), ..Idle::default() };
+    assert_eq!(result(goal(), 0, 5_000), "not checked: there is no worker");
+    assert_eq!(result(goal(), 0, 10), "held: 1");
+}
+
+#[test]
+fn a_history_knows_when_the_faults_ended() {
+    let ended = |world| simulate(test_setup(0, &world, works)).0.history().faults_ended();
+    let calm = || world(1, ms(1), 1_000);
+    assert_eq!(ended(calm()), Some(Time::ZERO));
+    assert_eq!(ended(with_fault(calm(), 100, 300, crash(0))), Some(at(300)));
+    assert_eq!(ended(with_lasting(calm(), 100, crash(0))), None);
+}
