@@ -413,13 +413,16 @@ const DEFAULT_KEYS: u32 = 5;
 /// 100% in parts per million.
 const WHOLE: u64 = 1_000_000;
 
+/// An identity that no cluster has. It is not the largest one, because a set of nodes takes a bit for each smaller one.
+const NO_NODE: NodeId = NodeId(1 << 20);
+
 /// The names of the nodes, told which words of the script are data although they look like the identity of a node.
 pub(super) fn names_beside_data(tree: &Node, names: Names, terms: &dyn Terms) -> Names {
     let tasks =
         super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());
     let tasks = tasks.filter(|task| task.contains('n'));
-    let printed = tasks
-        .filter_map(|task| terms.reprint(task, &|name| names.find(name).map(|_| NodeId(u32::MAX))));
+    let printed =
+        tasks.filter_map(|task| terms.reprint(task, &|name| names.find(name).map(|_| NO_NODE)));
     let printed: Vec<String> = printed.collect();
     printed.iter().fold(names, |names, text| names.with_data(text))
 }
