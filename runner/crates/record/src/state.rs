@@ -3,6 +3,7 @@
 //! A state is the output of `{:#?}`, which is a tree for every type: a line that opens a bracket contains the lines
 //! that are indented below it.
 
+use std::borrow::Cow;
 use std::rc::Rc;
 
 use sim_text::words::clipped;
@@ -46,7 +47,8 @@ pub(crate) fn on_one_line(printed: &str) -> String {
 
 /// A value, with its name if it has one, and the values in it.
 struct Item<'a> {
-    name: &'a str,
+    /// The name of its field, or its key in a map.
+    name: Cow<'a, str>,
     /// The text of the value, up to the bracket if it has one.
     text: &'a str,
     inside: Vec<Self>,
@@ -57,38 +59,49 @@ struct Item<'a> {
 impl<'a> Item<'a> {
     fn parse(printed: &'a str) -> Self {
         let lines: Vec<Line<'a>> = printed.lines().map(Line::of).collect();
-        let (item, _) = Self::at(&lines);
+        let (item, _) = Self::at(&lines, false);
         item
     }
 
     /// The value that begins in the first of these lines, and the number of its lines.
-    fn at(lines: &[Line<'a>]) -> (Self, usize) {
-        let Some(first) = lines.first() else { return (Self::of(""), 1) };
-        let mut item = Self::of(first.text);
+    fn at(lines: &[Line<'a>], is_in_map: bool) -> (Self, usize) {
+        let Some(first) = lines.first() else { return (Self::of("", false), 1) };
+        let mut item = Self::of(first.text, is_in_map);
         let mut taken = 1;
-        while let Some(line) = lines.get(taken)
-            && line.indentation > first.indentation
-        {
-            let (inside, its) = Self::at(&lines[taken..]);
-            item.inside.push(inside);
-            taken += its;
-        }
-        if let Some(line) = lines.get(taken).filter(|_| item.text.ends_with(['{', '(', '[']))
-            && line.indentation == first.indentation
-            && line.text.starts_with(['}', ')', ']'])
-        {
-            item.close = line.text.trim_end_matches(',');
+        loop {
+            while let Some(line) = lines.get(taken)
+                && line.indentation > first.indentation
+            {
+                let (inside, its) = Self::at(&lines[taken..], item.text == "{");
+                item.inside.push(inside);
+                taken += its;
+            }
+            let closing = lines.get(taken).filter(|line| {
+                item.text.ends_with(['{', '(', '['])
+                    && line.indentation == first.indentation
+                    && line.text.starts_with(['}', ')', ']'])
+            });
+            let Some(closing) = closing else { return (item, taken) };
             taken += 1;
+            let closing = closing.text.trim_end_matches(',');
+            // A key of several lines ends in the line in which its value begins: `): Vote {`.
+            let Some((close, value)) = closing.split_once(": ") else {
+                return (Self { close: closing, ..item }, taken);
+            };
+            let name = Self { close, ..item }.short().into();
+            item = Self { name, text: value, inside: Vec::new(), close: "" };
         }
-        (item, taken)
     }
 
     /// The value in a line, without the blanks around it.
-    fn of(line: &'a str) -> Self {
+    fn of(line: &'a str, is_in_map: bool) -> Self {
         let line = line.strip_suffix(',').unwrap_or(line);
-        let named = line.split_once(": ").filter(|(name, _)| is_name(name));
+        let named = match is_in_map {
+            true => split_at_key(line),
+            false => line.split_once(": ").filter(|(name, _)| is_name(name)),
+        };
         let (name, text) = named.unwrap_or(("", line));
-        Self { name, text, inside: Vec::new(), close: "" }
+        Self { name: name.into(), text, inside: Vec::new(), close: "" }
     }
 
     /// The whole value on one line: `{n0, n2}`, `Progress { next: 4 }`, `none`.
@@ -96,7 +109,7 @@ impl<'a> Item<'a> {
         if self.close.is_empty() && self.inside.is_empty() {
             return if self.text == "None" { "none".into() } else { self.text.into() };
         }
-        let inside = self.inside.iter().map(|item| match item.name {
+        let inside = self.inside.iter().map(|item| match &*item.name {
             "" => item.short(),
             name => format!("{name}: {}", item.short()),
         });
@@ -198,11 +211,29 @@ fn more(path: &str, sign: char, item: &Item<'_>) -> String {
 }
 
 fn below(path: &str, item: &Item<'_>, number: usize) -> String {
-    match (path, item.name) {
+    match (path, &*item.name) {
         (_, "") => format!("{path}[{number}]"),
         ("", name) => name.into(),
         (path, name) => format!("{path}.{name}"),
     }
+}
+
+/// The key and the value of an entry of a map: the text around the first colon that is outside brackets and quotes.
+fn split_at_key(line: &str) -> Option<(&str, &str)> {
+    let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
+    for (at, letter) in line.char_indices() {
+        match letter {
+            _ if is_escaped => is_escaped = false,
+            '\\' => is_escaped = true,
+            '"' => is_quoted = !is_quoted,
+            _ if is_quoted => {}
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth = depth.saturating_sub(1),
+            ':' if depth == 0 => return Some((&line[..at], line[at..].strip_prefix(": ")?)),
+            _ => {}
+        }
+    }
+    None
 }
 
 /// Whether the text before a colon is the name of the value after it, and not part of a text.
@@ -334,6 +365,21 @@ mod tests {
         let many =
             |last| Node { values: (0..40).chain([last]).map(|n| (Id(n), 1)).collect(), ..node() };
         assert_eq!(change(&many(41), &many(42)).lines(), ["values + n42: 1", "values - n41: 1"]);
+    }
+
+    #[test]
+    fn maps_are_compared_by_key_whatever_the_type_of_the_key() {
+        fn added<K: Ord + fmt::Debug>(key: fn(u32) -> K) -> (Vec<String>, Vec<String>) {
+            let map = |first| (first..30).map(|n| (key(n), Some(n))).collect::<BTreeMap<_, _>>();
+            let change = change(&map(11), &map(10));
+            let before = parts(&change.before);
+            let new = parts(&change.after).into_iter().filter(|part| !before.contains(part));
+            (change.lines(), new.map(|(path, _)| path).collect())
+        }
+        let tuples = added(|n| ("vote", Id(n)));
+        assert_eq!(tuples.0, ["+ (\"vote\", n10): 10"]);
+        assert_eq!(tuples.1, ["(\"vote\", n10)"]);
+        assert_eq!(added(|n| format!("a: \"{n}")).1, [r#""a: \"10""#]);
     }
 
     #[test]
