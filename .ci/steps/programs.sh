@@ -149,7 +149,12 @@ step_compiler() {
 # language, or whose scenarios, changed. A change to the language's support library selects all of them.
 verify_exercises() { # the language, its file extension, and the number of seeds
     local name
-    if is_nightly || has_changed "^runner/learn/$1/"; then
+    if is_nightly; then
+        show "$sim" learn --verify --shrink --in "$1" --seeds "$3"
+        return
+    fi
+    [ "$1" != rust ] || show "$sim" learn same-id --verify --shrink --seeds "$3"
+    if has_changed "^runner/learn/$1/"; then
         show "$sim" learn --verify --in "$1" --seeds "$3"
         return
     fi

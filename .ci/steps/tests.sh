@@ -33,6 +33,14 @@ step_pictures() {
     fi
 }
 
+# Shrinks and explains the known flaws without their switches.
+step_diagnosis() {
+    needs_release_build
+    local flaws=1/20
+    ! is_nightly || flaws=1/1
+    SIM=$sim SHARD=${SHARD:-$flaws} with_oldest_rust cargo test --workspace --test scenarios diagnosis:: -- --ignored --nocapture
+}
+
 # The commands in the manual and the controls of its examples, run by the release build because many are large sweeps.
 step_manual() {
     needs_release_build

@@ -24,6 +24,7 @@ jobs:
           - { step: swarms, shard: 2/2 }
           - { step: zoo, shard: 1/2 }
           - { step: zoo, shard: 2/2 }
+          - { step: diagnosis }
           - { step: programs }
           - { step: linux }
           - { step: learn }

@@ -59,7 +59,7 @@ impl Page {
     /// Four nodes whose halves each elect a leader, and why.
     fn explained() -> Self {
         let flaw = ["--set", "config.flaw=half_quorum_of_even", "--seed", "0"];
-        let scenario = ["scenarios/raft/even_cluster.yaml"];
+        let scenario = ["scenarios/raft/even_cluster.yaml", "--no-shrink"];
         Self::by("explain", &[&scenario[..], &flaw, &ONE_AT_A_TIME].concat())
     }
 

@@ -80,6 +80,7 @@ const PICTURES: [Picture; 9] = [
         name: "decisive_step",
         page: &[
             "explain",
+            "--no-shrink",
             "scenarios/raft/lost_vote.yaml",
             "--set",
             "config.flaw=vote_not_durable",

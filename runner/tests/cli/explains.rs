@@ -31,8 +31,9 @@ fn place() -> Place {
 
 /// So long that the time does not run out, even on a slow machine.
 const ENOUGH_TIME: &str = "--budget=1h";
-const OF_EVEN: [&str; 7] = [
+const OF_EVEN: [&str; 8] = [
     "explain",
+    "--no-shrink",
     "even.yaml",
     "--set",
     "config.flaw=half_quorum_of_even",
@@ -42,7 +43,7 @@ const OF_EVEN: [&str; 7] = [
 ];
 
 fn of_stale() -> Vec<&'static str> {
-    [&["explain", "stale.yaml", ENOUGH_TIME], &SHORT[..]].concat()
+    [&["explain", "stale.yaml", "--no-shrink", ENOUGH_TIME], &SHORT[..]].concat()
 }
 
 fn explained(place: &Place, arguments: &[&str]) -> Value {
@@ -201,7 +202,7 @@ fn a_missing_answer_is_explained_by_what_did_not_arrive() {
          faults: [{ partition: 'n1 | n2,n3', at: 3s, until: 10s }]\n\
          run: { for: 15s, seeds: 0..1 }\nexpect: { always: [linearizable] }\n",
     );
-    let said = place.sim(&["explain", "cut.yaml", "--seed", "0", "--all"]).ends_with(0);
+    let said = place.sim(&["explain", "cut.yaml", "--seed=0", "--no-shrink", "--all"]).ends_with(0);
     for part in [
         "c1      invokes c1#1 put x 1",
         "n1      receives request c1#1: put x 1",
@@ -228,6 +229,62 @@ fn the_nearest_sibling_passes_when_its_decision_is_written_into_the_scenario() {
     place.write("sibling.yaml", &format!("{STALE}schedule:\n  - {entry}\n"));
     let said = place.sim(&[&["replay", "sibling.yaml"], &SHORT[..]].concat());
     assert!(said.ends_with(0).out.contains("passed: "), "{entry}");
+}
+
+#[test]
+fn a_run_is_shrunk_first_and_the_last_line_replays_the_shrunk_run() {
+    let place = place();
+    let arguments = ["explain", "even.yaml", "--set=config.flaw=half_quorum_of_even", "--seed=0"];
+    let arguments = [&arguments[..], &[ENOUGH_TIME]].concat();
+    let said = place.sim(&arguments).ends_with(0);
+    assert!(said.out.starts_with("even.yaml, seed 0, after shrinking\n"), "{}", said.out);
+    assert_eq!(said.out.matches("^ this step differs").count(), 1, "{}", said.out);
+    assert!(said.out.lines().count() <= 20, "{}", said.out);
+    let violated = said.out.lines().nth(2).expect("the violation").trim();
+    let replay: Vec<&str> = said.last_line().split(' ').skip_while(|it| *it != "replay").collect();
+    assert!(place.sim(&replay).ends_with(1).out.contains(violated), "{violated}");
+
+    let (original, shrunk) = (&arguments, &[&arguments[..], &["--shrink"]].concat());
+    assert!(explained(&place, original)["shrunk_scenario"].is_null());
+    assert_eq!(explained(&place, shrunk)["shrunk_scenario"], replay[1]);
+    let blind = explained(&place, &[&arguments[..], &["--no-control"]].concat());
+    assert!(blind["first_difference"].is_null(), "{blind}");
+}
+
+/// With fixed heartbeats and latencies, only the election timeouts can be different.
+#[test]
+fn a_changed_decision_has_a_value_that_the_scenario_can_draw() {
+    let place = place();
+    let ranges = ["--set=network.latency=5ms", "--set=config.election_timeout=150ms..300ms"];
+    let mut changed = 0;
+    for seed in ["--seed=0", "--seed=1", "--seed=2"] {
+        let flawed = ["explain", "even.yaml", "--set=config.flaw=half_quorum_of_even", seed];
+        let sibling =
+            &explained(&place, &[&flawed[..], &ranges, &[ENOUGH_TIME]].concat())["sibling"];
+        let Some(value) = sibling["entry"][1][1].as_str() else { continue };
+        let millis =
+            value.parse::<sim_core::Duration>().expect("a duration").as_nanos() / 1_000_000;
+        let is_timeout = sibling["entry"][0][1].as_str().is_some_and(|it| it.contains("Election"));
+        assert!(is_timeout && (150..=300).contains(&millis), "{sibling}");
+        changed += 1;
+    }
+    assert!(changed > 0);
+}
+
+#[test]
+fn a_missed_goal_is_explained_by_the_last_exchange_with_the_node_that_lags() {
+    let place = Place::new();
+    place.write(
+        "lags.yaml",
+        "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms }\n\
+         script: [{ at: 2s, through: A, do: put x 1 }]\n\
+         faults: [{ cut: 'A,B -> C', at: 0s }]\n\
+         run: { for: 6s, seeds: 0..1 }\nexpect: { eventually: { same_log: 1s } }\n",
+    );
+    let said = place.sim(&["explain", "lags.yaml", "--no-shrink", ENOUGH_TIME]).ends_with(0).out;
+    for part in ["sends to C: ", "knows of C: "] {
+        assert!(said.contains(part), "{part}: {said}");
+    }
 }
 
 /// `tests/browser` checks the page in a browser.

@@ -8,6 +8,7 @@ mod checks;
 mod explains;
 mod explores;
 mod exports;
+mod fair_shrinks;
 mod faults;
 #[cfg(unix)]
 mod interactive;

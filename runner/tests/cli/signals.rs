@@ -262,7 +262,7 @@ fn an_interrupted_explanation_prints_what_is_known_so_far() {
          script: [{ at: 60s, through: A, do: put x 1 }]\n\
          run: { for: 62s, seeds: 0..1 }\nexpect: { always: [acknowledged_is_committed] }\n",
     );
-    let arguments = ["explain", "late.yaml", "--seed", "0", "--html", "page.html"];
+    let arguments = ["explain", "late.yaml", "--no-shrink", "--seed=0", "--html", "page.html"];
     let flaw = ["--set", "config.flaw=acknowledged_before_committed"];
     let page = place.at("page.html");
     let child = started(&place, &[&arguments[..], &flaw].concat(), |_| page.exists());

@@ -5,6 +5,7 @@
 
 mod as_scenario;
 mod controls;
+mod diagnosis;
 mod explored;
 mod failures;
 mod fingerprints;

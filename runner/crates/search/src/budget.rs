@@ -74,9 +74,9 @@ impl<'a> Deadline<'a> {
         Self { clock: Stopwatch::start(), time, stop }
     }
 
-    /// The deadline of shrinking itself. The rest of the time is for its last question: how often the result fails.
-    pub(super) fn of_the_search(self) -> Self {
-        Self { time: Duration::from_nanos(self.time.as_nanos() / 20 * 19), ..self }
+    /// An earlier deadline, after this percentage of the time.
+    pub(super) fn after_percent(self, percent: u64) -> Self {
+        Self { time: Duration::from_nanos(self.time.as_nanos() / 100 * percent), ..self }
     }
 
     /// Whether no further run may begin.

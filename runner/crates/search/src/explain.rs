@@ -4,10 +4,12 @@
 //! All of this comes from running the same seed with variations. It does not depend on the number of threads, unless
 //! the time runs out.
 
+mod divergence;
 mod evidence;
 mod futures;
 mod link;
 mod moment;
+mod passing;
 mod recorded;
 mod sibling;
 mod workers;
@@ -25,8 +27,9 @@ use sim_record::run::prepared::Prepared;
 use sim_record::variation::{Decision, Variation};
 
 use self::evidence::Evidence;
-pub use self::evidence::Step;
+pub use self::evidence::{Step, View};
 pub use self::link::Link;
+use self::passing::Passing;
 use self::recorded::Recorded;
 use self::workers::Workers;
 
@@ -34,6 +37,8 @@ use self::workers::Workers;
 pub struct ExplainOptions<'a> {
     /// A scenario of one run.
     pub scenario: &'a dyn Prepared,
+    /// The same scenario with the bug switched off, if there is a way to do that.
+    pub control: Option<&'a dyn Prepared>,
     /// The seed of the failing run.
     pub seed: u64,
     /// The violated property.
@@ -66,6 +71,8 @@ pub struct Explanation {
     pub broken_ns: u64,
     /// The steps that speak of what the violation names, in order of time.
     pub evidence: Vec<Step>,
+    /// The first step that the control takes differently, if there is a control.
+    pub first_difference: Option<Link>,
     /// Its causes: a chain for each node or operation that the violation names, and one for the place where it was
     /// seen.
     pub chains: Vec<Chain>,
@@ -195,6 +202,7 @@ pub fn explain(
         seen_ns: seen.as_nanos(),
         broken_ns: seen.as_nanos(),
         evidence: Vec::new(),
+        first_difference: None,
         chains: Vec::new(),
         faults: Vec::new(),
         sibling: None,
@@ -205,7 +213,19 @@ pub fn explain(
     let Recorded { run, lines, has_states } = Recorded::of(&workers, outcome);
     let past = run.past_of_violation();
     let evidence = Evidence::of(&run, &lines, &past);
-    explanation.evidence = evidence.as_ref().map(|it| it.steps(None)).unwrap_or_default();
+    let difference = options.control.and_then(|control| {
+        let until_violation = Variation {
+            until: Some(seen.saturating_add(Duration::from_nanos(1))),
+            ..Variation::default()
+        };
+        let (other, _) = control.chronicle_with_lines(seed, &until_violation, has_states);
+        divergence::first_difference(&run, &other)
+    });
+    explanation.first_difference = difference.map(|id| Link::of(&run, id));
+    let steps =
+        |passing: &Passing| evidence.iter().flat_map(|it| it.steps(passing, difference)).collect();
+    let mut passing = Passing::default();
+    explanation.evidence = steps(&passing);
     explanation.chains = chains(&run);
     explanation.faults = faults(&run, seen);
     known(&explanation, Some(&run));
@@ -219,11 +239,13 @@ pub fn explain(
     let decisions = scenario.decisions(seed, &Variation::default());
     let case = Case { workers, run: &run, past, decisions, broken };
     if let Some((sibling, lines)) = sibling::nearest(&case) {
-        if let (Some(evidence), None) = (&evidence, sibling.breaks_ns) {
-            explanation.evidence = evidence.steps(Some(&lines));
-        }
+        passing.lines = sibling.breaks_ns.is_none().then_some(lines);
         explanation.sibling = Some(sibling);
     }
+    if has_states {
+        passing.add_other_seeds(&case.workers);
+    }
+    explanation.evidence = steps(&passing);
     known(&explanation, Some(&run));
     explanation.futures = futures::draw(&case);
     explanation.is_complete = has_states && !case.workers.deadline.is_over();

@@ -1,19 +1,23 @@
 //! Shrinks a failing run to the smallest scenario that fails in the same way.
 //!
-//! A candidate is a scenario: it is written as text, read by the ordinary loader, and run. It counts if it violates the
-//! same property, and passes without the flaw. So nothing here depends on a protocol, and every result can be written
-//! to a file.
+//! A candidate is a scenario: it is written as text, read by the ordinary loader, and run. So nothing here depends on a
+//! protocol, and every result can be written to a file. A candidate counts if it violates the same property and is still
+//! fair: its `control` passes it, and it keeps the `preconditions` of the original.
 //!
-//! The first phase removes parts of the scenario. It tries a few seeds besides the failing one, because removing
-//! something may change the remaining random choices. The second phase replaces random choices by a schedule of
-//! decisions (`pins`). The run then fails on every seed, and everything is tried again.
+//! The first phase makes the largest cuts, in few runs (`coarse`). The second removes everything else. It tries a few
+//! seeds besides the failing one, because removing something may change the remaining random choices. The third replaces
+//! random choices by a schedule of decisions (`pins`). The run then fails on every seed, and everything is tried again.
 
 mod budget;
+mod coarse;
+mod control;
 mod draft;
 mod lists;
+mod losses;
 mod nodes;
 mod opening;
 mod pins;
+mod preconditions;
 mod reason;
 mod recount;
 mod requests;
@@ -37,10 +41,13 @@ use sim_record::run::catalogue::Catalogue;
 
 use self::budget::Budget;
 use self::draft::Draft;
+use self::nodes::Removal;
+use self::preconditions::Preconditions;
 use self::reason::{Detail, Reason};
 use self::search::Search;
 use self::trial::{Judge, Seeds};
 
+pub use self::control::{Control, ControlResult};
 pub use self::opening::{Opening, Origin};
 pub use self::size::Size;
 
@@ -56,6 +63,10 @@ pub struct ShrinkOptions<'a> {
     pub outcome: Outcome,
     /// The violated property.
     pub property: &'a str,
+    /// Whether the seed drew its faults, rather than the user writing them.
+    pub has_drawn_faults: bool,
+    /// The correct implementation that must pass the result.
+    pub control: &'a Control,
     /// The number of threads.
     pub jobs: usize,
     /// Whether the result must pass without its faults, if the run does.
@@ -97,12 +108,22 @@ pub struct Shrunk {
     /// Of the first [`SAMPLE`] seeds, the number on which it fails; `None` if random choices have no influence, or there
     /// was no time to count.
     pub failing_seeds: Option<u64>,
+    /// How the control did on it.
+    pub control: ControlResult,
     /// Whether its clients draw their requests because a script cannot express them.
     pub has_unwritten_requests: bool,
 }
 
 /// The number of seeds that show how often a scenario with random choices fails.
 pub const SAMPLE: u64 = 40;
+
+/// The number of seeds on which the control is run at the end.
+const CONTROL_SEEDS: u64 = 20;
+
+/// The percentages of the time after which the search ends, and then the rounding of its result. The rest is for the
+/// final checks.
+const SEARCH_ENDS: u64 = 85;
+const ROUNDING_ENDS: u64 = 95;
 
 /// The result of one strategy.
 #[derive(Clone)]
@@ -128,17 +149,20 @@ pub enum Ending {
 
 /// A strategy. Only trying them shows which one leads to the smallest scenario.
 struct Way {
+    /// Whether it begins with the largest cuts. That saves runs, but may lead away from the smallest scenario.
+    is_coarse_first: bool,
     /// Whether ranges are fixed before anything else is removed, and not after.
     fixes_first: bool,
     /// The first of the other seeds that are tried.
     others_from: u64,
 }
 
-const WAYS: [Way; 4] = [
-    Way { fixes_first: true, others_from: 0 },
-    Way { fixes_first: false, others_from: 0 },
-    Way { fixes_first: true, others_from: 1_000 },
-    Way { fixes_first: false, others_from: 1_000 },
+const WAYS: [Way; 5] = [
+    Way { is_coarse_first: true, fixes_first: true, others_from: 0 },
+    Way { is_coarse_first: false, fixes_first: true, others_from: 0 },
+    Way { is_coarse_first: false, fixes_first: false, others_from: 0 },
+    Way { is_coarse_first: false, fixes_first: true, others_from: 1_000 },
+    Way { is_coarse_first: false, fixes_first: false, others_from: 1_000 },
 ];
 
 /// The number of other seeds that are tried, while random choices remain.
@@ -189,16 +213,27 @@ pub fn tidy(options: &ShrinkOptions<'_>) -> Shrunk {
 
 impl<'a> Search<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
-        let first = Draft::new(&options.text, options.seed);
+        let mut first = Draft::new(&options.text, options.seed);
+        let preconditions = match options.control.is_same_code() {
+            true => Preconditions::waived(options.property),
+            false => Preconditions::of(&mut first, options.property, options.outcome.ended),
+        };
+        let is_liveness = first.has_goal(options.property) && options.property != builtin::REPLY;
+        let detail =
+            if preconditions.are_enforced && is_liveness { Detail::Wording } else { Detail::Kind };
         let deadline = Deadline::new(options.time, options.stop);
         let judge = Judge {
             catalogue: options.catalogue,
             property: options.property,
-            reason: Reason::of(&options.outcome, Detail::Kind),
+            reason: Reason::of(&options.outcome, detail),
+            control: options.control,
+            preconditions,
             control_seeds: 0,
             needs_faults: false,
+            needs_a_reply: false,
+            original_length: first.lasting(),
             most_events: 4 * options.outcome.counters.events + 10_000,
-            deadline: deadline.of_the_search(),
+            deadline: deadline.after_percent(SEARCH_ENDS),
         };
         let mut search = Self {
             judge,
@@ -215,13 +250,27 @@ impl<'a> Search<'a> {
             best: first,
             outcome: options.outcome.clone(),
             cannot_write_requests: false,
+            is_control_unsuitable: false,
         };
         // The runs of the controls may take long.
         search.note();
         if let Some((correct, outcome)) = judge.without_idle_flaw(&search.best) {
             (search.best, search.outcome) = (correct, outcome);
+            search.judge.control = &Control::None;
         }
+        if *options.control == Control::BuiltInSolution
+            && let ControlResult::Failed(_) = judge.try_control(&search.best, 1, &deadline)
+        {
+            (search.judge.control, search.is_control_unsuitable) = (&Control::None, true);
+        }
+        let judge = search.judge;
         search.judge.control_seeds = judge.control_seeds(&search.best);
+        if !options.has_drawn_faults {
+            search.judge.preconditions.keep_faults(&search.best, search.outcome.ended);
+        }
+        search.judge.needs_a_reply = preconditions.are_enforced
+            && !preconditions.needs_progress()
+            && judge.gets_a_reply(&search.best, &search.outcome, &mut 0);
         search.judge.needs_faults = options.needs_faults && judge.needs_faults(&search.best);
         search.judge = search.judge.without_control(&search.best, &search.outcome);
         search
@@ -247,20 +296,32 @@ impl<'a> Search<'a> {
             elapsed: self.deadline.elapsed(),
             ending: Ending::Interrupted,
             failing_seeds: None,
+            control: match self.judge.control {
+                Control::None => ControlResult::Absent,
+                _ => ControlResult::Passed(0),
+            },
             has_unwritten_requests: false,
         };
         *self.known.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(known);
     }
 
     /// Ends the search with this result.
-    fn end(&self, found: Found) -> Shrunk {
-        self.progress.over();
+    fn end(&mut self, found: Found) -> Shrunk {
         let ending = match (self.deadline.is_interrupted(), self.is_over()) {
             (true, _) => Ending::Interrupted,
             (false, true) => Ending::BudgetSpent,
             (false, false) => Ending::Smallest,
         };
-        let found = if ending == Ending::Smallest { found } else { self.unfinished(found) };
+        let found = match ending {
+            Ending::Smallest => found,
+            Ending::BudgetSpent => self.rounded(self.unfinished(found)),
+            Ending::Interrupted => self.unfinished(found),
+        };
+        self.progress.over();
+        let control = match self.is_control_unsuitable {
+            true => ControlResult::Unsuitable,
+            false => self.judge.try_control(&found.draft, CONTROL_SEEDS, &self.deadline),
+        };
         let failing_seeds = match found.needs_no_chance {
             true => None,
             false => self.judge.failing_seeds(&found.draft, SAMPLE, &self.deadline),
@@ -268,7 +329,31 @@ impl<'a> Search<'a> {
         let (runs, elapsed) = (self.budget.spent(), self.deadline.elapsed());
         let has_unwritten_requests = self.cannot_write_requests && found.draft.has("clients");
         let before = self.before;
-        Shrunk { found, before, runs, elapsed, ending, failing_seeds, has_unwritten_requests }
+        Shrunk {
+            found,
+            before,
+            runs,
+            elapsed,
+            ending,
+            failing_seeds,
+            control,
+            has_unwritten_requests,
+        }
+    }
+
+    /// Rounds the numbers of an unfinished result, with the part of the budget that was kept back for this.
+    fn rounded(&mut self, found: Found) -> Found {
+        self.judge.deadline = self.deadline.after_percent(ROUNDING_ENDS);
+        self.budget.release_reserve(self.judge.deadline);
+        self.seeds = if found.needs_no_chance { pins::EVERY } else { Seeds::Own };
+        (self.best, self.outcome) = (found.draft.clone(), found.outcome.clone());
+        times::leave_time(self);
+        self.takes(times::with_whole_milliseconds(&self.best));
+        self.takes(settings::with_short_quantities(&self.best, &self.judge.preconditions));
+        times::round(self);
+        settings::round_lengths(self);
+        let rounded = Found::of(self);
+        if rounded.size.is_within(&self.before) { rounded } else { found }
     }
 }
 
@@ -313,6 +398,13 @@ impl Shrunk {
         self.found.needs_no_chance
     }
 
+    /// Whether it is easier to follow than the original by a margin that justifies looking at another run.
+    pub const fn is_much_smaller(&self) -> bool {
+        let (before, after) = (&self.before, &self.found.size);
+        after.faults + after.requests < before.faults + before.requests
+            || 2 * after.events <= before.events
+    }
+
     /// Whether it switches a flaw on.
     pub fn has_flaw(&self) -> bool {
         self.found.draft.flaw().is_some()
@@ -331,7 +423,15 @@ impl Shrunk {
 /// Removes everything that the run does not need in order to fail, on this seed or on others.
 fn remove_parts(search: &mut Search<'_>, way: &Way) {
     expect_only_the_property(search);
+    if search.judge.preconditions.are_enforced
+        && let Some(patient) = preconditions::with_patient_clients(&search.best)
+    {
+        search.takes(patient);
+    }
     pins::resolve_traps(search);
+    if way.is_coarse_first {
+        coarse::remove_most(search);
+    }
     times::end_sooner(search);
     search.seeds = Seeds::Any { from: way.others_from, others: OTHERS };
     loop {
@@ -342,7 +442,7 @@ fn remove_parts(search: &mut Search<'_>, way: &Way) {
         changed |= lists::drop_entries(search, "schedule");
         changed |= times::end_sooner(search);
         changed |= settings::drop_settings(search);
-        changed |= nodes::drop_nodes(search);
+        changed |= nodes::drop_nodes(search, Removal::AlsoInPairs);
         changed |= requests::spell_out(search);
         changed |= requests::drop_requests(search);
         changed |= requests::move_beside_nodes(search);
@@ -361,17 +461,18 @@ const SHORTEST_OF: u64 = 200;
 /// Replaces random choices by decisions, and then removes everything that still can be removed.
 fn pin_chance(search: &mut Search<'_>) {
     pins::pin_crashes(search);
-    if !search.judge.must_recover() {
+    if !search.judge.must_recover() && !search.judge.preconditions.needs_progress() {
         // A fixed delay may be longer than any that would be drawn: a goal that is missed because of it shows nothing.
         pins::pin_decisions(search);
     }
     loop {
         let mut changed = lists::drop_entries(search, "schedule");
+        changed |= losses::replace_by_fault(search);
         changed |= requests::drop_workload(search);
         changed |= lists::drop_entries(search, "faults");
         changed |= requests::drop_requests(search);
         changed |= requests::move_beside_nodes(search);
-        changed |= nodes::drop_nodes(search);
+        changed |= nodes::drop_nodes(search, Removal::AlsoInPairs);
         changed |= settings::drop_settings(search);
         changed |= settings::fix_ranges(search);
         changed |= settings::lower_numbers(search);
@@ -402,7 +503,14 @@ fn expect_only_the_property(search: &mut Search<'_>) {
         }
         None => map([("always", list(vec![scalar(property)]))]),
     };
-    search.takes(search.best.with("expect", Some(alone)));
+    let mut alone = search.best.with("expect", Some(alone));
+    // A scripted request may rely on one that is removed. For the other two properties, `expect` exempts a request.
+    if ![builtin::SCRIPT, builtin::REPLY, builtin::ANSWERED_WITHIN].contains(&property) {
+        let mut script = alone.list("script").to_vec();
+        script.iter_mut().for_each(|line| line.set("expect", None));
+        alone = alone.with_list("script", script);
+    }
+    search.takes(alone);
 }
 
 /// Expects the property to be violated instead of kept.

@@ -20,6 +20,8 @@ const HEADING: Style = Style::new().bold();
 pub struct About<'a> {
     /// The scenario's file or name, as the user typed it.
     pub path: &'a str,
+    /// The seed of the original run, if a shrunk version of it is explained.
+    pub shrunk_from: Option<u64>,
     /// The description of the property.
     pub promise: Option<&'a str>,
     /// The flaw that the scenario activates.
@@ -33,6 +35,14 @@ pub struct About<'a> {
 }
 
 impl About<'_> {
+    /// Says which run is explained.
+    fn title(&self, explanation: &Explanation) -> String {
+        match self.shrunk_from {
+            Some(seed) => format!("{}, seed {seed}, after shrinking", self.path),
+            None => format!("{}, seed {}", self.path, explanation.seed),
+        }
+    }
+
     /// Why a result is missing.
     const fn why_not(&self) -> &'static str {
         match self.is_interrupted {
@@ -71,8 +81,8 @@ fn said(text: &str) -> Vec<String> {
 const INDENT: &str = "  ";
 
 fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
-    let Explanation { seed, property, message, .. } = explanation;
-    let mut lines = vec![format!("{}, seed {seed}", about.path), String::new()];
+    let Explanation { property, message, .. } = explanation;
+    let mut lines = vec![about.title(explanation), String::new()];
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}"));
     lines.extend(
         about
@@ -89,10 +99,29 @@ fn opening(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         false => format!("At {}, detected after the run ended:", time(broken)),
     };
     lines.extend(said(&at));
-    for line in message.lines() {
+    let message = with_short_durations(message);
+    let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
+    let sentence = wrapped(first, WIDTH - 2 * INDENT.len());
+    for line in sentence.iter().map(String::as_str).chain(rest.lines()) {
         lines.push(format!("{INDENT}{INDENT}{}", clipped(line, WIDTH - 2 * INDENT.len())));
     }
     lines
+}
+
+/// A text with three significant digits in each of its exact durations: `1433480215ns` becomes `1.43s`.
+fn with_short_durations(text: &str) -> String {
+    const SHORT: usize = "9999ns".len();
+    let short = |piece: &str| {
+        let word = piece.trim_end_matches(|letter: char| !letter.is_alphanumeric());
+        let is_exact = word.len() > SHORT && (word.ends_with("ns") || word.ends_with("us"));
+        match word.parse::<Duration>() {
+            Ok(duration) if is_exact => piece.replacen(word, &rough(duration), 1),
+            _ => piece.to_owned(),
+        }
+    };
+    text.split_inclusive(|letter: char| !letter.is_alphanumeric() && letter != '_')
+        .map(short)
+        .collect()
 }
 
 fn time(nanos: u64) -> Time {
@@ -112,6 +141,10 @@ fn came_about(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
         };
         lines.extend(said(&title));
         lines.extend(links.iter().flat_map(link));
+    }
+    if let Some(difference) = &explanation.first_difference {
+        lines.extend(said("The first step that differs when the bug is switched off:"));
+        lines.extend(link(difference));
     }
     if !explanation.faults.is_empty() {
         lines.extend(said("Faults active at the time:"));
@@ -143,7 +176,8 @@ fn link(link: &Link) -> Vec<String> {
 /// A step to the right of `head`, in at most two lines.
 fn beside(head: &str, step: &str) -> Vec<String> {
     let indent = head.chars().count();
-    let rows = wrapped(&arrows::spelt_out(step), WIDTH.saturating_sub(indent));
+    let rows =
+        wrapped(&arrows::spelt_out(&with_short_durations(step)), WIDTH.saturating_sub(indent));
     let Some((first, rest)) = rows.split_first() else { return vec![head.trim_end().to_owned()] };
     let second = (!rest.is_empty()).then(|| format!("{:indent$}{INDENT}{}", "", rest.join(" ")));
     let lines = std::iter::once(format!("{head}{first}")).chain(second);
@@ -252,3 +286,15 @@ fn outcome(entry: &[(&'static str, String)]) -> String {
 
 /// The length of a bar for 100 %.
 const BAR: u64 = 40;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn exact_durations_are_shortened_and_other_words_stay() {
+        let text = "timed out after 1433480215ns (Lease(65122815ns), 500ns, key_1234567ns, 150ms)";
+        let short = "timed out after 1.43s (Lease(65.1ms), 500ns, key_1234567ns, 150ms)";
+        assert_eq!(with_short_durations(text), short);
+    }
+}

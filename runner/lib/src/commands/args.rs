@@ -28,7 +28,7 @@ use sim_view::export::Notation;
 use sim_view::report::format::ReportFormat;
 use sim_view::terminal::Color;
 
-pub(crate) use failure::{Explain, Shrink};
+pub(crate) use failure::{ControlArgs, Explain, Shrink};
 
 /// A deterministic simulator for distributed systems. It tests a protocol on thousands of seeds,
 /// with partitions, crashes and lost messages, and can replay any run exactly.

@@ -1,41 +1,77 @@
 //! `sim explain`: explains a failing seed.
 
+use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 
-use super::{drawing, failing, threads};
+use anyhow::Context as _;
+use serde::Serialize;
+use sim_core::Duration;
+
+use super::failing::{self, Run};
+use super::{drawing, shrink, threads};
 use crate::commands::args::{Explain, Format};
 use sim_record::chronicle::Excerpt;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
+use sim_record::run::stopwatch::Stopwatch;
 use sim_scenario::Source;
 use sim_search::explain::{self, ExplainOptions, Explanation};
 use sim_search::progress::Spinner;
-use sim_text::paths;
+use sim_search::shrink::{Control, ControlResult, Ending, Known, ShrinkOptions};
+use sim_text::{files, paths};
 use sim_view::explanation;
 use sim_view::invocation::Invocation;
 use sim_view::page::origin::{self, Origin};
 use sim_view::terminal::{Color, Out};
 
+/// The output of `--format json`.
+#[derive(Serialize)]
+struct Json<'a> {
+    #[serde(flatten)]
+    explanation: &'a Explanation,
+    /// The steps of the evidence with a lower rank than this are in the short explanation.
+    evidence_shown: usize,
+    /// The file of the shrunk scenario, if that is what was explained.
+    shrunk_scenario: Option<&'a str>,
+}
+
 pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> anyhow::Result<u8> {
-    let Some(run) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
+    let Some(original) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
         return Ok(failing::report_none(&args.scenario, args.seed, "explain", color));
     };
-    // The scenario of that run alone: a decision may be added to its schedule.
-    let scenario = catalogue.prepare(&Source::new(run.source.path.clone(), run.text.clone()))?;
+    let clock = Stopwatch::start();
+    let control = original.control(catalogue, &args.control)?;
     let stop = signals::heed();
     let progress = Spinner::new(args.quiet, "initial run");
+    let shrunk = match args.shrinks() {
+        true => shrink_first(catalogue, args, &original, &control, &progress)?,
+        false => None,
+    };
+    let named = args.scenario.path();
+    let (run, path) = shrunk.as_ref().map_or((&original, named), |(run, path)| (run, path));
+    // The scenario of that run alone: a decision may be added to its schedule.
+    let prepare = |text: String| catalogue.prepare(&Source::new(run.source.path.clone(), text));
+    let scenario = prepare(run.text.clone())?;
+    // Other code differs from the first step on.
+    let control = control.scenario(&run.text, run.seed).filter(|_| control.is_same_code());
+    let control = control.map(prepare).transpose()?;
     let options = ExplainOptions {
         scenario: &*scenario,
+        control: control.as_deref(),
         seed: run.seed,
         property: run.property,
         outcome: run.outcome.clone(),
         jobs: threads(args.jobs),
-        time: args.budget,
+        time: match args.shrinks() {
+            true => Duration::from_nanos(
+                args.budget.as_nanos().saturating_sub(clock.elapsed().as_nanos()),
+            ),
+            false => args.budget,
+        },
         stop,
         progress: &progress,
     };
-    let path = args.scenario.path();
     let (source, excerpt) = (&run.source, &Excerpt::default());
     let origin = Origin { catalogue, path, source, scenario: &*scenario, excerpt };
     // The explanation so far, and the line about its page.
@@ -54,22 +90,24 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
         let known = known.lock().unwrap_or_else(PoisonError::into_inner).take();
         let Some((explanation, drawn)) = known else { return Ok(false) };
         let drawn = drawn?;
+        let (named, path) = (paths::shown(named), paths::shown(path));
+        let about = explanation::About {
+            path: &named,
+            shrunk_from: shrunk.is_some().then_some(original.seed),
+            promise: origin::promise(catalogue, &*scenario, run.property),
+            flaw: run.flaw,
+            replay: &Invocation::of_this_process().replay(&path, run.seed, &run.source.overrides),
+            drawn: drawn.as_deref(),
+            is_interrupted: stop.load(Ordering::Relaxed),
+        };
         let lines = match args.format {
-            Format::Json => vec![serde_json::to_string_pretty(&explanation)?],
-            Format::Human => {
-                let path = paths::shown(path);
-                let invocation = Invocation::of_this_process();
-                let about = explanation::About {
-                    path: &path,
-                    promise: origin::promise(catalogue, &*scenario, run.property),
-                    flaw: run.flaw,
-                    replay: &invocation.replay(&path, run.seed, &run.source.overrides),
-                    drawn: drawn.as_deref(),
-                    is_interrupted: stop.load(Ordering::Relaxed),
-                };
-                let lines = if args.all { explanation::lines } else { explanation::brief::lines };
-                lines(&explanation, &about)
-            }
+            Format::Json => vec![serde_json::to_string_pretty(&Json {
+                explanation: &explanation,
+                evidence_shown: explanation::brief::steps_shown(&explanation, &about),
+                shrunk_scenario: shrunk.is_some().then_some(&path),
+            })?],
+            Format::Human if args.all => explanation::lines(&explanation, &about),
+            Format::Human => explanation::brief::lines(&explanation, &about),
         };
         Out::new(color).print(lines)?;
         anyhow::Ok(true)
@@ -80,4 +118,49 @@ pub(super) fn explain(catalogue: &Catalogue, args: &Explain, color: Color) -> an
     });
     show()?;
     Ok(if stop.load(Ordering::Relaxed) { signals::exit_code() } else { 0 })
+}
+
+/// Shrinks the run for at most half of the budget, and writes the result. Returns its run and its file, or `None` if the
+/// original run is the better one to explain.
+fn shrink_first(
+    catalogue: &Catalogue,
+    args: &Explain,
+    run: &Run,
+    control: &Control,
+    progress: &Spinner,
+) -> anyhow::Result<Option<(Run, PathBuf)>> {
+    let _ends = signals::without_result(format!("seed {}", run.seed));
+    let shrunk = sim_search::shrink::shrink(&ShrinkOptions {
+        catalogue,
+        text: run.text.clone(),
+        seed: run.seed,
+        outcome: run.outcome.clone(),
+        property: run.property,
+        has_drawn_faults: run.has_drawn_faults,
+        control,
+        jobs: threads(args.jobs),
+        needs_faults: false,
+        time: Duration::from_nanos(args.budget.as_nanos() / 2),
+        runs: MOST_RUNS,
+        stop: signals::heed(),
+        progress,
+        known: &Known::default(),
+    });
+    let is_fair = !matches!(shrunk.control, ControlResult::Failed(_));
+    if shrunk.ending == Ending::Interrupted || !is_fair || !shrunk.is_much_smaller() {
+        return Ok(None);
+    }
+    let path = file_of(run, args.scenario.path());
+    files::find_room_for(&path)
+        .and_then(|()| shrink::write(run, &shrunk, &path, false))
+        .context("cannot save the shrunk run; use --no-shrink to explain the original one")?;
+    Ok(Some((shrink::check(catalogue, run, &shrunk, &path)?, path)))
+}
+
+/// The most runs for shrinking. Further runs rarely remove more than details.
+const MOST_RUNS: u64 = 10_000;
+
+/// A file of its own, because the user may have edited the one that `sim shrink` wrote.
+fn file_of(run: &Run, named: &Path) -> PathBuf {
+    shrink::default_path(run, named).with_extension("explained.yaml")
 }

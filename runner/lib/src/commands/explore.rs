@@ -26,7 +26,7 @@ use sim_record::story_options::StoryOptions;
 use sim_scenario::Source;
 use sim_search::explore::Threads;
 use sim_search::progress::{Spinner, StatusLine};
-use sim_search::shrink::{self, Known, Opening, Origin, ShrinkOptions};
+use sim_search::shrink::{self, Control, Known, Opening, Origin, ShrinkOptions};
 use sim_text::durations::spent;
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
@@ -171,6 +171,8 @@ impl Example<'_> {
         let flaw = self.catalogue.flaw_of(&*retold, &text);
         let tidied = shrink::tidy(&ShrinkOptions {
             catalogue: self.catalogue,
+            has_drawn_faults: false,
+            control: &Control::of_scenario(&text),
             text,
             seed: 0,
             outcome,

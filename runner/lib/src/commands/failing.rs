@@ -10,6 +10,7 @@ use sim_record::run::kept::{self, Kept};
 use sim_record::run::prepared::Notes;
 use sim_record::run::signals;
 use sim_scenario::Source;
+use sim_search::shrink::Control;
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{Color, complain};
@@ -26,6 +27,8 @@ pub(super) struct Run {
     pub(super) message: String,
     /// Whether the scenario expects the violation.
     pub(super) is_lesson: bool,
+    /// Whether the seed drew its faults.
+    pub(super) has_drawn_faults: bool,
     /// The flaw that the scenario switches on.
     pub(super) flaw: Option<&'static Flaw>,
 }
@@ -53,7 +56,9 @@ pub(super) fn find_run(
         let text = prepared.as_scenario(&changed.text, seed, None);
         return Run::of(catalogue, changed, seed, text);
     }
-    as_kept(catalogue, &kept)
+    // The saved run has its faults written out.
+    let has_drawn_faults = kept.source.has_swarm();
+    Ok(as_kept(catalogue, &kept)?.map(|run| Run { has_drawn_faults, ..run }))
 }
 
 /// The run of a kept failure as this build draws it or, if that run is another one, with the recorded decisions.
@@ -99,6 +104,26 @@ pub(super) fn report_none(
 }
 
 impl Run {
+    /// The control that the command line selects for this run.
+    ///
+    /// # Errors
+    /// If the scenario is invalid with the control that the user named.
+    pub(super) fn control(
+        &self,
+        catalogue: &Catalogue,
+        args: &args::ControlArgs,
+    ) -> anyhow::Result<Control> {
+        let control = args.of(&self.text);
+        if let Control::Overrides(overrides) = &control {
+            let source = Source::new(self.source.path.clone(), self.text.clone());
+            let prepared = source.with_overrides(overrides).and_then(|it| catalogue.prepare(&it));
+            if let Err(errors) = prepared {
+                anyhow::bail!("the scenario is invalid with the control:\n{errors}");
+            }
+        }
+        Ok(control)
+    }
+
     /// The run of a seed in the scenario with this text; `None` if it does not fail.
     pub(super) fn of(
         catalogue: &Catalogue,
@@ -116,6 +141,17 @@ impl Run {
         let is_lesson = scenario.expectations().violated.contains(&property);
         let flaw = catalogue.flaw_of(&*scenario, &explicit.text);
         let text = explicit.text;
-        Ok(Some(Self { source, seed, text, outcome, property, message, is_lesson, flaw }))
+        let has_drawn_faults = source.has_swarm();
+        Ok(Some(Self {
+            source,
+            seed,
+            text,
+            outcome,
+            property,
+            message,
+            is_lesson,
+            has_drawn_faults,
+            flaw,
+        }))
     }
 }

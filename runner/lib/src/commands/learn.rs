@@ -5,6 +5,7 @@
 //! and can `verify` exercises.
 
 mod course;
+mod fairness;
 mod hints;
 mod isolated;
 mod judge;
@@ -77,6 +78,11 @@ pub(crate) struct Learn {
     /// each deliberately wrong solution must fail in the expected way
     #[arg(long)]
     verify: bool,
+
+    /// With --verify, also shrink the failure of each wrong solution, as a hint does. The reference
+    /// solution must pass the shrunk scenario
+    #[arg(long, requires = "verify")]
+    shrink: bool,
 
     /// With --mark or --verify, derive the first seed from this text, so that learners cannot know
     /// the seeds in advance

@@ -16,7 +16,9 @@ use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::{kept, signals, watch};
 use sim_scenario::Source;
 use sim_search::progress::Spinner;
-use sim_search::shrink::{self, Ending, Known, Opening, Origin, ShrinkOptions, Shrunk};
+use sim_search::shrink::{
+    self, Control, ControlResult, Ending, Known, Opening, Origin, ShrinkOptions, Shrunk,
+};
 use sim_text::durations::spent;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::many;
@@ -29,7 +31,7 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
     let Some(run) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
         return Ok(failing::report_none(&args.scenario, args.seed, "shrink", color));
     };
-    let path = place(&run, args);
+    let path = args.out.clone().unwrap_or_else(|| default_path(&run, args.scenario.path()));
     if paths::absolute(&path) == paths::absolute(args.scenario.path()) {
         bail!(
             "{} is the input file: choose a different output file with --out",
@@ -37,6 +39,7 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
         );
     }
     files::find_room_for(&path)?;
+    let control = run.control(catalogue, &args.control)?;
     let stop = signals::heed();
     let jobs = threads(args.jobs);
     let (known, progress) = (Known::default(), Spinner::new(args.quiet, "initial run"));
@@ -46,6 +49,8 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
         seed: run.seed,
         outcome: run.outcome.clone(),
         property: run.property,
+        has_drawn_faults: run.has_drawn_faults,
+        control: &control,
         jobs,
         needs_faults: args.needs_faults,
         time: Duration::from_nanos(
@@ -57,7 +62,7 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
         known: &known,
     };
     let report = |shrunk: &Shrunk| {
-        write(&run, args, shrunk, &path)?;
+        write(&run, shrunk, &path, args.lesson)?;
         // An interrupted search has no time for another run.
         let mut written = None;
         if shrunk.ending != Ending::Interrupted {
@@ -66,7 +71,7 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
         }
         let shown = paths::shown(&path);
         let replay = Invocation::of_this_process().replay(&shown, shrunk.seed(), &[]);
-        let lines = summary(&run, shrunk, written.as_ref(), jobs, (&shown, &replay));
+        let lines = summary(&run, (shrunk, &control), written.as_ref(), jobs, (&shown, &replay));
         anyhow::Ok(Out::new(color).print(lines)?)
     };
     let leave = || {
@@ -82,12 +87,8 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
     })
 }
 
-/// The path of the result.
-fn place(run: &Run, args: &Shrink) -> PathBuf {
-    if let Some(out) = &args.out {
-        return out.clone();
-    }
-    let path = args.scenario.path();
+/// Where the shrunk scenario of a run is written, given the file that the user named.
+pub(super) fn default_path(run: &Run, path: &Path) -> PathBuf {
     if kept::is_one(path) {
         return path.with_extension("yaml");
     }
@@ -95,7 +96,13 @@ fn place(run: &Run, args: &Shrink) -> PathBuf {
         .join(format!("{}-{}.yaml", run.property, run.seed))
 }
 
-fn write(run: &Run, args: &Shrink, shrunk: &Shrunk, path: &Path) -> anyhow::Result<()> {
+/// Writes the shrunk scenario, with a comment on where it came from.
+pub(super) fn write(
+    run: &Run,
+    shrunk: &Shrunk,
+    path: &Path,
+    as_lesson: bool,
+) -> anyhow::Result<()> {
     let message = match &shrunk.outcome().verdict {
         Verdict::Violated(violation) => violation.message.as_str(),
         _ => run.message.as_str(),
@@ -109,12 +116,17 @@ fn write(run: &Run, args: &Shrink, shrunk: &Shrunk, path: &Path) -> anyhow::Resu
         origin: Origin::Seed(run.seed),
         replay: &Invocation::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
     };
-    let body = shrunk.text(&opening.about(), run.is_lesson || args.lesson);
+    let body = shrunk.text(&opening.about(), run.is_lesson || as_lesson);
     files::place_text(path, &format!("{}{body}", opening.comment(shrunk)))
 }
 
 /// Reads and runs the written file, before it is announced.
-fn check(catalogue: &Catalogue, run: &Run, shrunk: &Shrunk, path: &Path) -> anyhow::Result<Run> {
+pub(super) fn check(
+    catalogue: &Catalogue,
+    run: &Run,
+    shrunk: &Shrunk,
+    path: &Path,
+) -> anyhow::Result<Run> {
     let source = Source::read(path)?;
     let text = source.text.clone();
     match Run::of(catalogue, source, shrunk.seed(), text)? {
@@ -133,9 +145,31 @@ fn last_input(run: &Run) -> Option<&str> {
     Some(run.outcome.signature.as_ref()?.last_step()?.1)
 }
 
+/// What the control shows about the shrunk scenario.
+pub(super) fn control_report(control: &Control, result: ControlResult) -> String {
+    let with = match control {
+        Control::BuiltInSolution => "with the built-in solution".into(),
+        Control::Overrides(overrides) => format!("with {}", overrides.join(" and ")),
+        Control::WithoutFlaw | Control::None => "without the flaw".into(),
+    };
+    let advice = "no correct implementation has run this scenario. To check that one passes it, \
+                  use --control-set or --control-program";
+    match result {
+        ControlResult::Absent => format!("none: {advice}"),
+        ControlResult::Unsuitable => {
+            format!("none: the built-in solution does not pass the original run, so {advice}")
+        }
+        ControlResult::Passed(0) => format!("there was no time for a final run {with}"),
+        ControlResult::Passed(seeds) => format!("passes on {} {with}", many(seeds, "seed")),
+        ControlResult::Failed(seed) => format!(
+            "seed {seed} does not pass {with} either, so this scenario may not show the bug"
+        ),
+    }
+}
+
 fn summary(
     run: &Run,
-    shrunk: &Shrunk,
+    (shrunk, control): (&Shrunk, &Control),
     written: Option<&Run>,
     jobs: usize,
     (file, replay): (&str, &str),
@@ -164,11 +198,12 @@ fn summary(
         let anomaly = anomaly::named_by(violation);
         lines.extend(anomaly.map(|anomaly| format!("anomaly     {anomaly}, as before")));
     }
+    lines.extend(labelled("control", &control_report(control, shrunk.control)));
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
         && before != now
     {
-        // A scenario that passes without its flaw shows that flaw.
-        let doubt = if shrunk.has_flaw() { "" } else { "; this may be a different bug" };
+        // A scenario that passes with the bug switched off shows that bug.
+        let doubt = if control.is_same_code() { "" } else { "; this may be a different bug" };
         let text = format!("the violation now occurs at `{now}` instead of `{before}`{doubt}");
         lines.extend(labelled("step", &text));
     }
@@ -179,9 +214,7 @@ fn summary(
         ));
     }
     if shrunk.has_unwritten_requests {
-        lines.push(String::from(
-            "requests    not shrunk: the protocol cannot parse requests as it prints them",
-        ));
+        lines.push(String::from("requests    not shrunk: they cannot be written as a script"));
     }
     lines.push(format!("file        {file}"));
     lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);

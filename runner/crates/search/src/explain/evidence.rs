@@ -1,37 +1,39 @@
-//! The evidence of a violation: the few steps of a run that speak of what the verdict names.
+//! The evidence of a violation: the few steps of a run that most likely contain the bug or explain it.
 //!
-//! A verdict names operations, values, versions, nodes. Steps that mention the same [terms](terms) in messages and
-//! records are evidence. That needs no knowledge of the protocol, and finds both writes of one version as well as the
-//! step that dropped the last copy of a key. Versions in the best steps count in turn: a read that was told nonsense
-//! leads to the version that it read, and that to its writes.
+//! This needs no knowledge of the protocol. Each step is [scored](signals) by what it does, and by the [terms] that it
+//! has in common with the violation, such as requests, values and versions. The best steps are then [ranked](ranking),
+//! each with the row that says most about it.
 //!
-//! Three more kinds of step count: the first that mentions a value, since it computed that value; the direct causes of
-//! the violation; and steps near the violation that take a rare line of code, since sweeps leave bugs in rare cases.
-//!
-//! No message says that a node forgot something, or stopped doing something. So [restarts] and [timers] are looked for
-//! apart.
+//! No message says that a node forgot something, or stopped doing something. So [restarts], [timers] and the last
+//! [exchange] with a node that lags are looked for separately.
 
 #![expect(
     clippy::float_arithmetic,
     reason = "the weights order the lines of a report, and decide nothing else"
 )]
 
+mod exchange;
 mod focus;
+mod ranking;
 mod restarts;
+mod shapes;
+mod signals;
 mod teller;
 mod terms;
 mod timers;
 
-use std::cmp::Ordering;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use serde::Serialize;
 use sim_core::Time;
-use sim_core::world::Endpoint;
 
-use self::focus::{Focus, caused, handled};
+pub use self::exchange::View;
+pub(super) use self::focus::handled;
+use self::focus::{Focus, caused};
+pub(super) use self::shapes::shapes;
 use self::teller::{Teller, Told};
 use self::terms::{Term, Terms};
+use super::passing::Passing;
 use sim_record::chronicle::lines::{self, Line};
 use sim_record::chronicle::{Chronicle, Effect, EventId, Lines, What};
 
@@ -63,6 +65,13 @@ pub struct Step {
     pub short: Option<String>,
     /// Whether the nearest run that passes never takes that line.
     pub is_only_here: bool,
+    /// The index of the event in which its step began; a step may wait for the disk and then continue.
+    pub(crate) step: usize,
+    /// For the last message to a node that lags: what the sender knows about that node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub view: Option<View>,
+    /// Whether this is the first step that the control takes differently.
+    pub is_first_difference: bool,
 }
 
 impl Step {
@@ -72,22 +81,14 @@ impl Step {
     }
 }
 
-/// Steps behind so many better ones are not evidence.
-const MOST_CANDIDATES: usize = 400;
-/// The number of steps whose versions count too, and between which a restart matters.
+/// The number of rows whose versions count too, and between which a restart matters.
 const BEST: usize = 8;
 /// The most values of a missed goal that are in the focus.
 const MOST_VALUES: usize = 2;
-/// The most steps.
-const MOST_STEPS: usize = 24;
-/// More than any terms weigh.
-const IN_ANY_CASE: f64 = 1e6;
-/// The weight of a direct cause: as much as a term that one step in 400 mentions.
-const DIRECT: f64 = 6.0;
 
-/// The input of a step or one of its effects, and how much it says about the verdict.
+/// The input of a step or one of its effects, as a line of the evidence.
 #[derive(Clone)]
-struct Candidate {
+struct Row {
     event: EventId,
     /// Its place among the effects; `None` for the input.
     place: Option<usize>,
@@ -98,46 +99,25 @@ struct Candidate {
     /// With an input: the terms of the changes of the state.
     changed: Vec<Term>,
     line: Option<Line>,
-    /// A name under which its node wrote another record too.
-    conflict: Option<Term>,
-    /// How much its terms count.
-    factor: f64,
-    /// Its weight besides that of its terms.
-    extra: f64,
-    weight: f64,
+    /// How much a row of this kind says about its step.
+    importance: f64,
+    view: Option<View>,
 }
 
-impl Candidate {
-    /// A candidate without terms and without weight.
+impl Row {
+    /// A row without terms.
     fn new(event: EventId, place: Option<usize>, told: Told, line: Option<Line>) -> Self {
-        let Told { what, gist, kind: factor } = told;
-        let (terms, changed, conflict) = (Vec::new(), Vec::new(), None);
-        let (extra, weight) = (0.0, 0.0);
-        Self { event, place, what, gist, terms, changed, line, conflict, factor, extra, weight }
-    }
-
-    /// The weightiest first, then the latest.
-    fn order(&self, other: &Self) -> Ordering {
-        let order = other.weight.total_cmp(&self.weight);
-        order.then(other.event.cmp(&self.event)).then(self.place.cmp(&other.place))
-    }
-
-    /// Its weight, given that of each term.
-    fn weighed(&self, weight: impl Fn(Term) -> f64) -> f64 {
-        self.terms.iter().copied().map(weight).sum::<f64>() * self.factor + self.extra
+        let Told { what, gist, importance } = told;
+        let (terms, changed) = (Vec::new(), Vec::new());
+        Self { event, place, what, gist, terms, changed, line, importance, view: None }
     }
 
     fn effect<'a>(&self, run: &'a Chronicle) -> Option<&'a Effect> {
         run.event(self.event).effects.get(self.place?)
     }
 
-    /// Whether it is a record or a reply: a node that repeats one may have done something twice.
-    fn is_record_or_reply(&self, run: &Chronicle) -> bool {
-        match self.effect(run) {
-            Some(Effect::Write { .. } | Effect::Checkpoint { .. } | Effect::Loses { .. }) => true,
-            Some(Effect::Sent(id)) => matches!(run.message(*id).to, Endpoint::Client(_)),
-            _ => false,
-        }
+    fn is_same(&self, other: &Self) -> bool {
+        (self.event, self.place) == (other.event, other.place)
     }
 }
 
@@ -147,9 +127,10 @@ pub(super) struct Evidence<'a> {
     teller: Teller<'a>,
     focus: Focus,
     terms: Terms,
-    candidates: Vec<Candidate>,
-    /// The timers that ended before something failed to happen.
-    stopped: Vec<Candidate>,
+    /// The rows of all steps, in order of time.
+    rows: Vec<Row>,
+    /// The timers that ended, and the last messages that were sent, before something failed to happen.
+    stuck: Vec<Row>,
 }
 
 impl<'a> Evidence<'a> {
@@ -158,56 +139,51 @@ impl<'a> Evidence<'a> {
         let violation = run.violation?;
         let What::Violation { message, .. } = &run.event(violation).what else { return None };
         let (teller, focus) = (Teller::of(run), Focus::of(run, violation, past));
-        let (terms, candidates, stopped) = (Terms::default(), Vec::new(), Vec::new());
-        let mut evidence = Self { run, teller, focus, terms, candidates, stopped };
+        let (terms, rows, stuck) = (Terms::default(), Vec::new(), Vec::new());
+        let mut evidence = Self { run, teller, focus, terms, rows, stuck };
         (0..violation.0).for_each(|event| evidence.read(EventId(event), lines));
         evidence.terms.ask(run, message);
         evidence.focus_on_values();
-        evidence.weigh_places(lines);
-        for best in evidence.ranked(|_| false).iter().take(BEST) {
-            evidence.terms.follow_versions(&best.terms);
-        }
-        evidence.weigh_origins();
-        evidence.weigh_conflicts();
-        evidence.stopped = evidence.stopped_timers(lines);
+        evidence.follow_versions();
+        evidence.stuck = evidence.stopped_timers(lines);
+        evidence.stuck.extend(evidence.last_exchange(message));
         Some(evidence)
     }
 
-    /// Counts the terms of an event, and makes candidates of its input and its effects.
+    /// Counts the terms of an event, and makes rows of its input and its effects.
     fn read(&mut self, event: EventId, lines: &Lines) {
-        let is_wanted = self.focus.events.binary_search(&event).is_ok();
         let input = self.teller.input(event).map(|told| (None, told));
         let effects = self.teller.effects(event).map(|(place, told)| (Some(place), told));
         let mut mentioned = BTreeSet::new();
         for (place, told) in input.into_iter().chain(effects) {
             let terms = self.terms.read(&told.gist);
             mentioned.extend(&terms);
-            if !is_wanted {
-                continue;
-            }
             let (line, changed) = match place {
                 Some(place) => (lines.of(event, place), Vec::new()),
                 None => {
-                    let changes = self.changes(event).join(" ");
-                    (caused(self.run, lines, event), self.terms.read(&changes))
+                    let changes: Vec<String> = self.teller.changes(event).collect();
+                    (caused(self.run, lines, event), self.terms.read(&changes.join(" ")))
                 }
             };
-            // The verdict has the requests of clients already.
-            let is_request =
-                place.is_some() && self.is_at_a_client(event) && !line.is_some_and(lines::is_own);
-            let factor = if is_request { told.kind / 2.0 } else { told.kind };
-            let candidate = Candidate::new(event, place, told, line);
-            self.candidates.push(Candidate { terms, changed, factor, ..candidate });
+            self.rows.push(Row { terms, changed, ..Row::new(event, place, told, line) });
         }
         self.terms.count(mentioned);
     }
 
-    fn is_at_a_client(&self, event: EventId) -> bool {
-        matches!(self.run.event(event).place, Some(Endpoint::Client(_)))
+    /// How much these terms have in common with the violation.
+    fn relevance(&self, terms: &[Term]) -> f64 {
+        terms.iter().map(|term| self.terms.weight(*term)).sum()
     }
 
-    fn changes(&self, event: EventId) -> Vec<String> {
-        self.teller.changes(event).collect()
+    /// Gives weight to the versions in the rows that have most in common with the violation.
+    fn follow_versions(&mut self) {
+        let causes = self.rows.iter().filter(|row| self.focus.is_cause(row.event));
+        let weight = |row: &Row| self.relevance(&row.terms) * self.focus.closeness(row.event);
+        let mut best: Vec<(f64, &Row)> = causes.map(|row| (weight(row), row)).collect();
+        best.sort_by(|one, other| other.0.total_cmp(&one.0));
+        for (_, row) in best.into_iter().take(BEST) {
+            self.terms.follow_versions(&row.terms);
+        }
     }
 
     /// A cluster that misses a goal was stuck long before that is judged. If the verdict names values, the focus is where
@@ -217,9 +193,8 @@ impl<'a> Evidence<'a> {
             return;
         }
         let ends = |value: Term| {
-            let mentions =
-                |it: &&Candidate| it.terms.contains(&value) || it.changed.contains(&value);
-            [self.candidates.iter().find(mentions), self.candidates.iter().rfind(mentions)]
+            let mentions = |it: &&Row| it.terms.contains(&value) || it.changed.contains(&value);
+            [self.rows.iter().find(mentions), self.rows.iter().rfind(mentions)]
         };
         let values = self.terms.rarest_values(MOST_VALUES);
         let events: Vec<EventId> =
@@ -227,139 +202,14 @@ impl<'a> Evidence<'a> {
         self.focus.move_to(&events);
     }
 
-    /// Weighs each candidate by its place in the run, and by the rarity of its line.
-    fn weigh_places(&mut self, lines: &Lines) {
-        let Self { run, focus, terms, candidates, .. } = self;
-        let mut steps: BTreeMap<Line, BTreeSet<EventId>> = BTreeMap::new();
-        lines.iter().for_each(|(event, line)| _ = steps.entry(line).or_default().insert(event));
-        let rarity = |line: Line| {
-            terms.rarity(steps.get(line).map_or(0, BTreeSet::len).try_into().unwrap_or(u32::MAX))
-        };
-        let seen = focus.seen.map(|seen| handled(run, seen));
-        for candidate in candidates {
-            let (step, closeness) =
-                (handled(run, candidate.event), focus.closeness(candidate.event));
-            let (effect, kind) = (candidate.effect(run), candidate.factor);
-            let own =
-                |line: Option<Line>| line.filter(|line| lines::is_own(line)).map_or(0.0, rarity);
-            let rarity = own(candidate.line);
-            let directness = focus.directness(step);
-            if seen.is_some_and(|seen| run.event(seen).place == run.event(step).place) {
-                candidate.factor *= 1.3;
-            }
-            if Some(step) == seen {
-                // Even a timer counts in the step that violated the property.
-                candidate.factor = candidate.factor.max(1.3);
-            }
-            candidate.factor *= 0.4 + 0.6 * closeness.max(directness);
-            candidate.extra = match effect {
-                // A point marks a branch that its author took for special.
-                Some(Effect::Reached(_)) => {
-                    let effects = run.event(candidate.event).effects.iter().enumerate();
-                    let points = effects.filter(|(_, it)| matches!(it, Effect::Reached(_)));
-                    let points = points.map(|(place, _)| lines.of(candidate.event, place));
-                    candidate.line =
-                        points.max_by(|one, other| own(*one).total_cmp(&own(*other))).flatten();
-                    own(candidate.line) * (closeness + directness)
-                }
-                Some(_) => rarity * (0.2 * closeness + 0.5 * directness) * kind.min(1.0),
-                None => DIRECT * directness * kind,
-            };
-            let is_of_blamed = |effect: &Effect| {
-                let Effect::Sent(id) = effect else { return false };
-                let is_it =
-                    |request| run.operations.iter().any(|it| it.id == request && it.is_blamed);
-                run.message(*id).request.is_some_and(is_it)
-            };
-            let is_end = focus.ends.contains(&candidate.event) && effect.is_some_and(is_of_blamed);
-            if is_end || (effect.is_none() && Some(candidate.event) == seen) {
-                candidate.extra += IN_ANY_CASE;
-            }
-        }
-    }
-
-    /// The first step of a node that mentions a value of the verdict has computed or stored it.
-    fn weigh_origins(&mut self) {
-        let Self { run, focus, terms, candidates, .. } = self;
-        let mut known: BTreeSet<Term> = BTreeSet::new();
-        for step in candidates.chunk_by_mut(|one, other| one.event == other.event) {
-            if !matches!(run.event(step[0].event).place, Some(Endpoint::Seat(_))) {
-                continue;
-            }
-            // An effect shows the value with its line, so it is preferred to a change of the state.
-            step.rotate_left(usize::from(step[0].place.is_none()));
-            for candidate in step {
-                let mentioned = match candidate.effect(run) {
-                    Some(Effect::SetTimer { .. }) => continue,
-                    Some(_) => &candidate.terms,
-                    None => &candidate.changed,
-                };
-                let values =
-                    mentioned.iter().filter(|it| terms.is_value(**it) && known.insert(**it));
-                let new: f64 = values.map(|it| terms.weight(*it)).sum();
-                candidate.extra += 2.0 * new * focus.closeness(candidate.event).sqrt();
-            }
-        }
-    }
-
-    /// Records that a node wrote twice under one name weigh more: two values of one version, two outcomes of one request.
-    fn weigh_conflicts(&mut self) {
-        let mut written: BTreeMap<_, BTreeMap<&str, usize>> = BTreeMap::new();
-        for (number, candidate) in self.candidates.iter().enumerate() {
-            if !matches!(candidate.effect(self.run), Some(Effect::Write { .. })) {
-                continue;
-            }
-            let is_name =
-                |it: &&Term| self.terms.weight(**it) > 0.0 && self.terms.is_identifier(**it);
-            for name in candidate.terms.iter().filter(is_name) {
-                let key = (self.run.event(candidate.event).place, candidate.line, *name);
-                written.entry(key).or_default().insert(&candidate.gist, number);
-            }
-        }
-        written.retain(|_, records| records.len() == 2);
-        let named = written
-            .into_iter()
-            .flat_map(|((.., name), it)| it.into_values().map(move |it| (it, name)));
-        for (number, name) in named.collect::<BTreeMap<usize, Term>>() {
-            self.candidates[number].factor *= 2.0;
-            self.candidates[number].conflict = Some(name);
-        }
-    }
-
-    /// The weightiest candidates, the best first. Those on a suspect line count twice.
-    fn ranked(&self, is_suspect: impl Fn(Line) -> bool) -> Vec<Candidate> {
-        let times = |it: &Candidate| if it.line.is_some_and(&is_suspect) { 2.0 } else { 1.0 };
-        let weight = |it: &Candidate| times(it) * it.weighed(|term| self.terms.weight(term));
-        let mut ranked: Vec<(f64, &Candidate)> =
-            self.candidates.iter().map(|it| (weight(it), it)).collect();
-        ranked.sort_by(|one, other| other.0.total_cmp(&one.0).then_with(|| one.1.order(other.1)));
-        let best = ranked.into_iter().take(MOST_CANDIDATES);
-        best.map(|(weight, it)| {
-            let (factor, extra) = (times(it) * it.factor, times(it) * it.extra);
-            Candidate { factor, extra, weight, ..it.clone() }
-        })
-        .collect()
-    }
-
-    /// The evidence, in order of time. `passing` has the lines of code of the nearest run that passes.
-    pub(super) fn steps(&self, passing: Option<&BTreeSet<Line>>) -> Vec<Step> {
-        let is_only_here = |line: Line| {
-            lines::is_own(line) && passing.is_some_and(|passing| !passing.contains(&line))
-        };
-        let mut chosen = self.choose(self.ranked(is_only_here));
-        let ends = chosen.iter().take_while(|it| it.extra >= IN_ANY_CASE).count();
-        let mut silent = self.stopped.clone();
-        silent.extend(self.restarts(&chosen[..chosen.len().min(BEST)]).into_iter().cloned());
-        chosen.retain(|it| {
-            silent.iter().all(|other| (it.event, it.place) != (other.event, other.place))
-        });
-        let ends = ends.min(chosen.len());
-        chosen.splice(ends..ends, silent);
-        let mut chosen: Vec<(usize, Candidate)> = chosen.into_iter().enumerate().collect();
-        chosen.sort_by_key(|(_, candidate)| (candidate.event, candidate.place));
-        let step = |(rank, candidate): (usize, Candidate)| {
-            let changes = self.telling_changes(&candidate);
-            let Candidate { event, what, line, .. } = candidate;
+    /// The evidence, in order of time. `first_difference` is the first step that the control takes differently.
+    pub(super) fn steps(&self, passing: &Passing, first_difference: Option<EventId>) -> Vec<Step> {
+        let mut chosen: Vec<(usize, &Row)> =
+            self.ranked(passing, first_difference).into_iter().enumerate().collect();
+        chosen.sort_by_key(|(_, row)| (row.event, row.place));
+        let step = |(rank, row): (usize, &Row)| {
+            let changes = self.telling_changes(row);
+            let Row { event, what, line, view, .. } = row.clone();
             let own = line.filter(|line| lines::is_own(line));
             Step {
                 event: event.0,
@@ -372,7 +222,10 @@ impl<'a> Evidence<'a> {
                 changes,
                 line: own.map(|line| format!("{}:{}", line.file(), line.line())),
                 short: own.map(lines::short),
-                is_only_here: line.is_some_and(is_only_here),
+                is_only_here: line.is_some_and(|line| passing.lacks_line(line)),
+                step: handled(self.run, event).0,
+                view,
+                is_first_difference: Some(handled(self.run, event)) == first_difference,
             }
         };
         chosen.into_iter().map(step).collect()
@@ -380,75 +233,21 @@ impl<'a> Evidence<'a> {
 
     /// The changes of the state after an input, those that say most about the verdict first: for the step that violated
     /// the property, and for a step whose state has a value of the verdict that none of its effects shows.
-    fn telling_changes(&self, input: &Candidate) -> Vec<String> {
+    fn telling_changes(&self, input: &Row) -> Vec<String> {
         let is_of_the_step =
-            |it: &&Candidate| it.event >= input.event && handled(self.run, it.event) == input.event;
+            |it: &&Row| it.event >= input.event && handled(self.run, it.event) == input.event;
         let shown: BTreeSet<&Term> =
-            self.candidates.iter().filter(is_of_the_step).flat_map(|it| &it.terms).collect();
+            self.rows.iter().filter(is_of_the_step).flat_map(|it| &it.terms).collect();
         let is_hidden = |it: &Term| {
             self.terms.weight(*it) > 0.0 && self.terms.is_value(*it) && !shown.contains(it)
         };
-        if input.place.is_some()
-            || !(input.extra >= IN_ANY_CASE || input.changed.iter().any(is_hidden))
-        {
+        let is_violating = self.focus.violating_step(self.run) == Some(input.event);
+        if input.place.is_some() || !(is_violating || input.changed.iter().any(is_hidden)) {
             return Vec::new();
         }
-        let mut changes = self.changes(input.event);
+        let mut changes: Vec<String> = self.teller.changes(input.event).collect();
         let weight = |text: &str| self.terms.of_parts(text).into_iter().sum::<f64>();
         changes.sort_by(|one, other| weight(other).total_cmp(&weight(one)));
         changes
-    }
-
-    /// The candidates to show, the best first. The terms, the line and the kind of a chosen step count less from then on, so
-    /// that the next one tells something new; but of two conflicting records, both are shown.
-    ///
-    /// A message is shown once, and so is an effect that several nodes have in common; a
-    /// record or a reply that a node repeats is shown twice.
-    fn choose(&self, mut found: Vec<Candidate>) -> Vec<Candidate> {
-        let is_point = |it: &Candidate| matches!(it.effect(self.run), Some(Effect::Reached(_)));
-        let mut told: BTreeMap<Term, i32> = BTreeMap::new();
-        let mut chosen: Vec<Candidate> = Vec::new();
-        let usual =
-            found.iter().map(|it| it.weight).find(|it| *it < IN_ANY_CASE).unwrap_or_default();
-        while chosen.len() < MOST_STEPS && found.first().is_some_and(|it| it.weight > usual / 20.0)
-        {
-            let candidate = found.remove(0);
-            let place = |it: &Candidate| self.run.event(it.event).place;
-            let may_repeat = candidate.is_record_or_reply(self.run);
-            let alike: Vec<_> = chosen.iter().filter(|it| it.gist == candidate.gist).collect();
-            let is_new = match alike[..] {
-                [] => true,
-                [first] => {
-                    let is_passed_on = first.place.is_none() != candidate.place.is_none();
-                    (may_repeat || is_passed_on) && place(first) == place(&candidate)
-                }
-                _ => false,
-            };
-            if !is_new && candidate.extra < IN_ANY_CASE {
-                continue;
-            }
-            candidate.terms.iter().for_each(|term| *told.entry(*term).or_default() += 1);
-            for other in &mut found {
-                let is_same_line = other.line.is_some() && other.line == candidate.line;
-                if other.extra >= IN_ANY_CASE {
-                    continue;
-                } else if is_same_line
-                    && other.conflict.is_some()
-                    && other.conflict == candidate.conflict
-                {
-                    other.extra += candidate.weight;
-                } else if is_same_line {
-                    (other.factor, other.extra) = (0.7 * other.factor, 0.3 * other.extra);
-                } else if is_point(&candidate) && is_point(other) {
-                    other.extra *= 0.7;
-                }
-                let times = |term| told.get(&term).copied().unwrap_or_default();
-                other.weight =
-                    other.weighed(|term| self.terms.weight(term) * 0.7_f64.powi(times(term)));
-            }
-            found.sort_by(Candidate::order);
-            chosen.push(candidate);
-        }
-        chosen
     }
 }

@@ -1,19 +1,29 @@
 //! Finds the nearest run that does not fail: the same run with one decision changed, as late as possible.
+//!
+//! A decision only gets values that the scenario can draw for it. Any other value, such as an election timeout outside
+//! its range, would prevent many failures and explain none.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::decide::{Parcel, Sent};
+use sim_core::rng::Key;
 use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::sim::Reseed;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, Workers};
 use super::{Case, Link, Parting, Sibling};
+use crate::threads::in_parallel;
 use sim_record::chronicle::lines::Line;
 use sim_record::chronicle::{Chronicle, EventId};
 use sim_record::variation::{Decision, Variation};
 
-/// The most runs that are tried.
-const MOST_RUNS: usize = 1_500;
+/// The most instants whose decisions are changed, counted back from the violation.
+const MOST_INSTANTS: usize = 200;
+/// The number of instants that are prepared at a time.
+const BATCH: usize = 10;
+/// How often the decisions of an instant are drawn again, to find the values that they can have.
+const REDRAWS: u64 = 8;
 
 /// A decision with another outcome.
 struct Candidate<'a> {
@@ -26,17 +36,24 @@ struct Candidate<'a> {
 pub(super) fn nearest(case: &Case<'_>) -> Option<(Sibling, BTreeSet<Line>)> {
     let Case { ref workers, run, broken, .. } = *case;
     workers.progress.is_at(|| String::from("looking for a change that prevents the violation"));
-    let before = case.relevant_decisions().rev().filter(|it| it.time <= broken);
-    let candidates = before.flat_map(|decision| {
-        let others = alternatives(decision, broken).into_iter();
-        others.map(move |alternative| Candidate { decision, alternative })
-    });
-    let candidates: Vec<Candidate<'_>> = candidates.take(MOST_RUNS).collect();
-    let variations: Vec<Variation> = candidates
-        .iter()
-        .map(|candidate| Variation::choosing(candidate.alternative.clone()))
-        .collect();
-    let results = attempt_until_prevented(case, &variations);
+    let mut instants: BTreeMap<Time, Vec<&Decision>> = BTreeMap::new();
+    for decision in case.relevant_decisions().rev().filter(|it| it.time <= broken) {
+        instants.entry(decision.time).or_default().push(decision);
+    }
+    let instants: Vec<Vec<&Decision>> = instants.into_values().rev().take(MOST_INSTANTS).collect();
+    let (mut candidates, mut results) = (Vec::new(), Vec::new());
+    for batch in instants.chunks(BATCH) {
+        let redraw = |number: usize| Some(redrawn(workers, &batch[number]));
+        let drawn = in_parallel(workers.jobs, batch.len(), || redraw, |_| false);
+        let drawn: Vec<Candidate<'_>> = drawn.into_iter().flatten().flatten().collect();
+        let variations: Vec<Variation> =
+            drawn.iter().map(|it| Variation::choosing(it.alternative.clone())).collect();
+        results.extend(attempt_until_prevented(case, &variations));
+        candidates.extend(drawn);
+        if results.last() == Some(&RunResult::Passed) || workers.deadline.is_over() {
+            break;
+        }
+    }
     let passed = results.iter().position(|how| *how == RunResult::Passed);
     let postponed = || {
         let later = results.iter().enumerate().filter_map(|(place, how)| match how {
@@ -101,52 +118,66 @@ fn prevents(case: &Case<'_>, variation: &Variation) -> bool {
     blamed.all(|one| other.operations.iter().any(|it| it.id == one.id && it.is_ok))
 }
 
-/// Other outcomes of a decision: later than all that led to the violation, earlier, and not at all.
-fn alternatives(decision: &Decision, broken: Time) -> Vec<Chosen> {
-    let too_late = broken.since(decision.time).as_nanos();
-    let lengths = |is: Duration| {
-        let is = is.as_nanos();
-        let later = is.saturating_add(too_late).next_multiple_of(A_MILLISECOND);
-        let sooner = is / 10 - is / 10 % ROUND_NS;
-        [Duration::from_nanos(later), Duration::from_nanos(sooner)]
+/// The other outcomes that the decisions of one instant have when they are drawn from other seeds.
+fn redrawn<'a>(workers: &Workers<'_>, decisions: &[&'a Decision]) -> Vec<Candidate<'a>> {
+    let at = decisions[0].time;
+    let mut drawn: Vec<Chosen> = Vec::new();
+    for number in (0..REDRAWS).take_while(|_| !workers.deadline.is_over()) {
+        let reseeds = vec![Reseed { at, seed: Key::new(workers.seed).about(number).word() }];
+        let until = Some(at.saturating_add(Duration::from_nanos(1)));
+        let variation = Variation { reseeds, until, ..Variation::default() };
+        let made = workers.scenario.decisions(workers.seed, &variation).into_iter();
+        drawn.extend(made.filter(|it| it.time == at).map(|it| it.chosen));
+    }
+    let candidates = |&decision: &&'a Decision| {
+        let others = alternatives(&decision.chosen, &drawn).into_iter();
+        others.map(move |alternative| Candidate { decision, alternative })
     };
-    match &decision.chosen {
-        // A late or lost reply would only hide the violation from the client.
-        Chosen::Message { sent: Sent { what: Parcel::Reply, .. }, .. } => Vec::new(),
-        Chosen::Message { sent, nth, fate } => {
-            let message = |fate| Chosen::Message { sent: *sent, nth: *nth, fate };
-            match fate {
-                ChosenFate::Lost => {
-                    let after = Some(Duration::from_millis(1));
-                    vec![message(ChosenFate::Arrives { after, copy: None })]
-                }
-                ChosenFate::Arrives { after, copy } => {
-                    let delays = lengths(after.unwrap_or(Duration::ZERO))
-                        .map(|after| ChosenFate::Arrives { after: Some(after), copy: *copy });
-                    // A lost request would hide the violation, not prevent it.
-                    let lost = (sent.what != Parcel::Request).then_some(ChosenFate::Lost);
-                    delays.into_iter().chain(lost).map(message).collect()
-                }
-            }
+    decisions.iter().flat_map(candidates).collect()
+}
+
+/// The outcomes of a decision among those drawn that differ most from it: the longest, the shortest, and those that
+/// have no length.
+fn alternatives(original: &Chosen, drawn: &[Chosen]) -> Vec<Chosen> {
+    let others = drawn.iter().filter(|it| *it != original && is_same_decision(it, original));
+    let others: Vec<&Chosen> = others.filter(|it| !hides_the_violation(it)).collect();
+    let lengths = || others.iter().copied().filter(|it| length(it).is_some());
+    let extremes = [lengths().max_by_key(|it| length(it)), lengths().min_by_key(|it| length(it))];
+    let without_length = others.iter().copied().filter(|it| length(it).is_none());
+    let mut alternatives: Vec<Chosen> = Vec::new();
+    for other in extremes.into_iter().flatten().chain(without_length) {
+        if !alternatives.contains(other) {
+            alternatives.push(other.clone());
         }
-        Chosen::Timer { seat, timer, nth, is } => {
-            let timer = |is| Chosen::Timer { seat: *seat, timer: timer.clone(), nth: *nth, is };
-            lengths(*is).map(timer).into()
+    }
+    alternatives
+}
+
+fn is_same_decision(one: &Chosen, other: &Chosen) -> bool {
+    use Chosen::{Choice, Message, Sync, Timer};
+    match (one, other) {
+        (Message { sent, nth, .. }, Message { sent: same, nth: n, .. }) => (sent, nth) == (same, n),
+        (Timer { seat, timer, nth, .. }, Timer { seat: s, timer: t, nth: n, .. }) => {
+            (seat, timer, nth) == (s, t, n)
         }
-        Chosen::Sync { seat, nth, is } => {
-            let sync = |is| Chosen::Sync { seat: *seat, nth: *nth, is };
-            lengths(*is).map(sync).into()
-        }
-        Chosen::Choice { seat, nth, is } => {
-            let others = (0..decision.of.min(MOST_CHOICES)).filter(|other| other != is);
-            others.map(|is| Chosen::Choice { seat: *seat, nth: *nth, is }).collect()
-        }
-        Chosen::Left { .. } | Chosen::Crash { .. } | Chosen::Gap { .. } => Vec::new(),
+        (Sync { seat, nth, .. }, Sync { seat: s, nth: n, .. })
+        | (Choice { seat, nth, .. }, Choice { seat: s, nth: n, .. }) => (seat, nth) == (s, n),
+        _ => false,
     }
 }
 
-const MOST_CHOICES: u64 = 4;
-const A_MILLISECOND: u64 = 1_000_000;
+/// A late or lost reply, or a lost request, would only keep the client from seeing the violation.
+const fn hides_the_violation(chosen: &Chosen) -> bool {
+    matches!(
+        chosen,
+        Chosen::Message { sent: Sent { what: Parcel::Reply, .. }, .. }
+            | Chosen::Message {
+                sent: Sent { what: Parcel::Request, .. },
+                fate: ChosenFate::Lost,
+                ..
+            }
+    )
+}
 
 /// The smallest change of a length that still prevents the violation, found by bisection; and whether there is one.
 fn least_change(
@@ -163,6 +194,7 @@ fn least_change(
     else {
         return as_found();
     };
+    let drawn = passes;
     while fails.abs_diff(passes) > PRECISION_NS {
         let middle = fails.midpoint(passes);
         let chosen = with_length(&candidate.alternative, middle);
@@ -177,6 +209,8 @@ fn least_change(
         true => passes.next_multiple_of(ROUND_NS),
         false => passes - passes % ROUND_NS,
     };
+    // Beyond the value that was drawn, the rounded one may lie outside the range.
+    let rounded = rounded.clamp(drawn.min(passes), drawn.max(passes));
     let rounded = with_length(&candidate.alternative, rounded);
     match workers.attempt(&Variation::choosing(rounded.clone())) {
         Some(RunResult::Passed) => (rounded, true),

@@ -18,7 +18,7 @@ pub(super) struct Workers<'a> {
     pub(super) seed: u64,
     /// The property that the seed violates.
     property: &'static str,
-    jobs: usize,
+    pub(super) jobs: usize,
     pub(super) deadline: Deadline<'a>,
     /// The number of runs so far.
     runs: AtomicU64,

@@ -2,17 +2,29 @@
 
 use crate::budget::Deadline;
 
+/// The most runs that are kept back for rounding.
+const MOST_RESERVED: u64 = 500;
+
 /// The limits of a search, and what it has used.
 pub(super) struct Budget<'a> {
     pub(super) deadline: Deadline<'a>,
     /// The number of runs that may be used.
     runs: u64,
+    /// Further runs that are kept back for rounding the result.
+    reserve: u64,
     spent: u64,
 }
 
 impl<'a> Budget<'a> {
     pub(super) const fn new(deadline: Deadline<'a>, runs: u64) -> Self {
-        Self { deadline, runs, spent: 0 }
+        let reserve = if runs / 10 < MOST_RESERVED { runs / 10 } else { MOST_RESERVED };
+        Self { deadline, runs: runs - reserve, reserve, spent: 0 }
+    }
+
+    /// Allows the runs that were kept back, until a later deadline.
+    pub(super) fn release_reserve(&mut self, deadline: Deadline<'a>) {
+        let spent = self.spent();
+        *self = Self { deadline, runs: self.runs + self.reserve, reserve: 0, spent };
     }
 
     /// Whether no further trial may begin. Every thread checks it.

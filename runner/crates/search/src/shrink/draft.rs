@@ -15,6 +15,9 @@ pub(super) struct Draft {
     pub(super) seed: u64,
 }
 
+/// The key under which a line of the script notes the pause that it needs. It is not written to the scenario's text.
+pub(super) const PAUSE: &str = "needs_pause";
+
 /// The path to a value: keys, and indices of lists.
 pub(super) type Path = Vec<Step>;
 
@@ -47,6 +50,9 @@ impl Draft {
         };
         if let Some(run) = tree.get_mut("run") {
             run.set("seeds", Some(scalar(seeds)));
+        }
+        if let Some(Value::List(lines)) = tree.get_mut("script").map(|it| &mut it.value) {
+            lines.iter_mut().for_each(|line| line.set(PAUSE, None));
         }
         document(tree.entries())
     }
@@ -101,6 +107,11 @@ impl Draft {
     /// The same with another scalar at a path.
     pub(super) fn with_text(&self, path: &[Step], text: impl Into<String>) -> Self {
         self.with_at(path, Some(scalar(text)))
+    }
+
+    /// Replaces the scalar at a path. Unlike [`with_text`](Self::with_text), it does not copy the scenario.
+    pub(super) fn set_text(&mut self, path: &[Step], text: impl Into<String>) {
+        put(&mut self.tree, path, Some(scalar(text)));
     }
 
     /// Every scalar below a key, with its path.
@@ -197,7 +208,9 @@ impl Draft {
             renamed.replace('\u{1}', "->")
         }
         let mut rename = |node: &mut Node| {
-            if let Value::Scalar { text, .. } = &mut node.value {
+            if let Value::Scalar { text, .. } = &mut node.value
+                && !is_generated(text)
+            {
                 *text = words(text, names);
             }
         };
@@ -214,6 +227,11 @@ impl Draft {
         }
         draft
     }
+}
+
+/// Whether a request is written as the arguments that generate it, so that its text cannot be changed.
+pub(super) fn is_generated(request: &str) -> bool {
+    request.contains(" [drawn ")
 }
 
 /// Changes a value, and all keys and values below it.

@@ -6,6 +6,11 @@ use super::search::Search;
 
 /// Removes entries from a list of the scenario; returns whether any could be removed.
 pub(super) fn drop_entries(search: &mut Search<'_>, key: &str) -> bool {
+    drop_ranges(search, key) | drop_pairs(search, key)
+}
+
+/// Removes ranges of consecutive entries, the longest first.
+pub(super) fn drop_ranges(search: &mut Search<'_>, key: &str) -> bool {
     let mut size = search.best.list(key).len();
     let mut changed = false;
     while size > 0 && !search.is_over() {
@@ -19,7 +24,7 @@ pub(super) fn drop_entries(search: &mut Search<'_>, key: &str) -> bool {
         };
         size = size.min(search.best.list(key).len());
     }
-    changed | drop_pairs(search, key)
+    changed
 }
 
 /// Removes chunks of one size, from the first entry to the last.

@@ -14,8 +14,23 @@ use super::search::Search;
 use super::times::ending_at;
 use super::trial::Judge;
 
-/// Removes nodes; two at a time where one is not enough, because a majority of four is as large as one of five.
-pub(super) fn drop_nodes(search: &mut Search<'_>) -> bool {
+/// How many nodes are removed at a time.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Removal {
+    Singly,
+    /// Two at a time where one is not enough, because a majority of four is as large as one of five.
+    AlsoInPairs,
+}
+
+/// Removes nodes; returns whether any could be removed.
+pub(super) fn drop_nodes(search: &mut Search<'_>, removal: Removal) -> bool {
+    // A smaller cluster may lack a role, or the spare nodes that it needs to make progress despite the faults.
+    if search.judge.preconditions.needs_progress() {
+        return false;
+    }
+    if search.judge.preconditions.are_enforced && changes_membership(search) {
+        return false;
+    }
     let mut changed = false;
     loop {
         let names = search.best.nodes();
@@ -26,6 +41,7 @@ pub(super) fn drop_nodes(search: &mut Search<'_>) -> bool {
         let pairs = names.iter().enumerate().flat_map(|(place, one)| {
             names[..place].iter().map(move |other| vec![other.clone(), one.clone()])
         });
+        let pairs = pairs.filter(|_| removal == Removal::AlsoInPairs);
         // The last node first: without it the others keep their numbers.
         let groups: Vec<Vec<String>> = pairs.rev().chain(ones.rev()).collect();
         let (best, judge) = (search.best.clone(), search.judge);
@@ -45,6 +61,15 @@ pub(super) fn drop_nodes(search: &mut Search<'_>) -> bool {
         }
         changed = true;
     }
+}
+
+/// Whether the script has a request for administrators. It may need other nodes to take over from one that leaves.
+fn changes_membership(search: &Search<'_>) -> bool {
+    let Some(scenario) = search.judge.load(&search.best) else { return false };
+    let words = scenario.expectations().words;
+    let administrative = &words.operations[words.usual_operations..];
+    let mut requests = search.best.list("script").iter().filter_map(|line| line.get("do")?.text());
+    requests.any(|request| administrative.contains(&request.split(' ').next().unwrap_or_default()))
 }
 
 /// The role in which each node starts.
@@ -161,6 +186,8 @@ mod tests {
 
     use super::*;
     use crate::budget::Deadline;
+    use crate::shrink::control::Control;
+    use crate::shrink::preconditions::Preconditions;
     use crate::shrink::reason::Reason;
     use sim_record::run::catalogue::Catalogue;
 
@@ -214,8 +241,12 @@ schedule:
             catalogue: &catalogue,
             property: "no_circle",
             reason: Reason::NONE,
+            control: &Control::None,
+            preconditions: Preconditions::waived("no_circle"),
             control_seeds: 0,
             needs_faults: false,
+            needs_a_reply: false,
+            original_length: Duration::ZERO,
             most_events: 1_000,
             deadline: Deadline::new(Duration::MAX, &stop),
         };

@@ -11,7 +11,7 @@ use sim_scenario::schedule_entry::{as_node, mid_step_crash};
 
 use super::draft::{Draft, length};
 use super::search::Search;
-use super::settings::{MOST_LENGTHS, without_chance};
+use super::settings::{usable_lengths, without_chance};
 use super::trial::Seeds;
 
 /// The number of seeds on which a run without random choices must fail.
@@ -77,7 +77,7 @@ fn pinned(search: &Search<'_>, draft: &Draft) -> Vec<Draft> {
     let Some(scenario) = search.judge.load(draft) else { return Vec::new() };
     let (_, recording) = scenario.record(&draft.text(), draft.seed);
     let fixed_to = |which: usize| {
-        let fixed = without_chance(draft, which);
+        let fixed = without_chance(draft, which, &search.judge.preconditions);
         let scenario = search.judge.load(&fixed)?;
         // Other seeds show which choices are random. A coin has the same result on half of them.
         let mut drawn: BTreeMap<(&str, String), Vec<(&str, String)>> = BTreeMap::new();
@@ -93,7 +93,7 @@ fn pinned(search: &Search<'_>, draft: &Draft) -> Vec<Draft> {
         schedule.extend(drawn.values().map(|entry| as_node(entry)));
         Some(fixed.with_list("schedule", schedule))
     };
-    (0..MOST_LENGTHS).filter_map(fixed_to).collect()
+    (0..usable_lengths(&search.judge.preconditions)).filter_map(fixed_to).collect()
 }
 
 /// The number of seeds that are compared: all of them rarely throw the same coin alike.

@@ -8,7 +8,7 @@ use sim_record::anomaly;
 use sim_record::outcome::{Outcome, Verdict};
 
 /// How a run broke its script, as far as a smaller scenario must do the same; or the anomaly of its history. All
-/// violations of an invariant or a goal have the same reason.
+/// violations of an invariant have the same reason.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Reason {
     pub(super) detail: Detail,
@@ -25,6 +25,8 @@ pub(super) enum Detail {
     Result,
     /// The time and the roles at the end too. The request fails with and without the faults.
     Moment,
+    /// For a liveness property: the wording of what is missing, without its names and numbers.
+    Wording,
 }
 
 impl Reason {
@@ -42,13 +44,16 @@ impl Reason {
                     Some(_) => "answered",
                 };
                 match detail {
-                    Detail::Kind => content(kind),
+                    Detail::Kind | Detail::Wording => content(kind),
                     Detail::Result => content(result),
                     Detail::Moment => {
                         let roles = outcome.signature.as_ref().map(ToString::to_string);
                         content(&(result, roles, violation.time))
                     }
                 }
+            }
+            Verdict::Violated(violation) if detail == Detail::Wording => {
+                content(&wording(&violation.message))
             }
             Verdict::Violated(violation) => content(&anomaly::of(violation).unwrap_or_default()),
             Verdict::Passed | Verdict::Inconclusive { .. } => 0,
@@ -60,4 +65,14 @@ impl Reason {
     pub(super) fn is_that_of(self, outcome: &Outcome) -> bool {
         Self::of(outcome, self.detail) == self
     }
+}
+
+/// The stems of the first long words that say what a liveness property is waiting for. Short words and word endings
+/// change with the number of nodes that the message lists.
+fn wording(message: &str) -> Vec<&str> {
+    const WORDS: usize = 2;
+    const STEM: usize = 5;
+    let missing = message.split_once(": ").map_or(message, |(_deadline, missing)| missing);
+    let words = missing.split(' ').filter(|word| word.bytes().all(|it| it.is_ascii_lowercase()));
+    words.filter_map(|word| word.get(..STEM)).take(WORDS).collect()
 }

@@ -7,7 +7,7 @@ use sim_yaml::{Node, scalar};
 
 use sim_scenario::schedule_entry::as_node;
 
-use super::draft::{Draft, entry, path};
+use super::draft::{Draft, PAUSE, entry, is_generated, path};
 use super::lists::drop_entries;
 use super::search::Search;
 use super::trial::Seeds;
@@ -19,9 +19,25 @@ pub(super) fn drop_workload(search: &mut Search<'_>) -> bool {
         let has_any = keys.iter().any(|key| best.has(key));
         has_any.then(|| keys.iter().fold(best.clone(), |draft, key| draft.with(key, None)))
     };
-    let none = [without(&["clients", "script"]), without(&["clients"]), without(&["script"])];
+    let script_only = match search.judge.preconditions.are_enforced {
+        true => without_workload(&best),
+        false => without(&["clients"]),
+    };
+    let none = [without(&["clients", "script"]), script_only, without(&["script"])];
     let candidates: Vec<Draft> = none.into_iter().flatten().collect();
     search.first_of(search.seeds, &candidates).is_some()
+}
+
+/// The keys of `clients` that describe the requests which they generate.
+const WORKLOAD: [&str; 6] = ["rate", "think", "mix", "from", "until", "keys"];
+
+/// The same scenario with only its script, whose clients keep their timeouts; `None` if there is no workload to remove.
+fn without_workload(draft: &Draft) -> Option<Draft> {
+    let has = |key: &str| draft.at(&path(&["clients", key])).is_some();
+    let keys = WORKLOAD.into_iter().chain(["queue"]);
+    let keys = keys.chain((!has_client_requests(draft)).then_some("count"));
+    (has("rate") || has("think"))
+        .then(|| keys.fold(draft.clone(), |it, key| it.with_at(&path(&["clients", key]), None)))
 }
 
 /// Writes the workload into the script, where its requests can be removed one by one.
@@ -41,7 +57,7 @@ pub(super) fn spell_out(search: &mut Search<'_>) -> bool {
         as_node(&[("at", at), ("by", asked.by), ("do", asked.what)])
     }));
     let mut quiet = clients.clone();
-    for key in ["rate", "think", "mix", "from", "until", "keys"] {
+    for key in WORKLOAD {
         quiet.set(key, None);
     }
     if clients.get("rate").is_some() && clients.get("queue").is_none() {
@@ -54,12 +70,17 @@ pub(super) fn spell_out(search: &mut Search<'_>) -> bool {
 /// Removes requests, and clients that send none.
 pub(super) fn drop_requests(search: &mut Search<'_>) -> bool {
     let dropped = drop_entries(search, "script");
-    let renumbered = renumbered(&search.best);
+    let keeps_clients = search.judge.preconditions.are_enforced && search.best.has("script");
+    let renumbered = renumbered(&search.best).filter(|it| it.has("clients") || !keeps_clients);
     dropped | renumbered.is_some_and(|draft| search.takes(draft))
 }
 
 /// Moves requests to clients beside nodes: all beside one node, or one after another.
 pub(super) fn move_beside_nodes(search: &mut Search<'_>) -> bool {
+    // Such a client cannot turn to another node, so it may get no reply where the original one would.
+    if search.judge.preconditions.are_enforced {
+        return false;
+    }
     let mut changed = move_lines(search, None);
     let mut number = 0;
     while number < search.best.list("script").len() && !search.is_over() {
@@ -104,16 +125,20 @@ fn without_decisions_about_clients(draft: &Draft) -> Option<Draft> {
 
 /// Shortens operations: numbers their values, and uses a single key.
 pub(super) fn shorten_operations(search: &mut Search<'_>) -> bool {
+    // The expected results of a script refer to its keys and values.
+    if search.judge.preconditions.needs_progress() {
+        return false;
+    }
     let best = search.best.clone();
     let renamed = |shorter: &mut dyn FnMut(&str, usize) -> Option<String>| {
         let mut draft = best.clone();
         for number in 0..best.list("script").len() {
             let path = entry("script", number, "do");
-            let Some(text) = best.text_at(&path) else { continue };
+            let Some(text) = best.text_at(&path).filter(|it| !is_generated(it)) else { continue };
             let words = text.split(' ').enumerate();
             let words =
                 words.map(|(place, word)| shorter(word, place).unwrap_or_else(|| word.into()));
-            draft = draft.with_text(&path, words.collect::<Vec<_>>().join(" "));
+            draft.set_text(&path, words.collect::<Vec<_>>().join(" "));
         }
         draft
     };
@@ -143,6 +168,10 @@ pub(super) fn unify_operations(search: &mut Search<'_>) -> bool {
         tasks.dedup();
         tasks
     };
+    // Checkers may rely on each write having a value of its own.
+    if search.judge.preconditions.are_enforced {
+        return false;
+    }
     let mut changed = false;
     let best = search.best.clone();
     let known = tasks(&best);
@@ -189,7 +218,9 @@ fn beside(draft: &Draft, number: Option<usize>, node: &str) -> Draft {
 /// A line with its keys in the usual order.
 fn in_order(line: &Node, node: &str) -> Node {
     let text = |key: &str| line.get(key).and_then(Node::text).unwrap_or_default().to_owned();
-    as_node(&[("at", text("at")), ("through", node.into()), ("do", text("do"))])
+    let mut moved = as_node(&[("at", text("at")), ("through", node.into()), ("do", text("do"))]);
+    moved.set(PAUSE, line.get(PAUSE).cloned());
+    moved
 }
 
 /// The same without `clients`, if none of them sends a request.

@@ -37,6 +37,8 @@ pub(super) struct Search<'a> {
     pub(super) outcome: Outcome,
     /// Whether a script cannot express the requests that clients draw.
     pub(super) cannot_write_requests: bool,
+    /// Whether the control was set aside because it does not pass the original run.
+    pub(super) is_control_unsuitable: bool,
 }
 
 impl Search<'_> {
@@ -70,6 +72,8 @@ impl Search<'_> {
         count: usize,
         candidate: impl Fn(usize) -> Option<Draft> + Sync,
     ) -> Option<usize> {
+        let preconditions = self.judge.preconditions;
+        let candidate = |number| preconditions.apply(candidate(number)?);
         let trials = self.attempt(seeds, count, &candidate, true);
         for (number, trial) in trials.into_iter().enumerate() {
             if !self.budget.take(trial.runs) {

@@ -2,32 +2,39 @@
 
 use sim_core::Duration;
 use sim_core::chance::Delay;
-use sim_yaml::Node;
+use sim_yaml::{Node, scalar};
 
 use super::draft::{Draft, Path, Step, entry, length};
+use super::preconditions::Preconditions;
 use super::search::Search;
-use super::times::rounder;
+use super::times::{round_down, rounder};
 
 /// Removes settings that the scenario does not need in order to fail.
 pub(super) fn drop_settings(search: &mut Search<'_>) -> bool {
     let drawn = search.drawn.clone();
-    let stays = search.judge.must_recover();
+    let (stays, preconditions) = (search.judge.must_recover(), search.judge.preconditions);
     let ends = |path: &Path| path.last() == Some(&Step::Key("until".into()));
     each(search, |draft| {
         let settings = settings(draft).into_iter().filter(|path| !drawn.contains(path));
-        let settings = settings.filter(|path| !(stays && ends(path)));
-        settings.map(|path| draft.with_at(&path, None)).collect()
+        let settings =
+            settings.filter(|path| !(stays && ends(path) || preconditions.protects(path)));
+        settings.map(|path| (path, None)).collect()
     })
 }
 
 /// Replaces ranges by a single length.
 pub(super) fn fix_ranges(search: &mut Search<'_>) -> bool {
+    // Equal timeouts, or the longest delay for every message, can keep a correct system from making progress.
+    if search.judge.preconditions.needs_progress() {
+        return false;
+    }
+    let preconditions = search.judge.preconditions;
     each(search, |draft| {
-        let ranges = ranges(draft).into_iter();
+        let ranges = ranges(draft).into_iter().filter(|(path, _)| !preconditions.protects(path));
         ranges
             .flat_map(|(path, delay)| {
-                let lengths = lengths(delay).into_iter();
-                lengths.map(move |length| draft.with_text(&path, length.to_string()))
+                let lengths = lengths(delay).into_iter().take(usable_lengths(&preconditions));
+                lengths.map(move |length| (path.clone(), Some(length.to_string())))
             })
             .collect()
     })
@@ -35,6 +42,9 @@ pub(super) fn fix_ranges(search: &mut Search<'_>) -> bool {
 
 /// Lowers plain numbers, so that counters reach them sooner.
 pub(super) fn lower_numbers(search: &mut Search<'_>) -> bool {
+    if search.judge.preconditions.are_enforced {
+        return false;
+    }
     each(search, |draft| {
         let numbers = ["config", "nodes"].into_iter().flat_map(|key| draft.scalars(key));
         let less = numbers.flat_map(|(path, text)| {
@@ -43,50 +53,106 @@ pub(super) fn lower_numbers(search: &mut Search<'_>) -> bool {
             let less = less.filter(move |less| *less > 0 && *less < number);
             less.map(move |less| (path.clone(), less.to_string()))
         });
-        less.map(|(path, less)| draft.with_text(&path, less)).collect()
+        less.map(|(path, less)| (path, Some(less))).collect()
     })
 }
 
 /// Rounds the lengths of decisions and settings.
 pub(super) fn round_lengths(search: &mut Search<'_>) -> bool {
+    let preconditions = search.judge.preconditions;
     each(search, |draft| {
         let mut candidates = Vec::new();
-        for key in ["network", "disk", "config", "nodes", "clients", "schedule", "faults"] {
-            for (path, text) in draft.scalars(key) {
-                let better = if is_a_time(&path) { Vec::new() } else { rounder_text(&text) };
-                candidates.extend(better.iter().map(|better| draft.with_text(&path, better)));
-            }
+        for (path, text) in quantities(draft, &preconditions) {
+            let better = rounder_text(&text, preconditions.are_enforced);
+            candidates.extend(better.into_iter().map(|better| (path.clone(), Some(better))));
         }
         candidates
     })
 }
 
-/// Rounder quantities near this one: lengths and clock errors.
-fn rounder_text(text: &str) -> Vec<String> {
-    let sign = if text.starts_with(['+', '-']) { &text[..1] } else { "" };
-    let size = &text[sign.len()..];
-    if let Some(ppm) = size.strip_suffix("ppm").and_then(|ppm| ppm.parse::<u64>().ok()) {
+/// The same scenario with all lengths and probabilities that may change cut to their first two digits.
+pub(super) fn with_short_quantities(draft: &Draft, preconditions: &Preconditions<'_>) -> Draft {
+    let shortened = |text: &str| {
+        let (sign, size) = split_sign(text);
+        match (ppm(size), size.parse::<Duration>()) {
+            (Some(ppm), _) => format!("{sign}{}", share(sign, round_down(ppm))),
+            (None, Ok(length)) => {
+                format!("{sign}{}", Duration::from_nanos(round_down(length.as_nanos())))
+            }
+            (None, Err(_)) => text.to_owned(),
+        }
+    };
+    let mut changed = draft.clone();
+    for (path, text) in quantities(draft, preconditions) {
+        let short = text.split("..").map(shortened).collect::<Vec<_>>().join("..");
+        if short.len() < text.len() {
+            changed.set_text(&path, short);
+        }
+    }
+    changed
+}
+
+/// The scalars that may be rounded, apart from the times of the run.
+fn quantities(draft: &Draft, preconditions: &Preconditions<'_>) -> Vec<(Path, String)> {
+    let sections = ["network", "disk", "config", "nodes", "clients", "schedule", "faults"];
+    let scalars = sections.into_iter().flat_map(|key| draft.scalars(key));
+    scalars.filter(|(path, _)| !is_a_time(path) && !preconditions.protects(path)).collect()
+}
+
+fn split_sign(text: &str) -> (&str, &str) {
+    text.split_at(usize::from(text.starts_with(['+', '-'])))
+}
+
+fn ppm(text: &str) -> Option<u64> {
+    text.strip_suffix("ppm")?.parse().ok()
+}
+
+/// Parts per million as text. A probability, which has no sign, is a percentage if that is exact.
+fn share(sign: &str, ppm: u64) -> String {
+    const PERCENT: u64 = 10_000;
+    match sign.is_empty() && ppm.is_multiple_of(PERCENT) {
+        true => format!("{}%", ppm / PERCENT),
+        false => format!("{ppm}ppm"),
+    }
+}
+
+/// Rounder quantities near this one: lengths, clock errors, and the upper ends of ranges. A larger delay or clock error
+/// may exceed what the system tolerates, which `only_down` rules out.
+fn rounder_text(text: &str, only_down: bool) -> Vec<String> {
+    if let Some((from, to)) = text.split_once("..") {
+        return rounder_text(to, only_down).iter().map(|to| format!("{from}..{to}")).collect();
+    }
+    let (sign, size) = split_sign(text);
+    if let Some(ppm) = ppm(size) {
         let grain = 10_u64.pow(ppm.checked_ilog10().unwrap_or(0));
-        let near = [ppm / grain * grain, (ppm / grain + 1) * grain];
-        let near = near.into_iter().filter(|_| !ppm.is_multiple_of(grain));
-        return near.map(|ppm| format!("{sign}{ppm}ppm")).collect();
+        let near = [ppm / grain * grain, (ppm / grain + 1) * grain].into_iter();
+        let near = near.filter(|near| !ppm.is_multiple_of(grain) && (*near < ppm || !only_down));
+        return near.map(|ppm| format!("{sign}{}", share(sign, ppm))).collect();
     }
     let Ok(length) = size.parse::<Duration>() else { return Vec::new() };
     let better = rounder(length.as_nanos()).into_iter().map(Duration::from_nanos);
+    let better = better.filter(|better| *better < length || !only_down);
     better.map(|length| format!("{sign}{length}")).collect()
 }
 
-/// Takes one candidate after another, as long as there is one.
-fn each(search: &mut Search<'_>, candidates: impl Fn(&Draft) -> Vec<Draft>) -> bool {
+/// A setting with its new value, or `None` to remove it.
+type Edit = (Path, Option<String>);
+
+/// Makes one edit after another, as long as there is one that can be made.
+fn each(search: &mut Search<'_>, edits: impl Fn(&Draft) -> Vec<Edit>) -> bool {
     let (mut changed, mut refused) = (false, 0);
     loop {
-        let all = candidates(&search.best);
+        let (all, best) = (edits(&search.best), search.best.clone());
         // A rejected candidate is tried again in the next round, and not after each one that is taken.
         let left = all.get(refused..).unwrap_or_default();
         if left.is_empty() || search.is_over() {
             return changed;
         }
-        let Some(number) = search.first_of(search.seeds, left) else { return changed };
+        let edited = |number: usize| {
+            let (path, value) = &left[number];
+            Some(best.with_at(path, value.as_deref().map(scalar)))
+        };
+        let Some(number) = search.first(left.len(), edited) else { return changed };
         refused += number;
         changed = true;
     }
@@ -158,10 +224,13 @@ fn delay(node: &Node) -> Option<Delay> {
     }
 }
 
-/// The most lengths that replace a range.
-pub(super) const MOST_LENGTHS: usize = 3;
+/// How many of the [lengths] of a range may replace it. If every message took the longest, a correct system might time
+/// out forever.
+pub(super) const fn usable_lengths(preconditions: &Preconditions<'_>) -> usize {
+    if preconditions.are_enforced { 1 } else { 3 }
+}
 
-/// The lengths that may replace a range, the best first.
+/// The lengths that may replace a range, the shortest first.
 pub(super) fn lengths(delay: Delay) -> Vec<Duration> {
     match delay {
         Delay::Fixed(length) => vec![length],
@@ -180,14 +249,19 @@ fn is_a_time(path: &Path) -> bool {
     ["at", "until", "from"].contains(&last.as_str())
 }
 
-/// The same scenario without random choices. Every range becomes its first, second or third length; no message is lost,
+/// The same scenario without random choices. Every range that may change becomes its first, second or third
+/// length; no message is lost,
 /// duplicated or reordered by chance; and a crash loses all unsynced writes.
-pub(super) fn without_chance(draft: &Draft, which: usize) -> Draft {
+pub(super) fn without_chance(
+    draft: &Draft,
+    which: usize,
+    preconditions: &Preconditions<'_>,
+) -> Draft {
     let mut fixed = draft.clone();
-    for (path, delay) in ranges(draft) {
+    for (path, delay) in ranges(draft).into_iter().filter(|(it, _)| !preconditions.protects(it)) {
         let lengths = lengths(delay);
         let length = lengths[which.min(lengths.len() - 1)];
-        fixed = fixed.with_text(&path, length.to_string());
+        fixed.set_text(&path, length.to_string());
     }
     let by_chance = ["loss", "duplicate", "reorder", "lose_unsynced", "torn_write"];
     for section in ["network", "disk", "faults"] {
@@ -211,10 +285,19 @@ mod tests {
 
     #[test]
     fn quantities_are_rounded_with_their_sign_and_unit() {
-        assert_eq!(rounder_text("+5325ppm"), ["+5000ppm", "+6000ppm"]);
-        assert_eq!(rounder_text("-7000ppm"), [""; 0]);
-        assert_eq!(rounder_text("-1200ms")[0], "-1s");
-        assert_eq!(rounder_text("A,B -> C"), [""; 0]);
+        assert_eq!(rounder_text("+5325ppm", false), ["+5000ppm", "+6000ppm"]);
+        assert_eq!(rounder_text("+5325ppm", true), ["+5000ppm"]);
+        assert_eq!(rounder_text("-7000ppm", false), [""; 0]);
+        assert_eq!(rounder_text("-1200ms", false)[0], "-1s");
+        assert_eq!(rounder_text("1ms..77322156ns", true)[0], "1ms..50ms");
+        assert_eq!(rounder_text("A,B -> C", false), [""; 0]);
+    }
+
+    #[test]
+    fn all_quantities_are_shortened_at_once() {
+        let draft = Draft::new("network: { latency: 1ms..65122815ns, loss: 100000ppm }\n", 0);
+        let short = with_short_quantities(&draft, &Preconditions::waived("any"));
+        assert_eq!(short.text(), "network: { latency: 1ms..65ms, loss: 10% }\n");
     }
 
     #[test]
@@ -226,7 +309,7 @@ config: { election_timeout: 150ms..300ms }
 faults:
   - { link: all, latency: 1ms..3ms, loss: 5%, at: 1s }
 ";
-        let fixed = without_chance(&Draft::new(text, 0), 1);
+        let fixed = without_chance(&Draft::new(text, 0), 1, &Preconditions::waived("any"));
         let expected = "\
 network: { latency: 60ms, links: { A -> B: { loss: 0% } } }
 disk: { fsync: 2ms }

@@ -43,9 +43,13 @@ impl Size {
         self.faults <= 2 && self.requests <= 3 && self.decisions <= 3 && self.nodes <= 5
     }
 
-    /// Whether it has no more faults and no more requests than another run.
+    /// Whether it has no more faults and no more requests than another run, and few additional decisions.
     pub(super) const fn is_within(&self, other: &Self) -> bool {
-        self.faults <= other.faults && self.requests <= other.requests
+        /// A longer schedule is of no use to a reader, and no longer applies once the bug is fixed.
+        const MOST_DECISIONS: u64 = 50;
+        self.faults <= other.faults
+            && self.requests <= other.requests
+            && self.decisions <= other.decisions + MOST_DECISIONS
     }
 
     /// The effort to act it out. The scenario with the smallest weight wins.
@@ -69,7 +73,7 @@ impl Size {
     }
 
     /// `2 faults, 1 request, 3 nodes, 1.20s, 97 events`.
-    pub(crate) fn in_a_line(&self) -> String {
+    pub fn in_a_line(&self) -> String {
         let mut parts = vec![
             many(self.faults, "fault"),
             many(self.requests, "request"),

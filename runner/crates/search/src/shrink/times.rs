@@ -1,9 +1,11 @@
 //! Shortens runs and the gaps in them, and rounds their times.
 
 use sim_core::{Duration, Time};
-use sim_yaml::Node;
+use sim_yaml::{Node, scalar};
 
-use super::draft::{Draft, Path, entry, length, path};
+use sim_record::outcome::Outcome;
+
+use super::draft::{Draft, PAUSE, Path, entry, length, path};
 use super::search::Search;
 
 /// Ends the run earlier.
@@ -18,7 +20,7 @@ pub(super) fn end_sooner(search: &mut Search<'_>) -> bool {
         ends.extend([broken + 1, round_up(broken + 1)]);
         ends.sort_unstable();
         let best = search.best.clone();
-        let over = if search.judge.must_recover() { last_end(&best) } else { 0 };
+        let over = earliest_end(search);
         ends.retain(|&sooner| sooner > over && sooner < end);
         let sooner = |number: usize| Some(ending_at(&best, Duration::from_nanos(ends[number])));
         if search.first(ends.len(), sooner).is_none() {
@@ -33,10 +35,25 @@ pub(super) fn end_sooner(search: &mut Search<'_>) -> bool {
     changed
 }
 
-/// The latest `until` of a fault.
-fn last_end(draft: &Draft) -> u64 {
-    let ends = draft.list("faults").iter().filter_map(|fault| length(fault.get("until")));
-    ends.max().map_or(0, Duration::as_nanos)
+/// Ends the run soon after the violation or after the last request, in at most two runs.
+pub(super) fn trim_end(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let violated = search.outcome.ended.since(Time::ZERO).as_nanos();
+    let last = instants(&best).last().map(|last| last.saturating_add(1_000 * MILLI));
+    let mut ends: Vec<u64> = last.into_iter().chain([violated + 1]).map(round_up).collect();
+    ends.retain(|end| *end > earliest_end(search) && *end < best.lasting().as_nanos());
+    ends.sort_unstable();
+    let sooner = |number: usize| Some(ending_at(&best, Duration::from_nanos(ends[number])));
+    search.first(ends.len(), sooner).is_some()
+}
+
+/// The time after which a run may end. For a liveness property, a fault that is cut off would count as permanent.
+fn earliest_end(search: &Search<'_>) -> u64 {
+    let Search { judge, best, .. } = search;
+    let must_recover =
+        judge.must_recover() || (judge.preconditions.are_enforced && best.has_goal(judge.property));
+    let ends = best.list("faults").iter().filter_map(|fault| length(fault.get("until")));
+    ends.max().filter(|_| must_recover).map_or(0, Duration::as_nanos)
 }
 
 /// The same scenario up to a time: later faults and requests are removed, and faults that end later have no end.
@@ -78,11 +95,20 @@ fn each_instant(
 
 /// Shortens the time between two faults or requests.
 pub(super) fn close_gaps(search: &mut Search<'_>) -> bool {
+    // The system may need the time, for example to elect its first leader.
+    if search.judge.preconditions.needs_progress() {
+        return false;
+    }
     each_instant(search, |search, before, at| {
         let gap = at - before;
         let gaps = GAPS.into_iter().chain([gap / MILLI / 2, gap / MILLI * 3 / 4]);
         let mut gaps: Vec<u64> = gaps.map(|millis| millis * MILLI).collect();
-        gaps.retain(|&shorter| shorter < gap);
+        let script = search.best.list("script").iter();
+        let then =
+            script.filter(|line| length(line.get("at")).is_some_and(|it| it.as_nanos() == at));
+        gaps.extend(then.filter_map(|line| length(line.get(PAUSE))).map(Duration::as_nanos));
+        let shortest = search.judge.preconditions.shortest_gap().as_nanos();
+        gaps.retain(|shorter| (shortest..gap).contains(shorter));
         gaps.sort_unstable();
         gaps.dedup();
         let best = search.best.clone();
@@ -98,24 +124,82 @@ const GAPS: [u64; 12] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 1_000];
 
 /// Rounds the times of faults and requests.
 pub(super) fn round(search: &mut Search<'_>) -> bool {
+    if search.judge.preconditions.keeps_times() {
+        return false;
+    }
     each_instant(search, |search, _, at| {
-        let (better, best) = (rounder(at), search.best.clone());
+        let (mut better, best) = (rounder(at), search.best.clone());
+        if search.judge.preconditions.are_enforced {
+            // The order of requests and faults may be a precondition.
+            let times = instants(&best);
+            let passes = |to: u64| {
+                times.iter().any(|it| *it != at && (to.min(at)..=to.max(at)).contains(it))
+            };
+            better.retain(|to| !passes(*to));
+        }
         search.first(better.len(), |candidate| {
             Some(moved(&best, |time| if time == at { better[candidate] } else { time }))
         })
     })
 }
 
-/// Leaves as much time after the violation as before it, or at least rounds up the end of the run. Once the bug is
-/// mended, the scenario is a regression test, and the mended run may take longer.
+/// The same scenario with all times rounded down to whole milliseconds.
+pub(super) fn with_whole_milliseconds(draft: &Draft) -> Draft {
+    moved(draft, |time| time / MILLI * MILLI).lasting_for(draft.lasting())
+}
+
+/// The least time after a violation, which is enough for several retries at the default timeouts.
+const LEAST_RECOVERY: u64 = 2_000 * MILLI;
+
+/// Leaves time after the violation, or at least rounds up the end of the run. Once the bug is fixed, the scenario is a
+/// regression test, which only passes if the run is long enough for a request to be answered.
 pub(super) fn leave_time(search: &mut Search<'_>) -> bool {
-    let end = search.best.lasting().as_nanos();
+    let Search { best, outcome, judge, .. } = &*search;
+    let end = best.lasting().as_nanos();
     // A goal has a time of its own.
-    let has_goal = search.best.get("expect").is_some_and(|it| it.get("eventually").is_some());
-    let later = [if has_goal { end } else { 2 * end }, end].map(round_up);
-    let longer = |end| search.best.lasting_for(Duration::from_nanos(end));
-    let candidates: Vec<Draft> = later.into_iter().filter(|it| *it != end).map(longer).collect();
+    let has_goal = best.get("expect").is_some_and(|it| it.get("eventually").is_some());
+    let extra = if has_goal { &[0][..] } else { &[end.max(LEAST_RECOVERY), end, 0] };
+    let later = extra.iter().map(|extra| round_up(end.saturating_add(*extra)));
+    let longer = later.filter(|it| *it != end).map(|it| best.lasting_for(Duration::from_nanos(it)));
+    // No control has shown that a correct system gets any request through.
+    let recovering = (judge.preconditions.are_enforced && !judge.preconditions.needs_progress())
+        .then(|| with_time_to_recover(best, outcome, judge.original_length));
+    let patient = recovering.as_ref().filter(|_| outcome.operations.latencies.is_empty());
+    let patient = patient.and_then(|it| with_timeout(it, Duration::from_nanos(LEAST_RECOVERY)));
+    let candidates: Vec<Draft> = patient.into_iter().chain(recovering).chain(longer).collect();
     search.first_of(search.seeds, &candidates).is_some()
+}
+
+/// The same scenario, in which the faults end after the violation and the run goes on. If the violation ends the failing
+/// run, a longer run costs nothing, so it gets at least its original length.
+pub(super) fn with_time_to_recover(draft: &Draft, failed: &Outcome, original: Duration) -> Draft {
+    let violated = failed.ended.since(Time::ZERO).as_nanos();
+    let end = round_up(violated.saturating_add(violated.max(LEAST_RECOVERY)));
+    let is_cut_short = violated < draft.lasting().as_nanos();
+    let end = Duration::from_nanos(end).max(if is_cut_short { original } else { draft.lasting() });
+    healed(&draft.lasting_for(end), round_up(violated + 1))
+}
+
+/// The same scenario with clients that wait this long for a reply, if they give up sooner.
+pub(super) fn with_timeout(draft: &Draft, least: Duration) -> Option<Draft> {
+    let timeout = path(&["clients", "timeout"]);
+    (length(draft.at(&timeout))? < least).then(|| draft.with_text(&timeout, least.to_string()))
+}
+
+/// The same scenario in which the faults without an end stop at this time.
+fn healed(draft: &Draft, at: u64) -> Draft {
+    const CAN_END: [&str; 4] = ["crash", "partition", "cut", "link"];
+    let mut faults = draft.list("faults").to_vec();
+    let is_endless = |fault: &Node| {
+        let has_begun = length(fault.get("at")).is_none_or(|begins| begins.as_nanos() < at);
+        has_begun
+            && fault.get("until").is_none()
+            && CAN_END.iter().any(|kind| fault.get(kind).is_some())
+    };
+    for fault in faults.iter_mut().filter(|fault| is_endless(fault)) {
+        fault.set("until", Some(scalar(Duration::from_nanos(at).to_string())));
+    }
+    draft.with_list("faults", faults)
 }
 
 /// Rounder lengths near this one, the roundest first.
@@ -151,8 +235,14 @@ fn round_up(nanos: u64) -> u64 {
     nanos.div_ceil(grain) * grain
 }
 
+/// The previous number with two significant digits.
+pub(super) fn round_down(number: u64) -> u64 {
+    let grain = 10_u64.pow(number.checked_ilog10().unwrap_or(0).saturating_sub(1));
+    number / grain * grain
+}
+
 /// All times in the scenario, sorted.
-fn instants(draft: &Draft) -> Vec<u64> {
+pub(super) fn instants(draft: &Draft) -> Vec<u64> {
     let mut times: Vec<u64> =
         places(draft).iter().filter_map(|place| nanos_at(draft, place)).collect();
     times.sort_unstable();
@@ -175,7 +265,7 @@ fn moved(draft: &Draft, to: impl Fn(u64) -> u64) -> Draft {
     let mut changed = draft.lasting_for(end);
     for place in places(draft) {
         if let Some(nanos) = nanos_at(draft, &place) {
-            changed = changed.with_text(&place, Duration::from_nanos(to(nanos)).to_string());
+            changed.set_text(&place, Duration::from_nanos(to(nanos)).to_string());
         }
     }
     changed

@@ -1,9 +1,10 @@
-//! The trial of a candidate: it counts if it violates the same property, and passes without the flaw.
+//! The trial of a candidate: it counts if it violates the same property, and its control passes.
 
 use std::cell::OnceCell;
 
+use sim_core::Duration;
 use sim_core::check::builtin;
-use sim_yaml::{map, scalar};
+use sim_yaml::{list, map, scalar};
 
 use crate::budget::Deadline;
 use sim_record::outcome::{Outcome, Verdict};
@@ -11,8 +12,11 @@ use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{Notes, Prepared, Worker};
 use sim_scenario::Source;
 
+use super::control::{Control, ControlResult};
 use super::draft::Draft;
+use super::preconditions::Preconditions;
 use super::reason::{Detail, Reason};
+use super::times;
 
 /// The seeds on which a candidate must fail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -41,11 +45,19 @@ pub(super) struct Judge<'a> {
     pub(super) property: &'a str,
     /// The reason of the violation, which must be the same.
     pub(super) reason: Reason,
-    /// For a scenario without a flaw, the number of seeds on which its control, the same scenario without faults, may
-    /// be tried; it must pass on one of them. 0 if there is no such control.
+    /// The correct implementation that must pass them.
+    pub(super) control: &'a Control,
+    pub(super) preconditions: Preconditions<'a>,
+    /// Unless the control is the same code: the number of seeds on which the same scenario without faults may be tried.
+    /// It must pass on one of them. 0 if the original fails without its faults too.
     pub(super) control_seeds: u64,
     /// Whether they must pass without their faults: then the faults are a part of the bug.
     pub(super) needs_faults: bool,
+    /// Whether one of their requests must be answered, if they have any. Otherwise a correct system could not pass
+    /// them: a sweep without a single reply is inconclusive.
+    pub(super) needs_a_reply: bool,
+    /// The length that the original scenario gives its runs.
+    pub(super) original_length: Duration,
     /// The most events of a candidate: one that runs much longer than the original is not smaller.
     pub(super) most_events: u64,
     /// From then on no run begins, and a trial that is not complete does not count.
@@ -60,16 +72,16 @@ pub(super) struct Trial {
     pub(super) failed: Option<Outcome>,
 }
 
-/// The control of a candidate, which must pass.
-struct Control {
+/// A variant of a candidate that must pass.
+struct Comparison {
     draft: Draft,
     /// The number of seeds on which it may be tried.
     tries: u64,
-    /// Loaded on first use, because most candidates do not fail and need no control.
+    /// Loaded on first use, because most candidates do not fail and need no comparison.
     scenario: OnceCell<Option<Box<dyn Prepared>>>,
 }
 
-impl Control {
+impl Comparison {
     fn passes(&self, judge: &Judge<'_>, seed: u64, runs: &mut u64) -> bool {
         let scenario = self.scenario.get_or_init(|| judge.load(&self.draft));
         let Some(scenario) = scenario else { return false };
@@ -89,7 +101,7 @@ impl Judge<'_> {
         if self.must_recover() && !scenario.quorum_remains() {
             return trial;
         }
-        let control = self.control_of(draft);
+        let comparisons = self.comparisons(draft);
         let mut worker = self.worker(&*scenario);
         let mut fails = |seed: u64, trial: &mut Trial| {
             let outcome = worker.run(seed);
@@ -97,7 +109,8 @@ impl Judge<'_> {
                 return None;
             }
             // If the control fails too, the failure has another cause.
-            let counts = control.as_ref().is_none_or(|it| it.passes(self, seed, &mut trial.runs));
+            let counts = comparisons.iter().all(|it| it.passes(self, seed, &mut trial.runs))
+                && (!self.needs_a_reply || self.gets_a_reply(draft, &outcome, &mut trial.runs));
             counts.then_some(outcome)
         };
         match seeds {
@@ -153,7 +166,7 @@ impl Judge<'_> {
         let control = draft.without_faults();
         let recovers = || self.load(draft).is_some_and(|scenario| scenario.quorum_remains());
         let is_missed = self.is_scripted() || (draft.has_goal(self.property) && recovers());
-        if draft.flaw().is_some() || !is_missed {
+        if self.control.is_same_code() || !is_missed {
             return 0;
         }
         let Some(scenario) = self.load(&control) else { return 0 };
@@ -163,6 +176,20 @@ impl Judge<'_> {
         };
         let mut tries = (1..=UNLUCKY).take_while(|_| !self.deadline.is_over());
         tries.find(|tries| reaches(tries)).unwrap_or(0)
+    }
+
+    /// Whether a failing run has no requests, or answers one of them: before the violation, or else in the
+    /// [time that the result is given afterwards](times::with_time_to_recover).
+    pub(super) fn gets_a_reply(&self, draft: &Draft, failed: &Outcome, runs: &mut u64) -> bool {
+        let is_answered = |outcome: &Outcome| !outcome.operations.latencies.is_empty();
+        if is_answered(failed) || !(draft.has("script") || draft.has("clients")) {
+            return true;
+        }
+        *runs += 1;
+        let unchecked = map([("always", list(vec![scalar(builtin::NO_PANIC)]))]);
+        let continued = times::with_time_to_recover(draft, failed, self.original_length);
+        let continued = self.load(&continued.with("expect", Some(unchecked)));
+        continued.is_some_and(|scenario| is_answered(&scenario.worker().run(failed.seed)))
     }
 
     /// Whether a scenario that fails passes without its faults.
@@ -183,17 +210,37 @@ impl Judge<'_> {
         self.property == builtin::SCRIPT
     }
 
-    /// The control of a candidate: the same scenario without its flaw or, if it has none, without faults. `None` if
-    /// neither is the cause.
-    fn control_of(&self, draft: &Draft) -> Option<Control> {
-        let control = |draft, tries| Control { draft, tries, scenario: OnceCell::new() };
-        if self.needs_faults {
-            return Some(control(draft.without_faults(), self.control_seeds.max(1)));
+    /// The variants of a candidate that must pass: with the control, and without faults if these are the cause.
+    fn comparisons(&self, draft: &Draft) -> Vec<Comparison> {
+        let comparison = |draft, tries| Comparison { draft, tries, scenario: OnceCell::new() };
+        let with_control = self.control.replacing(draft).map(|control| comparison(control, 1));
+        let without_faults = (self.needs_faults || self.control_seeds > 0)
+            .then(|| comparison(draft.without_faults(), self.control_seeds.max(1)));
+        with_control.into_iter().chain(without_faults).collect()
+    }
+
+    /// Runs the control on the scenario's own seed and on others, this many in all, as far as there is time.
+    pub(super) fn try_control(
+        &self,
+        draft: &Draft,
+        seeds: u64,
+        deadline: &Deadline<'_>,
+    ) -> ControlResult {
+        let Some(control) = self.control.replacing(draft) else { return ControlResult::Absent };
+        let Some(scenario) = self.load(&control) else { return ControlResult::Failed(draft.seed) };
+        let mut worker = scenario.worker();
+        let others = (0..).filter(|seed| *seed != draft.seed);
+        let mut passed = 0;
+        for seed in [draft.seed].into_iter().chain(others) {
+            if passed == seeds || deadline.is_over() {
+                break;
+            }
+            if !self.passes_as_control(&control, &worker.run(seed)) {
+                return ControlResult::Failed(seed);
+            }
+            passed += 1;
         }
-        let correct = draft.without_flaw().map(|correct| control(correct, 1));
-        correct.or_else(|| {
-            (self.control_seeds > 0).then(|| control(draft.without_faults(), self.control_seeds))
-        })
+        ControlResult::Passed(passed)
     }
 
     /// A candidate that is ready to run; `None` if the loader rejects it.
@@ -222,7 +269,7 @@ impl Judge<'_> {
     /// The same judge for a run that breaks its script with and without faults. A smaller scenario must have more in
     /// common with it: otherwise any cluster that is not ready yet would do.
     pub(super) fn without_control(self, draft: &Draft, outcome: &Outcome) -> Self {
-        if !self.is_scripted() || self.control_seeds > 0 || draft.flaw().is_some() {
+        if !self.is_scripted() || self.control_seeds > 0 || self.control.is_same_code() {
             return self;
         }
         let strict = Self { reason: Reason::of(outcome, Detail::Result), ..self };
@@ -238,7 +285,8 @@ impl Judge<'_> {
 
     /// The same scenario without its flaw, with its outcome, if its script fails in the same way without it.
     pub(super) fn without_idle_flaw(&self, draft: &Draft) -> Option<(Draft, Outcome)> {
-        let correct = draft.without_flaw().filter(|_| self.is_scripted())?;
+        let correct =
+            draft.without_flaw().filter(|_| self.is_scripted() && self.control.is_same_code())?;
         let outcome = self.load(&correct)?.worker().run(correct.seed);
         self.has_failed(&outcome).then_some((correct, outcome))
     }

@@ -2,46 +2,73 @@
 
 use super::abridged::Fields;
 use super::arrows::spelt_out;
-use super::{About, BAD, DOUBTFUL, INDENT, link, outcome, time};
+use super::{About, BAD, DOUBTFUL, INDENT, outcome, time, with_short_durations};
 use sim_search::explain::{Explanation, Sibling, Step};
 use sim_text::words::{WIDTH, clipped, wrapped};
 
 /// The most lines, as far as the verdict itself is short.
 const MOST_LINES: usize = 20;
+/// The empty lines above and below the evidence.
+const BLANK_LINES: usize = 2;
 /// Fewer steps explain nothing.
 const FEWEST_STEPS: usize = 6;
+/// The most lines for the first sentence of the violation; `--all` shows all of it.
+const MOST_LINES_OF_VIOLATION: usize = 3;
 /// The most dependencies of a cycle among transactions.
 const MOST_REASONS: usize = 3;
 
+/// The steps that are shown, each with its lines.
+type Rows<'a> = Vec<(&'a Step, Vec<String>)>;
+
 /// The short explanation that `sim explain` prints by default.
 pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
-    let mut lines = verdict(explanation, about);
-    let rest = [decided(explanation, about), further(about)].concat();
-    let room = MOST_LINES.saturating_sub(lines.len() + rest.len() + 2).max(FEWEST_STEPS);
-    lines.push(String::new());
-    let mut rows = evidence(&explanation.evidence, room);
-    let has_mark = |rows: &[(&Step, Vec<String>)]| rows.iter().any(|(step, _)| step.is_only_here);
-    if has_mark(&rows) {
-        rows = evidence(&explanation.evidence, room - 1);
-    }
+    let rows = rows(explanation, about);
     let legend = has_mark(&rows)
         .then(|| "* This line of code is not executed in the most similar run that passes.".into());
+    let mut lines = verdict(explanation, about);
+    lines.push(String::new());
     lines.extend(rows.into_iter().flat_map(|(_, row)| row));
     lines.push(String::new());
     lines.extend(legend);
-    lines.extend(rest);
+    lines.extend(decided(explanation, about));
+    lines.extend(further(about));
     lines
+}
+
+/// The number of steps in the short explanation, which are those with the lowest ranks.
+pub fn steps_shown(explanation: &Explanation, about: &About<'_>) -> usize {
+    rows(explanation, about).len()
+}
+
+/// The evidence that fits between the other parts.
+fn rows<'a>(explanation: &'a Explanation, about: &About<'_>) -> Rows<'a> {
+    let parts = [verdict(explanation, about), decided(explanation, about), further(about)];
+    let taken = parts.iter().map(Vec::len).sum::<usize>() + BLANK_LINES;
+    let room = MOST_LINES.saturating_sub(taken).max(FEWEST_STEPS);
+    let rows = evidence(&explanation.evidence, room);
+    if has_mark(&rows) { evidence(&explanation.evidence, room - 1) } else { rows }
+}
+
+fn has_mark(rows: &Rows<'_>) -> bool {
+    rows.iter().any(|(step, _)| step.is_only_here)
 }
 
 /// The violation, without the operations that its message names only for comparison.
 fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
-    let Explanation { seed, property, message, seen_ns, broken_ns, .. } = explanation;
-    let mut lines = vec![format!("{}, seed {seed}", about.path)];
+    let Explanation { property, message, seen_ns, broken_ns, .. } = explanation;
+    let mut lines = vec![about.title(explanation)];
+    let message = with_short_durations(message);
     // The verdict on a whole history may name a later anomaly than the first.
     let at = if seen_ns == broken_ns { " at" } else { ", first seen at" };
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}{at} {}", time(*broken_ns)));
-    let (first, rest) = message.split_once('\n').unwrap_or((message, ""));
-    lines.extend(wrapped(first, WIDTH - INDENT.len()));
+    let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
+    let mut sentence = wrapped(first, WIDTH - INDENT.len());
+    if sentence.len() > MOST_LINES_OF_VIOLATION {
+        // The rest is clipped below, like any line that is too long.
+        let rest = sentence.split_off(MOST_LINES_OF_VIOLATION - 1).join(" ");
+        sentence.push(rest);
+    }
+    lines.extend(sentence);
     lines.extend(rest.lines().take_while(|line| line.starts_with(' ')).map(String::from));
     let reasons = rest.lines().skip_while(|line| *line != "because").skip(1);
     lines.extend(reasons.take(MOST_REASONS).map(|reason| reason.trim_start().to_owned()));
@@ -53,7 +80,7 @@ fn verdict(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 
 /// The best steps that fit into so many lines, in order of time, each with its lines:
 /// `102.410ms A disk: Dropped(k24)    handoff.rs:86`.
-fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
+fn evidence(steps: &[Step], room: usize) -> Rows<'_> {
     let best = || steps.iter().filter(|step| step.rank < room);
     let at = best().map(|step| step.time().to_string().len()).max().unwrap_or_default();
     let who = best().map(|step| step.who.chars().count()).max().unwrap_or_default().min(NAME);
@@ -62,7 +89,7 @@ fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
         best().filter(|it| !it.changes.is_empty()).map(|it| it.rank).collect();
     with_changes.sort_unstable();
     with_changes.truncate(WITH_CHANGES);
-    let mut folds = MOST_FOLDS;
+    let (mut folds, mut marks_difference) = (MOST_FOLDS, true);
     let mut row = |step: &Step, left: usize| {
         let code = code(step);
         let width = WIDTH - indent - code.chars().count();
@@ -71,7 +98,7 @@ fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
             let what = clipped(&spelt_out(what), width);
             format!("{time:>at$} {name:<who$} {what:<width$}{code}").trim_end().to_owned()
         };
-        let fields = Fields::of(&step.what, &step.weights);
+        let fields = Fields::of(&with_short_durations(&step.what), &step.weights);
         // The verb that replaces an arrow takes some of the width.
         let verb = spelt_out(&step.what).len().saturating_sub(step.what.len());
         let free = width.saturating_sub(verb);
@@ -82,8 +109,17 @@ fn evidence(steps: &[Step], room: usize) -> Vec<(&Step, Vec<String>)> {
             row = vec![line(&first), format!("{:indent$}{INDENT}{second}", "")];
         }
         if with_changes.contains(&step.rank) {
-            let changes = changes(step, WIDTH - indent - "sets ".len());
+            let changes =
+                joined(&step.changes, &step.weights_of_change, WIDTH - indent - "sets ".len());
             row.push(format!("{:indent$}sets {changes}", ""));
+        }
+        if let Some(view) = &step.view {
+            let label = format!("knows of {}: ", view.of);
+            let parts = joined(&view.parts, &[], (WIDTH - indent).saturating_sub(label.len()));
+            row.push(clipped(&format!("{:indent$}{label}{parts}", ""), WIDTH));
+        }
+        if step.is_first_difference && std::mem::take(&mut marks_difference) {
+            row.push(format!("{:indent$}^ this step differs when the bug is switched off", ""));
         }
         row.truncate(left);
         row
@@ -113,16 +149,14 @@ fn code(step: &Step) -> String {
     }
 }
 
-/// The first change of the state, and those of the others that fit into this width.
-fn changes(step: &Step, width: usize) -> String {
-    let Some((first, others)) = step.changes.split_first() else { return String::new() };
-    others.iter().fold(
-        Fields::of(first, &step.weights_of_change).abridged(width),
-        |shown, change| {
-            let longer = format!("{shown}; {change}");
-            if longer.chars().count() <= width { longer } else { shown }
-        },
-    )
+/// The first part of a state, whose words have these weights, and those of the other parts that fit into this width.
+fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
+    let parts: Vec<String> = parts.iter().map(|part| with_short_durations(part)).collect();
+    let Some((first, others)) = parts.split_first() else { return String::new() };
+    others.iter().fold(Fields::of(first, weights).abridged(width), |shown, change| {
+        let longer = format!("{shown}; {change}");
+        if longer.chars().count() <= width { longer } else { shown }
+    })
 }
 
 /// So many of the best inputs have a second line, with the changes of the state.
@@ -151,24 +185,11 @@ fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> S
     }
 }
 
-/// The nearest run that passes, and the decisive step.
+/// The nearest run that passes.
 fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
-    let mut told = Vec::new();
+    let mut lines = Vec::new();
     if let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling {
-        told.push(format!("The run passes if {}.", change(entry, was)));
-    }
-    let mut lines: Vec<String> = told.iter().flat_map(|line| wrapped(line, WIDTH)).collect();
-    if let Some(futures) = &explanation.futures
-        && let Some(lost) = &futures.lost
-    {
-        let since = lost.point.checked_sub(1).map_or(0, |before| futures.points[before].at_ns);
-        let until = futures.points[lost.point].at_ns;
-        lines.push(format!(
-            "The chance of failure rises most between {} and {}.",
-            time(since),
-            time(until)
-        ));
-        lines.extend(lost.events.iter().flat_map(link).take(1));
+        lines.extend(wrapped(&format!("The run passes if {}.", change(entry, was)), WIDTH));
     }
     if !explanation.is_complete {
         lines.extend(wrapped(about.why_not(), WIDTH));
@@ -177,9 +198,10 @@ fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
 }
 
 fn further(about: &About<'_>) -> Vec<String> {
-    let mut lines = vec![String::from(
-        "Use --all for more detail, or `sim shrink` to minimise the run. To replay it:",
-    )];
+    let mut lines = vec![String::from(match about.shrunk_from {
+        Some(_) => "Use --all for more detail, or --no-shrink for the original run. To replay it:",
+        None => "Use --all for more detail. To replay the run:",
+    })];
     lines.push(format!("{INDENT}{}", about.replay));
     lines.extend(about.drawn.map(|drawn| format!("{INDENT}{drawn}")));
     if about.is_interrupted {

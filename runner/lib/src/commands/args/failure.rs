@@ -5,8 +5,43 @@ use std::path::PathBuf;
 
 use clap::Args;
 use sim_core::Duration;
+use sim_search::shrink::Control;
 
 use super::{Format, Scenario, duration, jobs, seed};
+
+/// The correct implementation that must pass a shrunk scenario.
+#[derive(Args, Debug)]
+pub(crate) struct ControlArgs {
+    /// A correct program that must pass the shrunk scenario [default: the built-in solution for
+    /// the workload]
+    #[arg(long, value_name = "FILE")]
+    control_program: Option<String>,
+
+    /// An override that switches the bug off, such as `config.fixed=true`. The shrunk scenario must
+    /// pass with it [default: `config.flaw=none`, if a flaw is on]
+    #[arg(long, value_name = "KEY=VALUE")]
+    control_set: Vec<String>,
+
+    /// Do not compare with a correct implementation, even if there is one
+    #[arg(long, conflicts_with_all = ["control_program", "control_set"])]
+    no_control: bool,
+}
+
+impl ControlArgs {
+    /// The control for the scenario with this text.
+    pub(crate) fn of(&self, scenario: &str) -> Control {
+        let program = self.control_program.iter().map(|file| {
+            // JSON's strings are valid YAML, so any file name stays text.
+            format!("config.program={}", serde_json::Value::from(file.as_str()))
+        });
+        let overrides: Vec<String> = program.chain(self.control_set.iter().cloned()).collect();
+        match overrides.is_empty() {
+            _ if self.no_control => Control::None,
+            true => Control::of_scenario(scenario),
+            false => Control::Overrides(overrides),
+        }
+    }
+}
 
 #[derive(Args, Debug)]
 pub(crate) struct Shrink {
@@ -31,6 +66,9 @@ pub(crate) struct Shrink {
     /// prevents the shrinker from switching to a different bug that occurs even without faults
     #[arg(long)]
     pub(crate) needs_faults: bool,
+
+    #[command(flatten)]
+    pub(crate) control: ControlArgs,
 
     /// The maximum wall-clock time to spend
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
@@ -58,7 +96,18 @@ pub(crate) struct Explain {
     #[arg(long, value_name = "N", value_parser = seed)]
     pub(crate) seed: Option<u64>,
 
-    /// The maximum wall-clock time to spend
+    /// Explain the run as it is, instead of shrinking it first
+    #[arg(long)]
+    no_shrink: bool,
+
+    /// Shrink the run first. This is the default, except with `--format json`
+    #[arg(long, conflicts_with = "no_shrink")]
+    shrink: bool,
+
+    #[command(flatten)]
+    pub(crate) control: ControlArgs,
+
+    /// The maximum wall-clock time to spend, including the time for shrinking
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
     pub(crate) budget: Duration,
 
@@ -82,4 +131,11 @@ pub(crate) struct Explain {
     /// Hide progress
     #[arg(long, short)]
     pub(crate) quiet: bool,
+}
+
+impl Explain {
+    /// Whether the run is shrunk first. Programs that read the JSON rely on it being about the run that they named.
+    pub(crate) fn shrinks(&self) -> bool {
+        self.shrink || (!self.no_shrink && self.format == Format::Human)
+    }
 }

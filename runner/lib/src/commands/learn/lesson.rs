@@ -29,9 +29,8 @@ use sim_view::terminal::{BAD, Color, GOOD, Out};
 /// How often the solution is read, to see whether it was saved.
 const LOOK: RealTime = RealTime::from_millis(100);
 
-/// The limits of a search, for which a learner waits.
+/// The time limit of a search, for which a learner waits.
 const TIME: &str = "--budget=30s";
-const RUNS: &str = "--runs=500";
 
 pub(super) struct Lesson<'a> {
     exercise: &'a Exercise,
@@ -242,7 +241,8 @@ impl<'a> Lesson<'a> {
             return Ok(Some(smallest));
         }
         let mut shrink = sim("shrink")?;
-        shrink.arg(scenario).args([&format!("--seed={seed}"), TIME, RUNS, "--out"]).arg(&smallest);
+        shrink.arg(scenario).args([&format!("--seed={seed}"), TIME, "--out"]).arg(&smallest);
+        shrink.arg(format!("--runs={}", super::fairness::RUNS));
         shrink.args(judge::overrides(program).map(|one| format!("--set={one}")));
         if !self.finish(shrink.arg(format!("--jobs={}", self.judge.jobs)))? {
             return Ok(None);
@@ -268,7 +268,9 @@ impl<'a> Lesson<'a> {
             }
             1 | 2 => match self.shrunk(failure, program)? {
                 Some(smallest) if number == 1 => drop(sim("replay")?.arg(smallest).status()?),
-                Some(smallest) => drop(sim("explain")?.arg(smallest).arg(TIME).status()?),
+                Some(smallest) => {
+                    sim("explain")?.arg(smallest).args(["--no-shrink", TIME]).status()?;
+                }
                 None => self.say("There is no single run to show.")?,
             },
             _ => self.say(&hints::mistakes(self.exercise, &self.earliest(failure, program)?))?,

@@ -1,12 +1,13 @@
 //! `sim learn --verify`: judges the solutions that exercises come with.
 
 use std::io::Write as _;
+use std::path::PathBuf;
 
-use super::Learn;
 use super::course::{Course, Exercise, Mistake};
 use super::judge::{Failure, Judge};
 use super::language::Language;
 use super::workshop::Scratch;
+use super::{Learn, fairness};
 use sim_record::run::stopwatch::Stopwatch;
 use sim_text::durations::spent;
 use sim_text::words::many;
@@ -20,7 +21,9 @@ pub(super) fn verify(
     color: Color,
 ) -> anyhow::Result<u8> {
     let (scratch, out) = (Scratch::new()?, Out::new(color));
-    let mut check = Check { judge, scratch, out, solutions: 0, wrong: 0 };
+    let folder = args.shrink.then(tempfile::tempdir).transpose()?;
+    let reference = folder.as_ref().map(|folder| folder.path().join("reference"));
+    let mut check = Check { judge, scratch, reference, out, solutions: 0, wrong: 0 };
     for exercise in named.map_or_else(|| course.exercises(), std::slice::from_ref) {
         for language in
             exercise.languages().filter(|it| args.language.is_none_or(|only| only == *it))
@@ -105,6 +108,8 @@ impl Known<'_> {
 struct Check<'a> {
     judge: &'a Judge<'a>,
     scratch: Scratch,
+    /// With `--shrink`: where the current reference solution is kept, because the next build replaces it.
+    reference: Option<PathBuf>,
     out: Out,
     solutions: u64,
     wrong: u64,
@@ -120,13 +125,22 @@ impl Check<'_> {
         known: Known<'_>,
     ) -> anyhow::Result<()> {
         let clock = Stopwatch::start();
-        let (result, missed, details) =
+        let mut shrunk = None;
+        let (result, mut missed, mut details) =
             match self.scratch.build(exercise, language, text.as_bytes())? {
                 Err(errors) => ("does not build".into(), Some("build".into()), errors),
                 Ok(program) => {
                     let all_seeds = |scenario: &str| known.may_fail(scenario);
                     let (_, first) = self.judge.first_failure(exercise, &program, all_seeds)?;
                     let missed = known.missed(first.as_ref(), self.judge.salt.is_some());
+                    match (known, &self.reference, &first) {
+                        (Known::Reference, Some(kept), _) => _ = std::fs::copy(&program, kept)?,
+                        (_, Some(kept), Some(failure)) => {
+                            shrunk =
+                                fairness::check(self.judge, exercise, failure, (&program, kept))?;
+                        }
+                        _ => {}
+                    }
                     match first {
                         Some(it) => {
                             (format!("{}: {}", it.scenario, it.briefly()), missed, it.message)
@@ -136,6 +150,13 @@ impl Check<'_> {
                 }
             };
         writeln!(self.out, "  {:<22}{:>8}  {result}", known.name(), spent(clock.elapsed()))?;
+        if let Some(shrunk) = shrunk {
+            writeln!(self.out, "    shrinks to {}", shrunk.size)?;
+            if let Some(unfair) = shrunk.unfair {
+                (missed, details) =
+                    (Some("shrink to a scenario that the reference passes".into()), unfair);
+            }
+        }
         self.solutions += 1;
         if let Some(should) = missed {
             self.wrong += 1;

@@ -15,8 +15,8 @@ const MOST_CAUSES: usize = 8;
 const HALF: f64 = 40.0;
 
 pub(super) struct Focus {
-    /// The events that may be evidence, in order.
-    pub(super) events: Vec<EventId>,
+    /// The events that may have caused the violation, in order.
+    events: Vec<EventId>,
     /// The event at which the violation was seen, if that was at a node.
     pub(super) seen: Option<EventId>,
     /// The events that end the operations: a node replied or, if a reply is missing, the client invoked it.
@@ -68,6 +68,16 @@ impl Focus {
             spans.push(last..=last);
         }
         Self { events, seen, ends, is_missing, is_of_a_goal, causes, spans }
+    }
+
+    /// Whether an event may have caused the violation.
+    pub(super) fn is_cause(&self, event: EventId) -> bool {
+        self.events.binary_search(&event).is_ok()
+    }
+
+    /// The step that violated the property, if a step did.
+    pub(super) fn violating_step(&self, run: &Chronicle) -> Option<EventId> {
+        self.seen.map(|seen| handled(run, seen))
     }
 
     /// Moves the focus to these events, if there are any.
@@ -123,7 +133,7 @@ fn earlier(run: &Chronicle, event: EventId) -> Option<EventId> {
 }
 
 /// The step that an event continues after a barrier, or the event itself.
-pub(super) fn handled(run: &Chronicle, mut event: EventId) -> EventId {
+pub(in crate::explain) fn handled(run: &Chronicle, mut event: EventId) -> EventId {
     while matches!(run.event(event).what, What::Durable)
         && let Some(step) = earlier(run, event)
     {

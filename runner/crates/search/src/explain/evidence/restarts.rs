@@ -1,6 +1,6 @@
 //! The restarts among the evidence, and the writes that their crashes lost.
 
-use super::{Candidate, Evidence};
+use super::{Evidence, Row};
 use sim_record::chronicle::{Effect, What};
 
 impl Evidence<'_> {
@@ -8,28 +8,29 @@ impl Evidence<'_> {
     ///
     /// One loss of writes is shown, at whichever node: the node that replies need not be the one that stores, and the
     /// bytes of a file have no term in common with a verdict.
-    pub(super) fn restarts(&self, best: &[Candidate]) -> Vec<&Candidate> {
-        let place = |it: &Candidate| self.run.event(it.event).place;
+    pub(super) fn restarts(&self, best: &[&Row]) -> Vec<&Row> {
+        let place = |it: &Row| self.run.event(it.event).place;
         let blamed = self.run.operations.iter().filter(|it| it.is_blamed);
         let first = best.iter().map(|it| it.event).chain(blamed.map(|it| it.invoked)).min();
         let last = best.iter().map(|it| it.event).max();
-        let is_between = |it: &&Candidate| {
+        let is_between = |it: &&Row| {
             matches!(self.run.event(it.event).what, What::Start { found: Some(_) })
                 && it.place.is_none()
+                && self.focus.is_cause(it.event)
                 && first < Some(it.event)
                 && Some(it.event) <= last
         };
-        let restarts: Vec<&Candidate> = self.candidates.iter().filter(is_between).collect();
-        let is_followed = |restart: &Candidate| {
+        let restarts: Vec<&Row> = self.rows.iter().filter(is_between).collect();
+        let is_followed = |restart: &Row| {
             best.iter().any(|it| place(it) == place(restart) && it.event >= restart.event)
         };
-        let is_preceded = |restart: &Candidate| {
+        let is_preceded = |restart: &Row| {
             best.iter().any(|it| place(it) == place(restart) && it.event < restart.event)
         };
         let lossy = restarts.iter().filter_map(|it| Some((*it, self.loss_before(it)?)));
         // Any step may keep something from happening, so there the causal past does not narrow the losses down.
         let lossy = lossy.filter(|(restart, _)| is_followed(restart) || !self.focus.is_missing);
-        let weight = |loss: &Candidate| loss.weighed(|term| self.terms.weight(term));
+        let weight = |loss: &Row| self.relevance(&loss.terms);
         let lossy = lossy.max_by(|one, other| {
             let order = is_followed(one.0).cmp(&is_followed(other.0));
             order.then(weight(one.1).total_cmp(&weight(other.1)))
@@ -42,10 +43,9 @@ impl Evidence<'_> {
     }
 
     /// The last writes that the previous process of this node lost.
-    fn loss_before(&self, restart: &Candidate) -> Option<&Candidate> {
+    fn loss_before(&self, restart: &Row) -> Option<&Row> {
         let place = self.run.event(restart.event).place;
-        let earlier =
-            &self.candidates[..self.candidates.partition_point(|it| it.event < restart.event)];
+        let earlier = &self.rows[..self.rows.partition_point(|it| it.event < restart.event)];
         let here = earlier.iter().rev().filter(|it| self.run.event(it.event).place == place);
         here.take_while(|it| !matches!(self.run.event(it.event).what, What::Start { .. }))
             .find(|it| matches!(it.effect(self.run), Some(Effect::Loses { .. })))
@@ -69,8 +69,8 @@ mod tests {
         let scenario = Catalogue::from_iter(sim_protocols::engines()).prepare(&source).unwrap();
         let (run, lines) = scenario.chronicle_with_lines(0, &Variation::default(), false);
         let evidence = Evidence::of(&run, &lines, &run.past_of_violation()).unwrap();
-        let at_b = evidence.candidates.iter().filter(|it| run.whose(it.event) == "B");
-        let shown = evidence.restarts(&at_b.cloned().collect::<Vec<_>>());
+        let at_b = evidence.rows.iter().filter(|it| run.whose(it.event) == "B");
+        let shown = evidence.restarts(&at_b.collect::<Vec<_>>());
         let shown: Vec<(String, &str)> =
             shown.iter().map(|it| (run.whose(it.event), it.what.as_str())).collect();
         assert_eq!(shown, [("C".to_owned(), "disk: loses Append(1/1 no-op)")]);

@@ -30,9 +30,18 @@ pub(super) struct Told {
     pub(super) what: String,
     /// The same without receivers, so that it is equal wherever it happens.
     pub(super) gist: String,
-    /// How much an effect of this kind tells.
-    pub(super) kind: f64,
+    /// How much it says about its step, which decides the row by which the step is shown.
+    pub(super) importance: f64,
 }
+
+/// The importance of timers, redirects and log lines, which rarely change what happens next.
+const MINOR: f64 = 0.3;
+/// The importance of an input. An effect says more, because it is what the node decided.
+const INPUT: f64 = 0.8;
+/// The importance of most effects.
+const EFFECT: f64 = 1.0;
+/// The importance of a record, a new role, and a message that is lost, late or duplicated.
+const MAJOR: f64 = 2.0;
 
 impl<'a> Teller<'a> {
     pub(super) fn of(run: &'a Chronicle) -> Self {
@@ -63,20 +72,19 @@ impl<'a> Teller<'a> {
         let message = match event.what {
             What::Received(message) => message,
             What::Timer(_) | What::Start { .. } | What::Disk { .. } => {
-                return Some(Told { gist: what.clone(), what, kind: 0.7 });
+                return Some(Told { gist: what.clone(), what, importance: INPUT });
             }
             _ => return None,
         };
         let gist = self.run.said(self.run.message(message));
-        let worth = worth(self.run.message(message));
         let Some(mark) = self.unusual(message, event.time) else {
-            return Some(Told { what, gist, kind: 0.8 * worth });
+            return Some(Told { what, gist, importance: INPUT });
         };
         let has_acted = !event.effects.is_empty() || !event.changed.is_empty();
         Some(Told {
             what: format!("{what} ({mark})"),
             gist,
-            kind: if has_acted { 1.5 } else { 0.8 } * worth,
+            importance: if has_acted { MAJOR } else { INPUT },
         })
     }
 
@@ -114,20 +122,16 @@ impl<'a> Teller<'a> {
     }
 
     fn told(&self, effects: &[Effect], place: usize) -> Option<Told> {
-        let kind = match &effects[place] {
+        let importance = match &effects[place] {
             Effect::Sent(id) => return self.sent(effects, place, *id),
-            // Records decide later steps too.
-            Effect::Write { .. } | Effect::Loses { .. } => 2.0,
-            Effect::Becomes(_) => 1.2,
+            Effect::Write { .. } | Effect::Loses { .. } | Effect::Becomes(_) => MAJOR,
             Effect::Reached(_) => return Self::reached(effects, place),
-            Effect::Lies(_) | Effect::Checkpoint { .. } => 1.0,
-            // The log of a program repeats its messages.
-            Effect::Note(_) => 0.2,
-            Effect::SetTimer { .. } | Effect::CancelTimer { .. } => 0.3,
+            Effect::Lies(_) | Effect::Checkpoint { .. } => EFFECT,
+            Effect::Note(_) | Effect::SetTimer { .. } | Effect::CancelTimer { .. } => MINOR,
             Effect::Sync { .. } | Effect::Flush | Effect::Completed(_) => return None,
         };
         let what = self.run.in_words(&effects[place]);
-        Some(Told { gist: what.clone(), what, kind })
+        Some(Told { gist: what.clone(), what, importance })
     }
 
     /// The points of a step, once for all of them.
@@ -142,7 +146,7 @@ impl<'a> Teller<'a> {
         let mut points: Vec<&str> = effects.iter().filter_map(point).collect();
         points.dedup();
         let what = format!("reached {}", points.join(", "));
-        Some(Told { gist: what.clone(), what, kind: 1.0 })
+        Some(Told { gist: what.clone(), what, importance: EFFECT })
     }
 
     /// A message, once for all its receivers with the same fate.
@@ -160,8 +164,12 @@ impl<'a> Teller<'a> {
         to.dedup();
         let gist = run.said(message);
         let mark = fate.map(|fate| format!(" ({fate})")).unwrap_or_default();
-        let kind = if fate.is_some() { 1.2 } else { 1.0 } * worth(message);
-        Some(Told { what: format!("-> {} {gist}{mark}", to.join(", ")), gist, kind })
+        let importance = match message.end {
+            _ if message.kind == "redirect" => MINOR,
+            End::Received(_) | End::UnderWay => EFFECT,
+            _ => MAJOR,
+        };
+        Some(Told { what: format!("-> {} {gist}{mark}", to.join(", ")), gist, importance })
     }
 
     /// Why a message did not arrive, or not in order.
@@ -169,9 +177,4 @@ impl<'a> Teller<'a> {
         let overtaken = || self.overtaken.contains(&id).then_some("overtaken");
         self.run.message(id).end.trouble().or_else(overtaken)
     }
-}
-
-/// A redirect names a request and a node, as many verdicts do, but it changes nothing.
-fn worth(message: &Message) -> f64 {
-    if message.kind == "redirect" { 0.3 } else { 1.0 }
 }

@@ -1,12 +1,13 @@
 //! The timers that stopped. Retries and repairs run on timers, so a goal is often missed because a handler did not set
 //! its timer again, or a restart did not.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use sim_core::world::Endpoint;
 
 use super::teller::Told;
-use super::{Candidate, Evidence};
+use super::{Evidence, Row};
 use sim_record::chronicle::lines::Line;
 use sim_record::chronicle::{Chronicle, Effect, EventId, Lines, What};
 
@@ -78,14 +79,14 @@ impl<'a> Timers<'a> {
 impl Evidence<'_> {
     /// If something failed to happen: the timers that ended for good at a node that is up in the same role. A timer counts
     /// if it is periodic, or has a value of the verdict in its name.
-    pub(super) fn stopped_timers(&mut self, lines: &Lines) -> Vec<Candidate> {
+    pub(super) fn stopped_timers(&mut self, lines: &Lines) -> Vec<Row> {
         if !self.focus.is_missing {
             return Vec::new();
         }
         let (run, terms) = (self.run, &mut self.terms);
         let timers = Timers::of(run, lines);
         // Of the nodes at which a timer stopped, the one that the verdict names, or else the last.
-        let mut stopped: BTreeMap<&str, Candidate> = BTreeMap::new();
+        let mut stopped: BTreeMap<&str, (f64, Row)> = BTreeMap::new();
         for (&(node, name), setting) in &timers.settings {
             let Some(ended) = setting.ended else { continue };
             let is_named =
@@ -97,17 +98,22 @@ impl Evidence<'_> {
                 What::Crash { .. } => format!("crash cancels timer {name} (never set again)"),
                 _ => format!("timer {name} fires (never set again)"),
             };
-            let told = Told { gist: what.clone(), what, kind: 1.0 };
-            let mut candidate = Candidate::new(ended, None, told, setting.line);
-            candidate.terms = terms.read(&format!("{name} at {}", run.name(node)));
-            candidate.weight = candidate.weighed(|term| terms.weight(term));
-            if stopped.get(name).is_none_or(|other| candidate.order(other).is_lt()) {
-                stopped.insert(name, candidate);
+            let told = Told { gist: what.clone(), what, importance: 1.0 };
+            let mut row = Row::new(ended, None, told, setting.line);
+            row.terms = terms.read(&format!("{name} at {}", run.name(node)));
+            let weight = row.terms.iter().map(|term| terms.weight(*term)).sum();
+            let found = (weight, row);
+            if stopped.get(name).is_none_or(|other| order(&found, other).is_lt()) {
+                stopped.insert(name, found);
             }
         }
-        let mut stopped: Vec<Candidate> = stopped.into_values().collect();
-        stopped.sort_by(Candidate::order);
-        stopped.truncate(MOST_TIMERS);
-        stopped
+        let mut stopped: Vec<(f64, Row)> = stopped.into_values().collect();
+        stopped.sort_by(order);
+        stopped.into_iter().take(MOST_TIMERS).map(|(_, row)| row).collect()
     }
+}
+
+/// The row with the greater weight comes first, and then the later one.
+fn order(one: &(f64, Row), other: &(f64, Row)) -> Ordering {
+    other.0.total_cmp(&one.0).then(other.1.event.cmp(&one.1.event))
 }

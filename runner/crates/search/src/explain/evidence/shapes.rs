@@ -1,0 +1,52 @@
+//! The shape of a step: what it does, without its values.
+//!
+//! A shape consists of the node's role, the kind of the input, the kinds of the effects, and the fields of the state
+//! that change. Steps that take the same path through the code mostly have the same shape.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::handled;
+use sim_record::chronicle::{Chronicle, Effect, EventId, What};
+
+/// The shape of each step of a run, by the event in which the step began.
+pub(in crate::explain) fn shapes(run: &Chronicle) -> BTreeMap<EventId, String> {
+    let mut parts: BTreeMap<EventId, BTreeSet<&str>> = BTreeMap::new();
+    for (id, event) in (0..).map(EventId).zip(&run.events) {
+        let parts = parts.entry(handled(run, id)).or_default();
+        parts.extend(event.effects.iter().filter_map(|effect| kind(run, effect)));
+        // A start has the whole state, and no changes.
+        if !matches!(event.what, What::Start { .. }) {
+            parts.extend(event.changed.iter().map(|part| first_word(&part.path)));
+        }
+    }
+    let shape = |(step, parts)| {
+        (step, format!("{} {} {parts:?}", run.event(step).role, kind_of_input(run, step)))
+    };
+    parts.into_iter().map(shape).collect()
+}
+
+fn kind_of_input(run: &Chronicle, step: EventId) -> String {
+    match &run.event(step).what {
+        What::Received(id) if run.message(*id).kind == "request" => {
+            format!("request {}", first_word(&run.message(*id).text))
+        }
+        What::Received(id) => run.message(*id).kind.to_owned(),
+        What::Timer(timer) => first_word(timer).to_owned(),
+        _ => first_word(&run.headline(step)).to_owned(),
+    }
+}
+
+fn kind<'a>(run: &Chronicle, effect: &'a Effect) -> Option<&'a str> {
+    match effect {
+        Effect::Sent(id) => Some(run.message(*id).kind),
+        Effect::SetTimer { timer, .. } | Effect::CancelTimer { timer } => Some(first_word(timer)),
+        Effect::Write { record } => Some(first_word(record)),
+        Effect::Reached(name) | Effect::Becomes(name) => Some(name),
+        _ => None,
+    }
+}
+
+/// The name with which a message, a record, a timer or a path in the state begins.
+fn first_word(text: &str) -> &str {
+    text.split(['(', ' ', '{', '.', '[']).next().unwrap_or_default()
+}

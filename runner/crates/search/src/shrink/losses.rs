@@ -1,0 +1,154 @@
+//! Replaces a list of lost messages by the partition or the cut link that loses them, which is easier to read and still
+//! works when the protocol's messages change.
+
+use sim_core::decide::Sent;
+use sim_core::id::Endpoint;
+use sim_core::schedule::{Chosen, ChosenFate};
+use sim_core::{Duration, Time};
+
+use sim_record::variation::Variation;
+use sim_scenario::schedule_entry::as_node;
+
+use super::draft::Draft;
+use super::search::Search;
+
+/// Fewer losses are as easy to read as a fault.
+const FEWEST: usize = 3;
+/// A larger cluster has too many partitions to try.
+const MOST_NODES: usize = 7;
+
+/// A message between two nodes that the schedule drops.
+struct Loss {
+    /// The index of its entry in the schedule.
+    entry: usize,
+    from: String,
+    to: String,
+    at: Time,
+}
+
+/// Replaces the losses between two sets of nodes by a partition, or those on one link by a cut; returns whether it did.
+pub(super) fn replace_by_fault(search: &mut Search<'_>) -> bool {
+    let best = search.best.clone();
+    let (losses, nodes) = (losses(search, &best), best.nodes());
+    let mut candidates = Vec::new();
+    // Each set of nodes without the last one is one side of a partition.
+    let sides =
+        if nodes.len() <= MOST_NODES { 1_usize << nodes.len().saturating_sub(1) } else { 0 };
+    for side in 1..sides {
+        let is_inside = |name: &str| {
+            nodes.iter().position(|node| node == name).is_some_and(|place| side >> place & 1 == 1)
+        };
+        let (inside, outside): (Vec<&str>, Vec<&str>) =
+            nodes.iter().map(String::as_str).partition(|node| is_inside(node));
+        let fault = ("partition", format!("{} | {}", inside.join(","), outside.join(",")));
+        let crosses = |loss: &Loss| is_inside(&loss.from) != is_inside(&loss.to);
+        candidates.extend(replaced(&best, &losses, fault, crosses));
+    }
+    for (from, to) in nodes.iter().flat_map(|from| nodes.iter().map(move |to| (from, to))) {
+        let fault = ("cut", format!("{from} -> {to}"));
+        candidates.extend(replaced(&best, &losses, fault, |it| it.from == *from && it.to == *to));
+    }
+    candidates.sort_by_key(|draft| draft.list("schedule").len());
+    search.first_of(search.seeds, &candidates).is_some()
+}
+
+/// The losses of the schedule, in order of time.
+fn losses(search: &Search<'_>, draft: &Draft) -> Vec<Loss> {
+    let schedule = draft.list("schedule");
+    if schedule.iter().filter(|entry| entry.get("drop").is_some()).count() < FEWEST {
+        return Vec::new();
+    }
+    let Some(scenario) = search.judge.load(draft) else { return Vec::new() };
+    let nodes = draft.nodes();
+    let name = |place: Endpoint| match place {
+        Endpoint::Seat(seat) => nodes.get(seat.index()).cloned(),
+        Endpoint::Client(_) => None,
+    };
+    let decisions = scenario.decisions(draft.seed, &Variation::default());
+    let losses = decisions.iter().filter_map(|decision| {
+        let Chosen::Message { sent: Sent { from, to, .. }, fate: ChosenFate::Lost, .. } =
+            decision.chosen
+        else {
+            return None;
+        };
+        let (key, message) = scenario.entry(&decision.chosen).into_iter().next()?;
+        let entry = schedule.iter().position(|entry| {
+            entry.get(key).and_then(|it| it.text()).is_some_and(|it| it == message)
+        })?;
+        Some(Loss { entry, from: name(from)?, to: name(to)?, at: decision.time })
+    });
+    losses.collect()
+}
+
+/// The scenario with a fault in place of the losses that it causes, if there are enough of them.
+fn replaced(
+    draft: &Draft,
+    losses: &[Loss],
+    fault: (&'static str, String),
+    is_caused: impl Fn(&Loss) -> bool,
+) -> Option<Draft> {
+    let caused: Vec<&Loss> = losses.iter().filter(|loss| is_caused(loss)).collect();
+    let (first, last) = (caused.first()?, caused.get(FEWEST - 1..)?.last()?);
+    let time = |at: Time| at.since(Time::ZERO).to_string();
+    let until = last.at.saturating_add(Duration::from_micros(1));
+    let mut faults = draft.list("faults").to_vec();
+    faults.push(as_node(&[fault, ("at", time(first.at)), ("until", time(until))]));
+    let entries = draft.list("schedule").iter().enumerate();
+    let kept = entries.filter(|(entry, _)| caused.iter().all(|loss| loss.entry != *entry));
+    let schedule = kept.map(|(_, entry)| entry.clone()).collect();
+    Some(draft.with_list("faults", faults).with_list("schedule", schedule))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::AtomicBool;
+
+    use super::super::{Control, Known, ShrinkOptions};
+    use super::*;
+    use crate::progress::Spinner;
+    use sim_record::run::catalogue::Catalogue;
+    use sim_scenario::Source;
+
+    /// Each half of the cluster elects a leader, because its vote requests do not reach the other half.
+    const HALVES: &str = "\
+protocol: raft
+nodes: [A, B, C, D]
+config: { flaw: half_quorum_of_even, election_timeout: 300ms }
+network: { latency: 10ms }
+schedule:
+  - { choice: A Election#1, is: 100ms }
+  - { choice: C Election#1, is: 105ms }
+  - { message: A -> C RequestVote#1, drop: true }
+  - { message: A -> D RequestVote#1, drop: true }
+  - { message: C -> A RequestVote#1, drop: true }
+  - { message: C -> B RequestVote#1, drop: true }
+run: { for: 200ms, seeds: 0..1 }
+expect: { always: [one_leader_per_term] }
+";
+
+    #[test]
+    fn messages_that_are_lost_between_two_sides_become_a_partition() {
+        let catalogue = Catalogue::from_iter(sim_protocols::engines());
+        let scenario = catalogue.prepare(&Source::new("halves.yaml", HALVES)).unwrap();
+        let options = ShrinkOptions {
+            catalogue: &catalogue,
+            text: HALVES.into(),
+            seed: 0,
+            outcome: scenario.worker().run(0),
+            property: "one_leader_per_term",
+            has_drawn_faults: false,
+            control: &Control::WithoutFlaw,
+            jobs: 1,
+            needs_faults: false,
+            time: Duration::MAX,
+            runs: u64::MAX,
+            stop: &AtomicBool::new(false),
+            progress: &Spinner::new(true, ""),
+            known: &Known::default(),
+        };
+        let mut search = Search::of(&options);
+        assert!(replace_by_fault(&mut search));
+        let text = search.best.text();
+        assert!(text.contains("partition: A,B | C,D") && !text.contains("drop"), "{text}");
+    }
+}

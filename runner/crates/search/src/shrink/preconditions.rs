@@ -1,0 +1,267 @@
+//! What a smaller scenario must keep so that a correct system still passes it.
+//!
+//! The user's scenario is assumed to be fair. Most simplifications keep it so, because they only remove things that
+//! could go wrong. Others ask more of the system than the original did: a read that comes sooner after a write, a fault
+//! that never ends, a smaller quorum. A [control](super::control) of the same code detects that. Without one, these
+//! simplifications are ruled out here. Checkers have preconditions of their own, and report a run that misses one as
+//! not checked, which the shrinker does not accept either.
+
+use sim_core::check::builtin;
+use sim_core::{Duration, Time};
+use sim_yaml::{Node, scalar};
+
+use super::draft::{Draft, PAUSE, Path, Step, length, path};
+use super::times::{instants, with_timeout};
+
+/// The preconditions of one failing run.
+#[derive(Clone, Copy)]
+pub(super) struct Preconditions<'a> {
+    property: &'a str,
+    /// Whether they are enforced, which is the case unless the control is the same code.
+    pub(super) are_enforced: bool,
+    /// Whether the property has a deadline, and so depends on how fast the system can work.
+    has_deadline: bool,
+    /// Whether it is a liveness property of a run with requests. It may be waiting for the result of one.
+    needs_a_request: bool,
+    /// The number of scripted requests that must stay, because they set up what the property waits for.
+    scripted: usize,
+    /// The number of faults that must stay, for the same reason.
+    faults: usize,
+    time_limit: Option<TimeLimit>,
+}
+
+/// The time limit of a liveness property.
+#[derive(Clone, Copy)]
+struct TimeLimit {
+    whole: Duration,
+    /// How many nanoseconds of it were left at the last of the `requests`.
+    left: u64,
+    requests: Requests,
+}
+
+/// The requests after which a liveness property needs time.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Requests {
+    All,
+    /// Only those of the original script. The property is meant to hold while the clients generate others.
+    Scripted,
+}
+
+impl<'a> Preconditions<'a> {
+    /// No restrictions, for a search with a control of the same code.
+    pub(super) const fn waived(property: &'a str) -> Self {
+        Self {
+            property,
+            are_enforced: false,
+            has_deadline: false,
+            needs_a_request: false,
+            scripted: 0,
+            faults: 0,
+            time_limit: None,
+        }
+    }
+
+    /// The preconditions that the original scenario meets. Notes the pause before each of its scripted requests.
+    pub(super) fn of(original: &mut Draft, property: &'a str, violated: Time) -> Self {
+        note_pauses(original);
+        let limit = length(original.at(&limit_of(property)));
+        let has_deadline = limit.is_some() || is_about_the_script(property);
+        // The time limit of a reply counts from its own request.
+        let time_limit = limit.filter(|_| property != builtin::REPLY).and_then(|whole| {
+            [Requests::All, Requests::Scripted].into_iter().find_map(|requests| {
+                let left = whole.as_nanos().saturating_sub(after_faults(original, requests));
+                (left > 0).then_some(TimeLimit { whole, left, requests })
+            })
+        });
+        let needs_a_request = limit.is_some() && has_requests(original);
+        let depends_on_script = time_limit.is_some() || is_about_the_script(property);
+        let scripted =
+            if depends_on_script { count_before(original, "script", violated) } else { 0 };
+        Self {
+            property,
+            are_enforced: true,
+            has_deadline,
+            needs_a_request,
+            scripted,
+            faults: 0,
+            time_limit,
+        }
+    }
+
+    /// Also keeps the faults that the user wrote, if the property is about the script. What the user expects of a request
+    /// may depend on them: a `watch` is only answered because a node crashes.
+    pub(super) fn keep_faults(&mut self, original: &Draft, violated: Time) {
+        if self.are_enforced && is_about_the_script(self.property) {
+            self.faults = count_before(original, "faults", violated);
+        }
+    }
+
+    /// Whether the system must stay able to make progress: it keeps its nodes, its random delays and its clients.
+    pub(super) const fn needs_progress(&self) -> bool {
+        self.has_deadline
+    }
+
+    /// Whether requests and faults must stay at their times, on which the expected results may depend.
+    pub(super) fn keeps_times(&self) -> bool {
+        self.are_enforced && is_about_the_script(self.property)
+    }
+
+    /// The shortest gap between two requests or faults that may replace a longer one. A correct system may need longer
+    /// than the faulty one, for example because it waits for its disk.
+    pub(super) const fn shortest_gap(&self) -> Duration {
+        if self.are_enforced { Duration::from_millis(100) } else { Duration::ZERO }
+    }
+
+    /// Whether a setting must stay as it is: it configures the system or its clients, or ends a fault.
+    pub(super) fn protects(&self, setting: &Path) -> bool {
+        let is_protected = |step: &Step| match step {
+            Step::Key(key) => ["config", "clients", "region", "start", "until"].contains(&&**key),
+            Step::Entry(_) => false,
+        };
+        self.are_enforced && setting.iter().any(is_protected)
+    }
+
+    /// The candidate, if it meets the preconditions.
+    ///
+    /// The time limit of a liveness property counts from the last fault. If removing faults brings the deadline closer
+    /// to the last request, the limit is extended.
+    pub(super) fn apply(&self, candidate: Draft) -> Option<Draft> {
+        if !self.are_enforced {
+            return Some(candidate);
+        }
+        let times = instants(&candidate);
+        let has_its_pause = |line: &Node| match (length(line.get(PAUSE)), length(line.get("at"))) {
+            (Some(needed), Some(at)) => pause_before(&times, at) >= needed,
+            _ => true,
+        };
+        let has_its_pauses = candidate.list("script").iter().all(has_its_pause);
+        let scripted = candidate.list("script").iter().filter(|line| line.get(PAUSE).is_some());
+        let has_its_requests = scripted.count() >= self.scripted
+            && (!self.needs_a_request || has_requests(&candidate));
+        if !has_its_pauses || !has_its_requests || candidate.list("faults").len() < self.faults {
+            return None;
+        }
+        let Some(TimeLimit { whole, left, requests }) = self.time_limit else {
+            return Some(candidate);
+        };
+        let needed = left.saturating_add(after_faults(&candidate, requests));
+        let limit = match needed <= whole.as_nanos() {
+            true => whole,
+            false => Duration::from_nanos(needed.next_multiple_of(LIMIT_GRAIN)),
+        };
+        Some(candidate.with_text(&limit_of(self.property), limit.to_string()))
+    }
+}
+
+/// An extended time limit is a multiple of this many nanoseconds.
+const LIMIT_GRAIN: u64 = 1_000_000;
+
+/// Whether a property says what becomes of each request, which the user can only know for the scenario as a whole.
+fn is_about_the_script(property: &str) -> bool {
+    [builtin::ANSWERED_WITHIN, builtin::SCRIPT].contains(&property)
+}
+
+/// The number of entries of a list that begin before a time.
+fn count_before(draft: &Draft, list: &str, time: Time) -> usize {
+    let is_before = |entry: &&Node| length(entry.get("at")) < Some(time.since(Time::ZERO));
+    draft.list(list).iter().filter(is_before).count()
+}
+
+fn limit_of(property: &str) -> Path {
+    path(&["expect", "eventually", property])
+}
+
+/// The user chose when each scripted request is sent, and may have waited for the system to settle.
+fn note_pauses(draft: &mut Draft) {
+    let (times, workload_ends) = (instants(draft), end_of_workload(draft));
+    let mut script = draft.list("script").to_vec();
+    for line in &mut script {
+        let at = length(line.get("at")).filter(|at| *at > workload_ends);
+        let pause = at.map_or(Duration::ZERO, |at| pause_before(&times, at));
+        line.set(PAUSE, Some(scalar(pause.to_string())));
+    }
+    *draft = draft.with_list("script", script);
+}
+
+/// The time since the previous request or change of a fault, or since the start of the run.
+fn pause_before(times: &[u64], at: Duration) -> Duration {
+    let earlier = &times[..times.partition_point(|time| *time < at.as_nanos())];
+    Duration::from_nanos(at.as_nanos() - earlier.last().copied().unwrap_or(0))
+}
+
+fn has_requests(draft: &Draft) -> bool {
+    draft.has("script") || !end_of_workload(draft).is_zero()
+}
+
+/// When the clients stop generating requests.
+fn end_of_workload(draft: &Draft) -> Duration {
+    let setting = |key: &str| draft.at(&path(&["clients", key]));
+    match setting("rate").or_else(|| setting("think")) {
+        Some(_) => length(setting("until")).unwrap_or_else(|| draft.lasting()),
+        None => Duration::ZERO,
+    }
+}
+
+/// For how many nanoseconds these requests go on after the last planned fault.
+fn after_faults(draft: &Draft, requests: Requests) -> u64 {
+    let is_all = requests == Requests::All;
+    let lines = draft.list("script").iter().filter(|line| is_all || line.get(PAUSE).is_some());
+    let sent = lines.filter_map(|line| length(line.get("at")));
+    let last_request = sent.chain(is_all.then(|| end_of_workload(draft))).max().unwrap_or_default();
+    let changes = draft.list("faults").iter().flat_map(|it| [it.get("at"), it.get("until")]);
+    let last_fault = changes.filter_map(length).max().unwrap_or_default();
+    last_request.as_nanos().saturating_sub(last_fault.as_nanos())
+}
+
+/// The same scenario with clients that wait for a reply until it is due, if they give up sooner. Removing requests can
+/// leave more work for the next one, such as finding a new leader.
+pub(super) fn with_patient_clients(draft: &Draft) -> Option<Draft> {
+    with_timeout(draft, length(draft.at(&limit_of(builtin::REPLY)))?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::draft::entry;
+    use super::*;
+
+    const ORIGINAL: &str = "\
+clients: { count: 1, rate: 5/s, until: 5s }
+script:
+  - { at: 2s, through: A, do: read }
+  - { at: 15s, through: A, do: read finally }
+faults:
+  - { crash: A, at: 1s, until: 6s }
+run: { for: 20s }
+expect: { always: [all_delivered] }
+";
+
+    #[test]
+    fn a_scripted_request_keeps_the_pause_before_it() {
+        let mut draft = Draft::new(ORIGINAL, 0);
+        let preconditions = Preconditions::of(&mut draft, "all_delivered", Time::MAX);
+        let moved = |draft: &Draft, line, at: &str| {
+            preconditions.apply(draft.with_text(&entry("script", line, "at"), at)).is_some()
+        };
+        assert!(!moved(&draft, 1, "14s"));
+        assert!(moved(&draft.without_faults(), 1, "14s"), "the workload ends 9s earlier");
+        assert!(moved(&draft, 0, "1s"), "other requests were being sent at that time");
+        assert!(!draft.text().contains(PAUSE), "the note is not a key of the scenario");
+    }
+
+    #[test]
+    fn a_liveness_property_keeps_its_time_after_the_last_request() {
+        let text = "\
+script: [{ at: 5s, through: A, do: write }]
+faults: [{ crash: A, at: 1s, until: 4s }]
+run: { for: 20s }
+expect: { eventually: { converged: 3s } }
+";
+        let mut draft = Draft::new(text, 0);
+        let preconditions = Preconditions::of(&mut draft, "converged", Time::MAX);
+        let limit = |draft: Draft| {
+            preconditions.apply(draft)?.text_at(&limit_of("converged")).map(str::to_owned)
+        };
+        assert_eq!(limit(draft.clone()).as_deref(), Some("3s"));
+        assert_eq!(limit(draft.without_faults()).as_deref(), Some("7s"));
+    }
+}

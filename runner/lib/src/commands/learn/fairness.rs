@@ -1,0 +1,71 @@
+//! `sim learn --verify --shrink`: checks that the shrunk scenario, which a learner sees as a hint, is fair.
+
+use std::path::Path;
+use std::sync::atomic::AtomicBool;
+
+use anyhow::Context as _;
+use sim_core::Duration;
+
+use super::course::Exercise;
+use super::judge::{self, Failure, Judge};
+use crate::commands::failing::Run;
+use sim_record::outcome::Verdict;
+use sim_scenario::Source;
+use sim_search::progress::Spinner;
+use sim_search::shrink::{self, Control, Known, ShrinkOptions};
+
+/// The most runs that shrinking may take for a hint.
+pub(super) const RUNS: u64 = 500;
+/// The number of seeds on which the reference solution must pass, besides the scenario's own.
+const SEEDS: u64 = 20;
+
+/// The result of shrinking a wrong solution's failure.
+pub(super) struct Fairness {
+    /// The size of the shrunk run.
+    pub(super) size: String,
+    /// The shrunk scenario and the reference solution's result, if that is not a pass.
+    pub(super) unfair: Option<String>,
+}
+
+/// Shrinks a failure without a control, and runs the reference solution on the result. `None` if no single run failed.
+pub(super) fn check(
+    judge: &Judge<'_>,
+    exercise: &Exercise,
+    failure: &Failure,
+    (wrong, reference): (&Path, &Path),
+) -> anyhow::Result<Option<Fairness>> {
+    let Some(seed) = failure.seed else { return Ok(None) };
+    let mut sources = exercise.sources().filter(|(name, _)| *name == failure.scenario);
+    let (_, source) = sources.next().context("the exercise has no such scenario")?;
+    let source = source.with_overrides(&judge::overrides(wrong))?;
+    let text = judge.catalogue.prepare(&source)?.as_scenario(&source.text, seed, None);
+    let run = Run::of(judge.catalogue, source, seed, text)?.context("the seed no longer fails")?;
+    let shrunk = shrink::shrink(&ShrinkOptions {
+        catalogue: judge.catalogue,
+        text: run.text,
+        seed,
+        outcome: run.outcome,
+        property: run.property,
+        has_drawn_faults: run.has_drawn_faults,
+        control: &Control::None,
+        jobs: judge.jobs,
+        needs_faults: false,
+        time: Duration::MAX,
+        runs: RUNS,
+        stop: &AtomicBool::new(false),
+        progress: &Spinner::new(true, "shrinking"),
+        known: &Known::default(),
+    });
+    let text = shrunk.text("A shrunk failure.", false);
+    let scenario = judge.prepare(Source::new("shrunk.yaml", text.clone()), reference)?;
+    let mut worker = scenario.worker();
+    let unfair = (0..SEEDS).chain([shrunk.seed()]).find_map(|seed| {
+        let why = match worker.run(seed).verdict {
+            Verdict::Passed => return None,
+            Verdict::Violated(violation) => violation.message,
+            Verdict::Inconclusive { why, .. } => why,
+        };
+        Some(format!("{text}seed {seed} of the reference solution: {why}"))
+    });
+    Ok(Some(Fairness { size: shrunk.after().in_a_line(), unfair }))
+}
