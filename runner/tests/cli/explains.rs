@@ -278,11 +278,11 @@ fn a_missed_goal_is_explained_by_the_last_exchange_with_the_node_that_lags() {
         "lags.yaml",
         "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms }\n\
          script: [{ at: 2s, through: A, do: put x 1 }]\n\
-         faults: [{ cut: 'A,B -> C', at: 0s }]\n\
+         faults: [{ partition: 'A,B | C', at: 0s }]\n\
          run: { for: 6s, seeds: 0..1 }\nexpect: { eventually: { same_log: 1s } }\n",
     );
     let said = place.sim(&["explain", "lags.yaml", "--no-shrink", ENOUGH_TIME]).ends_with(0).out;
-    for part in ["sends to C: ", "knows of C: "] {
+    for part in ["sends to C: AppendEntries", "knows of C: ", "matched = 0"] {
         assert!(said.contains(part), "{part}: {said}");
     }
 }

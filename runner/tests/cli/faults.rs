@@ -50,7 +50,9 @@ fn isolate_is_written_in_the_scenario_of_a_run() {
 fn isolate_is_shrunk_to_the_node_that_matters() {
     let place = place("A, B, C, D, E", "isolate: 'A,E', at: 1s, until: 4500ms");
     place.write("x.yaml", &place.read("x.yaml").replace("put x 1", "put x 1, expect: ok"));
-    let _ = place.sim(&["shrink", "x.yaml", "--seed", "0", "--out", "small.yaml"]).ends_with(0);
+    // Without a control, a scenario that expects a result keeps all its nodes.
+    let control = "--control-set=faults=[]";
+    let _ = place.sim(&["shrink", "x.yaml", "--seed=0", control, "--out=small.yaml"]).ends_with(0);
     let text = place.read("small.yaml");
     assert!(text.contains("isolate: A") && !text.contains("isolate: A,"), "{text}");
     assert!(text.contains("nodes: [A, B"), "{text}");

@@ -1,28 +1,27 @@
-# all_elements does not hold under the flaw keeps_elements_in_memory: element missing at the end:
-# c1#1 added 1, but it is missing from c1#2, a final read:
+# all_elements does not hold under the flaw keeps_elements_in_memory: lost element: c1#1 added 1,
+# but it is missing from c1#2 and from every later read:
 #   c1#1 insert 1: ok
 #   c1#2 elements finally: []
 # Shrunk from seed 0 of scenarios/maelstrom/crashes/g-set.yaml with
 # config.flaw=keeps_elements_in_memory:
-#   from 2 faults, 80 requests, 7 nodes, 20.0s, 552 events
-#   to   1 fault, 3 requests, 2 nodes, 2.10s, 15 events
+#   from 4 faults, 69 requests, 7 nodes, 20.0s, 479 events
+#   to   1 fault, 2 requests, 1 node, 3.10s, 9 events
 # It fails on every seed.
 #   sim replay scenarios/maelstrom/flaws/keeps_elements_in_memory.yaml --seed 0
 about: >-
   Reproduces a known bug: a node acknowledges adding an element to the set before writing it to
   disk. This violates the `all_elements` property.
 protocol: maelstrom
-nodes: [n1, n2]
+nodes: [n2]
 config: { flaw: keeps_elements_in_memory }
 network: { latency: 1ms }
 disk: { fsync: 1ms }
 script:
-  - { at: 0s, through: n1, do: insert 1 }
-  - { at: 1s, through: n1, do: elements finally }
-  - { at: 1s, through: n2, do: elements finally }
+  - { at: 0s, through: n2, do: insert 1 }
+  - { at: 1003ms, through: n2, do: elements finally }
 faults:
-  - crash: n1
+  - crash: n2
     at: 2ms
-    until: 4ms
-run: { for: 2100ms, seeds: 0..1 }
+    until: 3ms
+run: { for: 3100ms, seeds: 0..1 }
 expect: { violated: [all_elements] }

@@ -178,8 +178,11 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> Shrunk {
         }
         search.seeds = Seeds::Own;
         (search.best, search.outcome) = (first.clone(), outcome.clone());
-        remove_parts(&mut search, way);
-        pin_chance(&mut search);
+        prepare(&mut search);
+        if !way.is_coarse_first || coarse::remove_most(&mut search) {
+            remove_parts(&mut search, way);
+            pin_chance(&mut search);
+        }
         let found = Found::of(&search);
         let is_small = found.needs_no_chance && found.size.is_small();
         search.smallest = Some(search.smaller_of(found));
@@ -420,8 +423,8 @@ impl Shrunk {
     }
 }
 
-/// Removes everything that the run does not need in order to fail, on this seed or on others.
-fn remove_parts(search: &mut Search<'_>, way: &Way) {
+/// Makes the changes with which every strategy begins.
+fn prepare(search: &mut Search<'_>) {
     expect_only_the_property(search);
     if search.judge.preconditions.are_enforced
         && let Some(patient) = preconditions::with_patient_clients(&search.best)
@@ -429,9 +432,10 @@ fn remove_parts(search: &mut Search<'_>, way: &Way) {
         search.takes(patient);
     }
     pins::resolve_traps(search);
-    if way.is_coarse_first {
-        coarse::remove_most(search);
-    }
+}
+
+/// Removes everything that the run does not need in order to fail, on this seed or on others.
+fn remove_parts(search: &mut Search<'_>, way: &Way) {
     times::end_sooner(search);
     search.seeds = Seeds::Any { from: way.others_from, others: OTHERS };
     loop {

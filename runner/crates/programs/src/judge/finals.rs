@@ -53,7 +53,7 @@ pub(super) fn check(
         is_read(read)
             && is_meant_as_final(read, &writes)
             && unfinished(read).is_none()
-            && faults_ended.is_some_and(|ended| ended + PAUSE <= read.invoked.time)
+            && faults_ended.is_some_and(|at| at == Time::ZERO || at + PAUSE <= read.invoked.time)
             && writes.iter().all(|write| has_had_time(write, read))
     };
 

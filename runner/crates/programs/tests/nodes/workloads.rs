@@ -223,7 +223,8 @@ fn nodes_have_ten_seconds_to_converge() {
         let until =
             |end| format!("faults=[{{ partition: 'n0 | {others}', at: 0s, until: {end} }}]");
         assert_verdict(&shipped(workload, None, &[&until("14800ms")]), "held");
-        assert!(shipped(workload, None, &[&until("16s")]).has_failed(), "{workload}");
+        // The final reads are sent at 15 s. One that is sent during a fault decides nothing.
+        assert_verdict(&shipped(workload, None, &[&until("16s")]), "undecided: the last reads");
     }
 }
 

@@ -15,7 +15,20 @@ use super::{lists, nodes, requests, times};
 type Grouping = fn(&Node) -> Option<&str>;
 
 /// Removes faults, then requests by key, operation, client and time range, and then nodes.
-pub(super) fn remove_most(search: &mut Search<'_>) {
+///
+/// Returns whether the result is worth refining. If many requests are left, the failure depends on their exact timing,
+/// and a shorter run of another seed is the better start.
+pub(super) fn remove_most(search: &mut Search<'_>) -> bool {
+    const FEW_REQUESTS: u64 = 6;
+    /// Where the large cuts work at all, they take fewer runs than this.
+    const MOST_RUNS: u64 = 100;
+    search.budget.limit_pass(Some(MOST_RUNS));
+    cut(search);
+    search.budget.limit_pass(None);
+    search.outcome.operations.count() <= FEW_REQUESTS
+}
+
+fn cut(search: &mut Search<'_>) {
     times::trim_end(search);
     requests::drop_workload(search);
     let without_faults = search.best.without_faults();

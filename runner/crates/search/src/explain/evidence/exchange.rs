@@ -47,7 +47,7 @@ impl Evidence<'_> {
             _ => false,
         };
         let of = run.name(to);
-        let parts = parts_about(run, from, &of);
+        let parts = parts_about(run, from, to);
         let view = (!parts.is_empty()).then_some(View { of, parts });
         Some(Row { view, ..self.rows.iter().find(is_it)?.clone() })
     }
@@ -77,8 +77,8 @@ fn nodes_in<'a>(run: &Chronicle, text: &'a str) -> impl Iterator<Item = Endpoint
     words(text).filter_map(move |word| nodes.get(word).copied())
 }
 
-/// The parts of a node's final state that are stored under the name of another node, and then those that contain it.
-fn parts_about(run: &Chronicle, node: Endpoint, other: &str) -> Vec<String> {
+/// The parts of a node's final state that are stored under the name or the index of another node, and then those that contain it.
+fn parts_about(run: &Chronicle, node: Endpoint, other: Endpoint) -> Vec<String> {
     const MOST_PARTS: usize = 8;
     let mut state: BTreeMap<&str, &str> = BTreeMap::new();
     for event in (0..run.events.len()).map(|id| run.event(EventId(id))) {
@@ -95,10 +95,35 @@ fn parts_about(run: &Chronicle, node: Endpoint, other: &str) -> Vec<String> {
             };
         }
     }
-    let mentions = |text: &str| words(text).any(|word| word == other);
-    let mut parts: Vec<(&str, &str)> =
-        state.into_iter().filter(|(path, value)| mentions(path) || mentions(value)).collect();
-    // A value that lists many nodes, such as the members of the cluster, says little about one of them.
-    parts.sort_by_cached_key(|(path, value)| (!mentions(path), nodes_in(run, value).count()));
-    parts.iter().take(MOST_PARTS).map(|(path, value)| format!("{path} = {value}")).collect()
+    let name = run.name(other);
+    let mentions = |text: &str| words(text).any(|word| word == name);
+    let has =
+        |entry: &str| state.range(entry..).next().is_some_and(|(it, _)| it.starts_with(entry));
+    let (nodes, index) = (run.world.nodes as usize, run.index(other).unwrap_or(usize::MAX));
+    // A list with one entry for each node is taken to be indexed by node.
+    let is_its_entry = |path: &str| {
+        path.match_indices(&format!("[{index}].")).any(|(at, _)| {
+            let list = &path[..at];
+            has(&format!("{list}[{}]", nodes - 1)) && !has(&format!("{list}[{nodes}]"))
+        })
+    };
+    let mut parts: Vec<(bool, usize, String)> = Vec::new();
+    for (path, value) in &state {
+        if is_its_entry(path) {
+            parts.push((
+                false,
+                0,
+                format!("{} = {value}", path.rsplit("].").next().unwrap_or(path)),
+            ));
+        } else if mentions(path) || mentions(value) {
+            // A value that lists many nodes, such as the members of the cluster, says little about one of them.
+            parts.push((
+                !mentions(path),
+                nodes_in(run, value).count(),
+                format!("{path} = {value}"),
+            ));
+        }
+    }
+    parts.sort_by_key(|(is_in_value, nodes, part)| (*is_in_value, *nodes, part.len()));
+    parts.into_iter().take(MOST_PARTS).map(|(.., part)| part).collect()
 }
