@@ -38,8 +38,10 @@ fn a_missed_goal_keeps_the_nodes_and_the_request_that_it_needs() {
     let (_, text) = shrunk(&place, "paxos/lossy", "accepts_only_above_promise", &options);
     assert!(text.contains("do: propose"), "{text}");
     passes_without_the_flaw(&place);
-    let idle =
-        place.sim(&["run", "small.yaml", "--set=script=[]", "--set=clients={}"]).ends_with(3);
+    let idle = "protocol: paxos\nnodes: 3\nnetwork: { latency: 1ms }\n\
+                run: { for: 2s, seeds: 0..1 }\nexpect: { eventually: { learned: 1s } }\n";
+    place.write("idle.yaml", idle);
+    let idle = place.sim(&["run", "idle.yaml"]).ends_with(3);
     assert!(idle.words().contains("no value was proposed"), "{}", idle.out);
 }
 

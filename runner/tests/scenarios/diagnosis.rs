@@ -78,6 +78,7 @@ fn diagnose(protocol: &str, flaw: &Flaw) -> Diagnosis {
 
 /// The flaws that `SHARD=K/N` selects.
 fn selected() -> Vec<(&'static str, &'static Flaw)> {
+    #[expect(clippy::disallowed_methods, reason = "CI selects a sample of the flaws")]
     let shard = std::env::var("SHARD").unwrap_or_else(|_| "1/1".into());
     let numbers = shard.split_once('/').and_then(|(k, n)| Some((k.parse().ok()?, n.parse().ok()?)));
     let (first, every): (usize, usize) = numbers.expect("SHARD is K/N");
@@ -88,6 +89,7 @@ fn selected() -> Vec<(&'static str, &'static Flaw)> {
 
 #[test]
 #[ignore = "needs a release build: `.ci/run diagnosis`"]
+#[expect(clippy::print_stdout, reason = "the counts are the result of the benchmark")]
 fn shrunk_scenarios_are_fair_and_explanations_show_the_faulty_step() {
     let (flaws, next, results) = (selected(), AtomicUsize::new(0), Mutex::new(Vec::new()));
     let work = || {

@@ -267,7 +267,8 @@ impl Learned {
 
 impl Goal<Paxos> for Learned {
     fn observe(&mut self, step: &Step<'_, Paxos>) {
-        self.has_proposal |= step.state.is_some_and(|it| it.tried > 0 || it.promised.is_some());
+        self.has_proposal |=
+            step.state.is_some_and(|it| !it.waiting.is_empty() || it.accepted.is_some());
         let Some(state) = step.state.filter(|_| self.learners.contains(step.node)) else { return };
         let knows = state.chosen.is_some();
         if self.up.insert(step.node, knows) != Some(knows) {

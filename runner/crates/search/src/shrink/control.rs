@@ -39,7 +39,7 @@ impl Control {
     /// Whether it is the same code as the failing implementation, apart from the bug.
     ///
     /// Only such a control shows that any scenario it passes is fair. Another implementation may be faster than the
-    /// user's will be once it is fixed, so the shrinker must still keep the [preconditions](super::preconditions).
+    /// user's will be once it is fixed, so the shrinker must still keep the original's preconditions.
     pub fn is_same_code(&self) -> bool {
         match self {
             Self::None | Self::BuiltInSolution => false,

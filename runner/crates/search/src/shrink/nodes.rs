@@ -28,7 +28,7 @@ pub(super) fn drop_nodes(search: &mut Search<'_>, removal: Removal) -> bool {
     if search.judge.preconditions.needs_progress() {
         return false;
     }
-    if search.judge.preconditions.are_enforced && changes_membership(search) {
+    if search.judge.preconditions.are_enforced && has_special_request(search) {
         return false;
     }
     let mut changed = false;
@@ -63,13 +63,14 @@ pub(super) fn drop_nodes(search: &mut Search<'_>, removal: Removal) -> bool {
     }
 }
 
-/// Whether the script has a request for administrators. It may need other nodes to take over from one that leaves.
-fn changes_membership(search: &Search<'_>) -> bool {
+/// Whether the script has a request outside the default workload. It may need other nodes, for example to take over
+/// from one that leaves.
+fn has_special_request(search: &Search<'_>) -> bool {
     let Some(scenario) = search.judge.load(&search.best) else { return false };
     let words = scenario.expectations().words;
-    let administrative = &words.operations[words.usual_operations..];
+    let special = &words.operations[words.usual_operations..];
     let mut requests = search.best.list("script").iter().filter_map(|line| line.get("do")?.text());
-    requests.any(|request| administrative.contains(&request.split(' ').next().unwrap_or_default()))
+    requests.any(|request| special.contains(&request.split(' ').next().unwrap_or_default()))
 }
 
 /// The role in which each node starts.

@@ -23,6 +23,9 @@ pub(super) struct Preconditions<'a> {
     has_deadline: bool,
     /// Whether it is a liveness property of a run with requests. It may be waiting for the result of one.
     needs_a_request: bool,
+    /// Whether the script reads the state after the workload, and the history is checked after that. The checker may be
+    /// unable to pass a run without such a read.
+    needs_a_final_read: bool,
     /// The number of scripted requests that must stay, because they set up what the property waits for.
     scripted: usize,
     /// The number of faults that must stay, for the same reason.
@@ -55,6 +58,7 @@ impl<'a> Preconditions<'a> {
             are_enforced: false,
             has_deadline: false,
             needs_a_request: false,
+            needs_a_final_read: false,
             scripted: 0,
             faults: 0,
             time_limit: None,
@@ -74,6 +78,9 @@ impl<'a> Preconditions<'a> {
             })
         });
         let needs_a_request = limit.is_some() && has_requests(original);
+        let needs_a_final_read = has_final_read(original)
+            && !end_of_workload(original).is_zero()
+            && violated.since(Time::ZERO) >= original.lasting();
         let depends_on_script = time_limit.is_some() || is_about_the_script(property);
         let scripted =
             if depends_on_script { count_before(original, "script", violated) } else { 0 };
@@ -82,6 +89,7 @@ impl<'a> Preconditions<'a> {
             are_enforced: true,
             has_deadline,
             needs_a_request,
+            needs_a_final_read,
             scripted,
             faults: 0,
             time_limit,
@@ -137,7 +145,8 @@ impl<'a> Preconditions<'a> {
         let has_its_pauses = candidate.list("script").iter().all(has_its_pause);
         let scripted = candidate.list("script").iter().filter(|line| line.get(PAUSE).is_some());
         let has_its_requests = scripted.count() >= self.scripted
-            && (!self.needs_a_request || has_requests(&candidate));
+            && (!self.needs_a_request || has_requests(&candidate))
+            && (!self.needs_a_final_read || has_final_read(&candidate));
         if !has_its_pauses || !has_its_requests || candidate.list("faults").len() < self.faults {
             return None;
         }
@@ -161,9 +170,9 @@ fn is_about_the_script(property: &str) -> bool {
     [builtin::ANSWERED_WITHIN, builtin::SCRIPT].contains(&property)
 }
 
-/// The number of entries of a list that begin before a time.
+/// The number of entries of a list that have begun by a time.
 fn count_before(draft: &Draft, list: &str, time: Time) -> usize {
-    let is_before = |entry: &&Node| length(entry.get("at")) < Some(time.since(Time::ZERO));
+    let is_before = |entry: &&Node| length(entry.get("at")) <= Some(time.since(Time::ZERO));
     draft.list(list).iter().filter(is_before).count()
 }
 
@@ -187,6 +196,11 @@ fn note_pauses(draft: &mut Draft) {
 fn pause_before(times: &[u64], at: Duration) -> Duration {
     let earlier = &times[..times.partition_point(|time| *time < at.as_nanos())];
     Duration::from_nanos(at.as_nanos() - earlier.last().copied().unwrap_or(0))
+}
+
+/// Whether a request of the original script is left that came after the workload.
+fn has_final_read(draft: &Draft) -> bool {
+    draft.list("script").iter().any(|line| length(line.get(PAUSE)).is_some_and(|it| !it.is_zero()))
 }
 
 fn has_requests(draft: &Draft) -> bool {
