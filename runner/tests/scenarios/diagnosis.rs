@@ -46,11 +46,14 @@ fn diagnose(protocol: &str, flaw: &Flaw) -> Diagnosis {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let sim = |arguments: &[&str]| sim(folder.path(), arguments);
     let name = format!("{protocol}/{}", flaw.name);
-    let scenario = root().join(format!("scenarios/{}.yaml", flaw.scenario));
+    let file = |name: &str| root().join(format!("scenarios/{name}.yaml"));
+    // A grid has no single run to shrink.
+    let is_grid =
+        std::fs::read_to_string(file(flaw.scenario)).is_ok_and(|it| it.contains("\nmatrix:"));
+    let scenario = file(flaw.swarm.filter(|_| is_grid).unwrap_or(flaw.scenario));
     let scenario = scenario.to_str().expect("the path is UTF-8");
     let flawed = format!("--set=config.flaw={}", flaw.name);
 
-    // A scenario may demonstrate a violation of its own, which must not end the sweep.
     let swept =
         json(&sim(&["run", scenario, &flawed, "--seeds=0..3000", "--fail-fast", "--format=json"]));
     let seed = swept["failures"][0]["seeds"][0].as_str();
@@ -95,6 +98,11 @@ fn shrunk_scenarios_are_fair_and_explanations_show_the_faulty_step() {
     let work = || {
         while let Some((protocol, flaw)) = flaws.get(next.fetch_add(1, Ordering::Relaxed)) {
             let diagnosis = diagnose(protocol, flaw);
+            let Diagnosis { name, is_held_out, unfair, shows_faulty_step } = &diagnosis;
+            println!(
+                "{name}: held out {is_held_out}, fair {}, faulty step shown {shows_faulty_step}",
+                unfair.is_none()
+            );
             results.lock().expect("no thread has panicked").push(diagnosis);
         }
     };
