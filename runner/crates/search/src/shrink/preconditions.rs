@@ -7,6 +7,7 @@
 //! not checked, which the shrinker does not accept either.
 
 use sim_core::check::builtin;
+use sim_core::hash::content;
 use sim_core::{Duration, Time};
 use sim_yaml::{Node, scalar};
 
@@ -23,9 +24,9 @@ pub(super) struct Preconditions<'a> {
     has_deadline: bool,
     /// Whether it is a liveness property of a run with requests. It may be waiting for the result of one.
     needs_a_request: bool,
-    /// Whether the script reads the state after the workload, and the history is checked after that. The checker may be
-    /// unable to pass a run without such a read.
-    needs_a_final_read: bool,
+    /// The hash of the script's last request, if it follows the workload and the history is checked after it. The
+    /// checker may be unable to pass a run without such a final read.
+    final_read: Option<u64>,
     /// The number of scripted requests that must stay, because they set up what the property waits for.
     scripted: usize,
     /// The number of faults that must stay, for the same reason.
@@ -58,7 +59,7 @@ impl<'a> Preconditions<'a> {
             are_enforced: false,
             has_deadline: false,
             needs_a_request: false,
-            needs_a_final_read: false,
+            final_read: None,
             scripted: 0,
             faults: 0,
             time_limit: None,
@@ -78,9 +79,10 @@ impl<'a> Preconditions<'a> {
             })
         });
         let needs_a_request = limit.is_some() && has_requests(original);
-        let needs_a_final_read = has_final_read(original)
-            && !end_of_workload(original).is_zero()
-            && violated.since(Time::ZERO) >= original.lasting();
+        let is_checked_at_the_end = violated.since(Time::ZERO) >= original.lasting();
+        let has_workload = !end_of_workload(original).is_zero();
+        let final_read =
+            paused_requests(original).last().filter(|_| has_workload && is_checked_at_the_end);
         let depends_on_script = time_limit.is_some() || is_about_the_script(property);
         let scripted =
             if depends_on_script { count_before(original, "script", violated) } else { 0 };
@@ -89,7 +91,7 @@ impl<'a> Preconditions<'a> {
             are_enforced: true,
             has_deadline,
             needs_a_request,
-            needs_a_final_read,
+            final_read,
             scripted,
             faults: 0,
             time_limit,
@@ -146,7 +148,7 @@ impl<'a> Preconditions<'a> {
         let scripted = candidate.list("script").iter().filter(|line| line.get(PAUSE).is_some());
         let has_its_requests = scripted.count() >= self.scripted
             && (!self.needs_a_request || has_requests(&candidate))
-            && (!self.needs_a_final_read || has_final_read(&candidate));
+            && self.final_read.is_none_or(|read| paused_requests(&candidate).any(|it| it == read));
         if !has_its_pauses || !has_its_requests || candidate.list("faults").len() < self.faults {
             return None;
         }
@@ -198,9 +200,14 @@ fn pause_before(times: &[u64], at: Duration) -> Duration {
     Duration::from_nanos(at.as_nanos() - earlier.last().copied().unwrap_or(0))
 }
 
-/// Whether a request of the original script is left that came after the workload.
-fn has_final_read(draft: &Draft) -> bool {
-    draft.list("script").iter().any(|line| length(line.get(PAUSE)).is_some_and(|it| !it.is_zero()))
+/// The hashes of the requests of the original script that came after the workload.
+fn paused_requests(draft: &Draft) -> impl Iterator<Item = u64> {
+    let has_pause = |line: &&Node| length(line.get(PAUSE)).is_some_and(|pause| !pause.is_zero());
+    draft
+        .list("script")
+        .iter()
+        .filter(has_pause)
+        .filter_map(|line| Some(content(line.get("do")?.text()?)))
 }
 
 fn has_requests(draft: &Draft) -> bool {

@@ -9,7 +9,7 @@ config: { state: { never_falls: [term], agreement: [vote, committed], converged:
 script:
   - { at: 2s, through: n0, do: write 0 7, expect: ok }
   - { at: 2300ms, through: n1, do: read 0, expect: value 7 }
-run: { for: 3500ms, seeds: 0..20 }
+run: { for: 5400ms, seeds: 0..20 }
 limits: { events: 20_000 }
 expect:
   always: [well_formed, one_leader_per_term, never_falls, agreement, linearizable]

@@ -11,7 +11,7 @@ script:
   - { at: 3700ms, through: n0, do: read 0 }
 faults:
   - { partition: follower | rest, at: 1500ms, until: 1650ms }
-run: { for: 4800ms, seeds: 0..20 }
+run: { for: 6800ms, seeds: 0..20 }
 limits: { events: 20_000 }
 expect:
   always: [well_formed, one_leader_per_term, never_falls, agreement, linearizable]

@@ -13,7 +13,7 @@ faults:
   - { link: "n0 -> n1,n2", latency: 1ms..15ms, reorder: 40%, at: 1200ms, until: 2100ms }
   - { link: "n1 -> n0,n2", latency: 1ms..15ms, reorder: 40%, at: 1200ms, until: 2100ms }
   - { link: "n2 -> n0,n1", latency: 1ms..15ms, reorder: 40%, at: 1200ms, until: 2100ms }
-run: { for: 5200ms, seeds: 0..20 }
+run: { for: 7300ms, seeds: 0..20 }
 limits: { events: 20_000 }
 expect:
   always: [well_formed, one_leader_per_term, never_falls, agreement, linearizable]

@@ -13,7 +13,7 @@ script:
   - { at: 4900ms, through: n0, do: read 0 }
 faults:
   - { partition: leader | rest, at: 1300ms, until: 2600ms }
-run: { for: 6s, seeds: 0..20 }
+run: { for: 8s, seeds: 0..20 }
 limits: { events: 20_000 }
 expect:
   always: [well_formed, one_leader_per_term, never_falls, agreement, linearizable]

@@ -9,7 +9,7 @@ script:
   - { at: 4500ms, through: n1, do: read 0, expect: value 7 }
 faults:
   - { crash: "n0,n1,n2", at: 2300ms, until: 2400ms }
-run: { for: 5600ms, seeds: 0..20 }
+run: { for: 7600ms, seeds: 0..20 }
 limits: { events: 20_000 }
 expect:
   always: [well_formed, one_leader_per_term, never_falls, agreement, linearizable]
