@@ -67,7 +67,8 @@ fn diagnose(protocol: &str, flaw: &Flaw) -> Diagnosis {
     let failed = runs.iter().find(|run| !run.status.success());
     let unfair = failed.map(|run| String::from_utf8_lossy(&run.stdout).into_owned());
 
-    let explain = ["explain", "small.yaml", "--format=json", "--budget=1h"];
+    // The budget only cuts short the search for the decisive step, which comes after the evidence.
+    let explain = ["explain", "small.yaml", "--format=json", "--budget=5s"];
     let faulty = &json(&sim(&explain))["first_difference"]["event"];
     let blind = json(&sim(&[&explain[..], &["--no-control"]].concat()));
     let is_shown = |step: &&Value| step["rank"].as_u64() < blind["evidence_shown"].as_u64();
