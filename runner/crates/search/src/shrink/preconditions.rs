@@ -29,6 +29,8 @@ pub(super) struct Preconditions<'a> {
     final_read: Option<u64>,
     /// The number of scripted requests that must stay, because they set up what the property waits for.
     scripted: usize,
+    /// The hash of those requests.
+    script: u64,
     /// The number of faults that must stay, for the same reason.
     faults: usize,
     time_limit: Option<TimeLimit>,
@@ -61,6 +63,7 @@ impl<'a> Preconditions<'a> {
             needs_a_request: false,
             final_read: None,
             scripted: 0,
+            script: 0,
             faults: 0,
             time_limit: None,
         }
@@ -93,6 +96,7 @@ impl<'a> Preconditions<'a> {
             needs_a_request,
             final_read,
             scripted,
+            script: hash_of_script(original, scripted),
             faults: 0,
             time_limit,
         }
@@ -145,8 +149,7 @@ impl<'a> Preconditions<'a> {
             _ => true,
         };
         let has_its_pauses = candidate.list("script").iter().all(has_its_pause);
-        let scripted = candidate.list("script").iter().filter(|line| line.get(PAUSE).is_some());
-        let has_its_requests = scripted.count() >= self.scripted
+        let has_its_requests = hash_of_script(&candidate, self.scripted) == self.script
             && (!self.needs_a_request || has_requests(&candidate))
             && self.final_read.is_none_or(|read| paused_requests(&candidate).any(|it| it == read));
         if !has_its_pauses || !has_its_requests || candidate.list("faults").len() < self.faults {
@@ -170,6 +173,15 @@ const LIMIT_GRAIN: u64 = 1_000_000;
 /// Whether a property says what becomes of each request, which the user can only know for the scenario as a whole.
 fn is_about_the_script(property: &str) -> bool {
     [builtin::ANSWERED_WITHIN, builtin::SCRIPT].contains(&property)
+}
+
+/// The hash of the earliest requests that are left of the original script, at most this many.
+fn hash_of_script(draft: &Draft, most: usize) -> u64 {
+    let mut lines: Vec<&Node> =
+        draft.list("script").iter().filter(|line| line.get(PAUSE).is_some()).collect();
+    lines.sort_by_key(|line| length(line.get("at")));
+    let requests = lines.into_iter().take(most).filter_map(|line| line.get("do")?.text());
+    content(&requests.collect::<Vec<_>>())
 }
 
 /// The number of entries of a list that have begun by a time.
