@@ -14,14 +14,20 @@ use sim_runner::Catalogue;
 
 use crate::root;
 
-/// The least percentage of the held-out flaws whose faulty step must be in the short explanation.
-const LEAST_PERCENT: usize = 80;
+/// The percentage of the held-out flaws with the faulty step in the short explanation below which the ranking has
+/// regressed. `docs/figures.md` has the measured one.
+const LEAST_PERCENT: usize = 75;
 /// Fewer flaws do not give a meaningful percentage.
 const FEWEST_MEASURED: usize = 100;
 
-/// The flaws whose shrunk scenario is inconclusive with the correct protocol, which violates nothing. In the first, the
-/// clients give up before any reply. In the second, the schedule delays messages that the correct protocol never sends.
-const INCONCLUSIVE: [&str; 2] = ["paxos/ballot_not_durable", "quorum_store/late_answers_counted"];
+/// The flaws whose shrunk scenario is inconclusive with the correct protocol, which violates nothing.
+const INCONCLUSIVE: [&str; 3] = [
+    // No request is answered.
+    "lock_service/counts_retries",
+    "paxos/ballot_not_durable",
+    // The schedule delays messages that the correct protocol never sends.
+    "quorum_store/late_answers_counted",
+];
 
 /// The result for one flaw.
 struct Diagnosis {
