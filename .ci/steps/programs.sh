@@ -153,7 +153,7 @@ verify_exercises() { # the language, its file extension, and the number of seeds
         show "$sim" learn --verify --shrink --in "$1" --seeds "$3"
         return
     fi
-    [ "$1" != rust ] || show "$sim" learn same-id --verify --shrink --seeds "$3"
+    [ "$1" != rust ] || show "$sim" learn same-id --verify --shrink --in rust --seeds "$3"
     if has_changed "^runner/learn/$1/"; then
         show "$sim" learn --verify --in "$1" --seeds "$3"
         return

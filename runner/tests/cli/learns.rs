@@ -210,7 +210,7 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
     for expected in [
         "Where does it resume counting",
         "crash",
-        "The chance of failure rises most",
+        "n0 restarts, finds on disk",
         "the start of its new block",
     ] {
         let mut command = place.command(Path::new(SIM), &["learn", "--hint"]);

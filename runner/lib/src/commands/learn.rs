@@ -48,7 +48,7 @@ pub(crate) struct Learn {
     language: Option<Language>,
 
     /// Show the next hint. There are four: the guarantee that was violated, a minimal failing run,
-    /// the step that did most to cause the failure, and known mistakes that fail in the same way
+    /// the steps that led to the failure, and known mistakes that fail in the same way
     #[arg(long)]
     hint: bool,
 

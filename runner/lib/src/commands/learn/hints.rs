@@ -10,7 +10,7 @@ use sim_view::page::origin;
 pub(super) const HINTS: [&str; 4] = [
     "the violated guarantee",
     "the shrunk run, step by step",
-    "the decisive step",
+    "the steps that led to it",
     "known mistakes that fail like this",
 ];
 
