@@ -62,6 +62,66 @@ pub use sim_derive::Flaws;
 ///
 #[cfg(feature = "derive")]
 pub use sim_derive::Named;
+/// ```
+/// use sim_core::subject::Points;
+///
+/// #[derive(Points)]
+/// enum Point {
+///     /// A request was sent again.
+///     SentAgain,
+/// }
+///
+/// assert_eq!(Point::SentAgain.name(), "sent_again");
+/// assert_eq!(Point::TABLE[0].about, "a request was sent again");
+/// ```
+///
+#[cfg(feature = "derive")]
+pub use sim_derive::Points;
+/// ```
+/// use sim_core::subject::Roles;
+///
+/// #[derive(Roles)]
+/// enum Role {
+///     Follower,
+///     PreCandidate { votes: u32 },
+/// }
+///
+/// assert_eq!(Role::NAMES, ["follower", "pre_candidate"]);
+/// assert_eq!(Role::PreCandidate { votes: 1 }.name(), "pre_candidate");
+/// ```
+///
+#[cfg(feature = "derive")]
+pub use sim_derive::Roles;
+/// ```
+/// use sim_core::protocol::Never;
+/// use sim_core::subject::{FaultModel, Subject};
+/// use sim_core::{Cluster, Context, NodeId, Protocol};
+///
+/// /// Ignores every message.
+/// #[derive(Clone, PartialEq, Eq, Hash, Debug, Subject)]
+/// #[subject(explore, fault_model = FaultModel::CRASH_RECOVERY.cluster_sizes(&[2, 3]))]
+/// struct IdleNode;
+///
+/// impl Protocol for IdleNode {
+///     // …
+/// #     type Config = ();
+/// #     type Message = ();
+/// #     type Timer = Never;
+/// #     type Request = Never;
+/// #     type Reply = Never;
+/// #     type Record = Never;
+/// #     fn new(_: NodeId, _: &Cluster<()>) -> Self {
+/// #         Self
+/// #     }
+/// #     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+/// }
+///
+/// assert_eq!((IdleNode::NAME, IdleNode::PROMISE), ("idle_node", "ignores every message"));
+/// assert!(IdleNode::EXPLORE.is_some() && IdleNode::FAULT_MODEL.sizes == [2, 3]);
+/// ```
+///
+#[cfg(feature = "derive")]
+pub use sim_derive::Subject;
 
 pub use self::fault_model::{Deaths, FaultModel, Hazard};
 pub use self::highlights::Highlights;
@@ -99,7 +159,7 @@ pub type GoalOf<S> = Box<dyn Goal<<S as Subject>::Protocol>>;
 /// A judge of a subject's histories.
 pub type JudgeOf<S> = Box<dyn Judge<AskedOf<S>, ToldOf<S>>>;
 
-/// A protocol with everything that a scenario can name.
+/// A protocol with everything that a scenario can name. Most protocols can derive it.
 ///
 /// ```
 #[doc = include_str!("example/highest_number.rs")]

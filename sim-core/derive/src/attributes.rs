@@ -25,3 +25,15 @@ pub(super) fn first_paragraph(attributes: &[Attribute]) -> Option<String> {
     let first = letters.next()?;
     Some(first.to_lowercase().chain(letters).collect())
 }
+
+/// `CountsOldVotes` as `counts_old_votes`: the rule of serde's `rename_all`.
+pub(super) fn snake_case(name: &str) -> String {
+    let mut snake = String::new();
+    for letter in name.chars() {
+        if letter.is_uppercase() && !snake.is_empty() {
+            snake.push('_');
+        }
+        snake.extend(letter.to_lowercase());
+    }
+    snake
+}

@@ -6,7 +6,7 @@ use syn::meta::ParseNestedMeta;
 use syn::punctuated::Punctuated;
 use syn::{Data, DeriveInput, Error, Ident, LitStr, Result, Token, Variant};
 
-use crate::attributes::{first_paragraph, of_name};
+use crate::attributes::{first_paragraph, of_name, snake_case};
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { vis, ident, data, .. } = input;
@@ -108,16 +108,4 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
 /// The text that a key of an attribute has.
 fn text(key: &ParseNestedMeta<'_>) -> Result<String> {
     Ok(key.value()?.parse::<LitStr>()?.value())
-}
-
-/// `CountsOldVotes` as `counts_old_votes`: the rule of serde's `rename_all`.
-fn snake_case(name: &str) -> String {
-    let mut snake = String::new();
-    for letter in name.chars() {
-        if letter.is_uppercase() && !snake.is_empty() {
-            snake.push('_');
-        }
-        snake.extend(letter.to_lowercase());
-    }
-    snake
 }

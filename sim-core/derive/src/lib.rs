@@ -7,6 +7,8 @@ mod attributes;
 mod described;
 mod flaws;
 mod named;
+mod subject;
+mod tables;
 
 use proc_macro::TokenStream;
 use syn::{DeriveInput, Error, Result, parse_macro_input};
@@ -47,6 +49,50 @@ pub fn flaws(input: TokenStream) -> TokenStream {
 pub fn described(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
     tokens(described::derive(&input))
+}
+
+/// Derives the coverage points of a protocol from an enum with one documented variant for each:
+/// - `TABLE`, for `Subject::POINTS` or `Subject::SITES`;
+/// - `fn name(&self)`, the name of the variant in `snake_case`, for `Context::reached` or `Context::buggify`.
+#[proc_macro_derive(Points)]
+pub fn points(input: TokenStream) -> TokenStream {
+    let input = parse_macro_input!(input as DeriveInput);
+    tokens(tables::points(&input))
+}
+
+/// Derives the roles of a protocol from an enum with one variant for each, which may have fields:
+/// - `NAMES`, the names of the variants in `snake_case`, for `Subject::ROLES`;
+/// - `fn name(&self)`, the name of a value, for `Protocol::role`.
+#[proc_macro_derive(Roles)]
+pub fn roles(input: TokenStream) -> TokenStream {
+    let input = parse_macro_input!(input as DeriveInput);
+    tokens(tables::roles(&input))
+}
+
+/// Implements `Subject` for a type that implements `Protocol`.
+///
+/// The first paragraph of the type's documentation describes the protocol. Everything else is set in `#[subject(…)]`,
+/// where every key is optional:
+///
+/// | key | value | default |
+/// |---|---|---|
+/// | `name` | The name in scenarios. | the type's name in `snake_case` |
+/// | `workload` | A module of `sim_workloads`, which supplies the clients' operations. | no operations |
+/// | `guarantees` | A list of that module's properties, such as `[linearizable]`. Required with `workload`. | |
+/// | `operations` | Your own `Operations`, instead of a workload. | |
+/// | `invariants`, `liveness` | Lists of types that implement `Described` and `Invariant` or `Goal`. | none |
+/// | `properties` | A list of further `Property` values. | none |
+/// | `messages`, `timers` | An enum that derives `Named`. For `messages`, also implement `Protocol::kind`. | unnamed |
+/// | `roles` | An enum that derives `Roles`. Also implement `Protocol::role`. | one role |
+/// | `points`, `sites` | An enum that derives `Points`. | none |
+/// | `flaws` | An enum that derives `Flaws`. | none |
+/// | `fault_model` | A `FaultModel`. | `FaultModel::CRASH_RECOVERY` |
+/// | `client` | A type that implements `Client`. | `OneReply<Self>` |
+/// | `explore` | No value. Enables `sim explore`; the type must derive `Clone`, `PartialEq`, `Eq` and `Hash`. | off |
+#[proc_macro_derive(Subject, attributes(subject))]
+pub fn subject(input: TokenStream) -> TokenStream {
+    let input = parse_macro_input!(input as DeriveInput);
+    tokens(subject::derive(&input))
 }
 
 fn tokens(derived: Result<proc_macro2::TokenStream>) -> TokenStream {

@@ -1,0 +1,197 @@
+//! An implementation of `Subject` from the keys of `#[subject(…)]`.
+
+use std::collections::BTreeSet;
+
+use proc_macro2::{TokenStream, TokenTree};
+use quote::{ToTokens as _, quote, quote_spanned};
+use syn::meta::ParseNestedMeta;
+use syn::parse::{Parse, ParseStream};
+use syn::{DeriveInput, Error, Ident, LitStr, Path, Result, Token, Type, bracketed};
+
+use crate::attributes::{first_paragraph, of_name, snake_case};
+
+const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `invariants`, `liveness`, \
+    `properties`, `messages`, `timers`, `roles`, `points`, `sites`, `flaws`, `fault_model`, \
+    `client` or `explore`";
+
+pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
+    let DeriveInput { attrs, ident, generics, .. } = input;
+    let mut keys = Keys::default();
+    for attribute in of_name(attrs, "subject") {
+        attribute.parse_nested_meta(|key| keys.read(&key))?;
+    }
+    keys.resolve_workload()?;
+    let Keys { name, client, properties, constants, .. } = keys;
+    let name = name.unwrap_or_else(|| snake_case(&ident.to_string()));
+    let promise = first_paragraph(attrs).unwrap_or_default();
+    let client = client
+        .map_or_else(|| quote!(::sim_core::client::OneReply<Self>), |it| it.to_token_stream());
+    let (of, arguments, bounds) = generics.split_for_impl();
+    Ok(quote! {
+        #[automatically_derived]
+        impl #of ::sim_core::subject::Subject for #ident #arguments #bounds {
+            type Protocol = Self;
+            type Client = #client;
+
+            const NAME: &'static str = #name;
+            const PROMISE: &'static str = #promise;
+            const PROPERTIES: &'static [::sim_core::subject::Property<Self>] = &[#(#properties),*];
+            #(#constants)*
+        }
+    })
+}
+
+/// The keys that have been read so far.
+#[derive(Default)]
+struct Keys {
+    seen: BTreeSet<String>,
+    name: Option<String>,
+    client: Option<Type>,
+    workload: Option<Path>,
+    guarantees: Vec<Ident>,
+    properties: Vec<TokenStream>,
+    /// The constants that replace defaults of the trait.
+    constants: Vec<TokenStream>,
+}
+
+impl Keys {
+    fn read(&mut self, key: &ParseNestedMeta<'_>) -> Result<()> {
+        let ident = key.path.require_ident()?;
+        let word = ident.to_string();
+        if !self.seen.insert(word.clone()) {
+            return Err(key.error(format!("`{word}` is given twice")));
+        }
+        let subject = quote!(::sim_core::subject);
+        let table = |constant, item, from| {
+            let declared: Type = key.value()?.parse()?;
+            Ok::<_, Error>(quote!(const #constant: &'static [#item] = <#declared>::#from;))
+        };
+        let names = |constant| table(constant, quote!(&'static str), quote!(NAMES));
+        let rows = |constant, row| table(constant, quote!(#subject::#row), quote!(TABLE));
+        match &*word {
+            "name" => self.name = Some(key.value()?.parse::<LitStr>()?.value()),
+            "client" => self.client = Some(key.value()?.parse()?),
+            "workload" => self.workload = Some(key.value()?.parse()?),
+            "guarantees" => self.guarantees = list(key, Ident::parse)?,
+            "properties" => self.properties.extend(list(key, expression)?),
+            "invariants" => {
+                let property = |checker| quote!(#subject::Property::invariant::<#checker>());
+                self.properties.extend(list(key, Type::parse)?.into_iter().map(property));
+            }
+            "liveness" => {
+                let property = |checker| quote!(#subject::Property::goal::<#checker>());
+                self.properties.extend(list(key, Type::parse)?.into_iter().map(property));
+            }
+            "messages" => self.constants.push(names(quote!(MESSAGES))?),
+            "timers" => self.constants.push(names(quote!(TIMERS))?),
+            "roles" => self.constants.push(names(quote!(ROLES))?),
+            "points" => self.constants.push(rows(quote!(POINTS), quote!(Point))?),
+            "sites" => self.constants.push(rows(quote!(SITES), quote!(Point))?),
+            "flaws" => self.constants.push(rows(quote!(FLAWS), quote!(Flaw))?),
+            "operations" => self.constants.push(operations(&expression(key.value()?)?)),
+            "fault_model" => {
+                let model = expression(key.value()?)?;
+                self.constants.push(quote!(const FAULT_MODEL: #subject::FaultModel = #model;));
+            }
+            // With this span, the compiler points at `explore` when it asks for a missing derive.
+            "explore" => self.constants.push(quote_spanned! {ident.span()=>
+                const EXPLORE: ::core::option::Option<#subject::ExploreOf<Self>> =
+                    ::core::option::Option::Some(::sim_core::explore::Exploration::of);
+            }),
+            _ => return Err(key.error(format!("unknown key `{word}`; expected {KEYS}"))),
+        }
+        Ok(())
+    }
+
+    /// Adds the operations and properties of the workload.
+    fn resolve_workload(&mut self) -> Result<()> {
+        let Some(workload) = &self.workload else {
+            let message = "`guarantees` needs a workload, such as `workload = register`";
+            return self
+                .guarantees
+                .first()
+                .map_or(Ok(()), |it| Err(Error::new_spanned(it, message)));
+        };
+        if self.seen.contains("operations") {
+            let message = "a workload has its own operations: remove `workload` or `operations`";
+            return Err(Error::new_spanned(workload, message));
+        }
+        if !self.seen.contains("guarantees") {
+            let message = "list what the protocol guarantees about its replies, such as \
+                           `guarantees = [linearizable]`";
+            return Err(Error::new_spanned(workload, message));
+        }
+        self.constants.push(operations(&quote!(#workload::OPERATIONS)));
+        self.properties.splice(..0, self.guarantees.iter().map(|it| quote!(#workload::#it())));
+        Ok(())
+    }
+}
+
+fn operations(value: &TokenStream) -> TokenStream {
+    quote!(const OPERATIONS: ::sim_core::subject::OperationsOf<Self> = #value;)
+}
+
+/// The items of `key = [a, b]`.
+fn list<T>(key: &ParseNestedMeta<'_>, item: fn(ParseStream<'_>) -> Result<T>) -> Result<Vec<T>> {
+    let items;
+    let value = key.value()?;
+    bracketed!(items in value);
+    Ok(items.parse_terminated(item, Token![,])?.into_iter().collect())
+}
+
+/// The tokens up to the next comma outside brackets. Parsing them would need the feature `full` of syn.
+fn expression(input: ParseStream<'_>) -> Result<TokenStream> {
+    let mut tokens = TokenStream::new();
+    while !input.is_empty() && !input.peek(Token![,]) {
+        tokens.extend([input.parse::<TokenTree>()?]);
+    }
+    if tokens.is_empty() { Err(input.error("expected a value")) } else { Ok(tokens) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn derived(keys: &str) -> std::result::Result<String, String> {
+        let input = syn::parse_str(&format!("#[subject({keys})] struct Node;")).expect("a struct");
+        let text = |tokens: TokenStream| tokens.to_string().replace(' ', "");
+        derive(&input).map(text).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn every_key_sets_its_constant() {
+        let keys = "invariants = [A], workload = kv, guarantees = [linearizable], liveness = [B], \
+                    properties = [f(1, 2)], messages = M, timers = T, roles = R, points = P, \
+                    sites = S, flaws = F, client = C<X, Y>, name = \"mine\"";
+        let code = derived(keys).expect("valid keys");
+        for part in [
+            "&[kv::linearizable(),::sim_core::subject::Property::invariant::<A>(),",
+            "goal::<B>(),f(1,2)]",
+            "=kv::OPERATIONS;",
+            "MESSAGES:&'static[&'staticstr]=<M>::NAMES;",
+            "TIMERS:&'static[&'staticstr]=<T>::NAMES;",
+            "ROLES:&'static[&'staticstr]=<R>::NAMES;",
+            "POINTS:&'static[::sim_core::subject::Point]=<P>::TABLE;",
+            "SITES:&'static[::sim_core::subject::Point]=<S>::TABLE;",
+            "FLAWS:&'static[::sim_core::subject::Flaw]=<F>::TABLE;",
+            "Client=C<X,Y>;",
+            "NAME:&'staticstr=\"mine\";",
+        ] {
+            assert!(code.contains(part), "{part} is not in {code}");
+        }
+    }
+
+    #[test]
+    fn errors_say_what_to_write() {
+        for (keys, message) in [
+            ("workload = kv", "such as `guarantees = [linearizable]`"),
+            ("guarantees = [linearizable]", "needs a workload"),
+            ("workload = kv, guarantees = [], operations = X", "remove `workload` or `operations`"),
+            ("explore, explore", "`explore` is given twice"),
+            ("exlpore", "unknown key `exlpore`; expected `name`"),
+        ] {
+            let error = derived(keys).expect_err(keys);
+            assert!(error.contains(message), "{keys}: {error}");
+        }
+    }
+}
