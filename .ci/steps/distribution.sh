@@ -24,4 +24,13 @@ step_install() {
     install_and_run packages --locked --path target/package/crates/sim-runner
     # Only Raft: the packages have shown that the other protocols build.
     install_and_run git --locked --no-default-features --git "file://$PWD" sim-runner
+    # A new crate depends on the URL and revision that `sim` was installed from.
+    (
+        revision=$(git rev-parse HEAD) url=file://$PWD
+        cd "$scratch/installed/git"
+        bin/sim new mine --workload register
+        grep -F "git = \"$url\", rev = \"$revision\"" mine/Cargo.toml
+        cd mine
+        show cargo run --quiet --target-dir "$release_target" -- run swarm --seeds 200
+    )
 }

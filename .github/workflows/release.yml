@@ -12,6 +12,9 @@ defaults:
 
 env:
   TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
+  # The source that `sim new` makes new crates depend on, and where Homebrew downloads the archives from.
+  SIM_GIT_URL: ${{ github.server_url }}/${{ github.repository }}
+  SIM_REV: ${{ github.sha }}
 
 jobs:
   build:

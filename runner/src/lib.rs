@@ -49,9 +49,20 @@ pub use self::catalogue::Catalogue;
 #[must_use = "it is the program's exit code"]
 pub fn main(catalogue: Catalogue) -> ExitCode {
     let assets = Assets::default().with_starter(STARTER, ASYNC).with_service_starter(SERVICE);
+    let assets = with_origin(assets.with_workload_starter(WITH_WORKLOAD));
     #[cfg(feature = "programs")]
     let assets = assets.with_course(course::exercises, course::libraries);
     main_with(&catalogue.0.with_scenarios(scenario::BuiltIn::new(sim_scenarios::ALL)), assets)
+}
+
+/// Adds what `build.rs` found out about the source.
+fn with_origin(assets: Assets) -> Assets {
+    let git = option_env!("SIM_SOURCE_URL").zip(option_env!("SIM_SOURCE_REVISION"));
+    match (git, option_env!("SIM_SOURCE_CHECKOUT")) {
+        (Some((url, revision)), _) => assets.built_from_git(url, revision),
+        (None, Some(path)) => assets.built_from_checkout(path),
+        (None, None) => assets,
+    }
 }
 
 /// The crate that `sim new` writes is an example of this package.
@@ -69,6 +80,16 @@ const STARTER: &[(&str, &str)] = &[
 
 /// The file in which the crate of `sim new --async` differs.
 const ASYNC: (&str, &str) = ("src/bank.rs", include_str!("../examples/async_payments/bank.rs"));
+
+/// The crate of `sim new --workload`.
+const WITH_WORKLOAD: &[(&str, &str)] = &[
+    ("Cargo.toml", include_str!("../examples/payments/manifest.toml")),
+    (".github/workflows/ci.yml", include_str!("../examples/server/ci.yml")),
+    (".gitignore", "/target/\n/results/\n"),
+    ("README.md", include_str!("../examples/server/crate.md")),
+    ("scenarios/swarm.yaml", include_str!("../examples/server/scenarios/swarm.yaml")),
+    ("src/main.rs", include_str!("../examples/server/main.rs")),
+];
 
 /// The crate of `sim new --tokio`, which is an example of sim-tokio.
 const SERVICE: &[(&str, &str)] = &[

@@ -16,11 +16,38 @@ pub(crate) type Files = BTreeMap<String, String>;
 pub struct Assets {
     pub(crate) starter: Option<(&'static [File], File)>,
     pub(crate) service_starter: Option<&'static [File]>,
+    pub(crate) workload_starter: Option<&'static [File]>,
+    pub(crate) origin: Option<Origin>,
     /// The exercises, and the support library of each language.
     pub(crate) course: Option<[fn() -> Files; 2]>,
 }
 
+/// Where the source of a program came from.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Origin {
+    Checkout(&'static str),
+    Git { url: &'static str, revision: &'static str },
+}
+
 impl Assets {
+    /// Sets the checkout that the program was built from.
+    #[must_use]
+    pub fn built_from_checkout(self, path: &'static str) -> Self {
+        Self { origin: Some(Origin::Checkout(path)), ..self }
+    }
+
+    /// Sets the git repository and revision that the program was built from.
+    #[must_use]
+    pub fn built_from_git(self, url: &'static str, revision: &'static str) -> Self {
+        Self { origin: Some(Origin::Git { url, revision }), ..self }
+    }
+
+    /// Sets the crate that `sim new --workload` writes.
+    #[must_use]
+    pub fn with_workload_starter(self, files: &'static [File]) -> Self {
+        Self { workload_starter: Some(files), ..self }
+    }
+
     /// Sets the crate that `sim new` writes, and the file that replaces its counterpart with `--async`.
     #[must_use]
     pub fn with_starter(self, files: &'static [File], in_async: File) -> Self {

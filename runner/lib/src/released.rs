@@ -31,5 +31,6 @@ pub(crate) fn shipped_or(fallback: Assets) -> Assets {
         starter: STARTER.get().copied().or(fallback.starter),
         service_starter: SERVICE_STARTER.get().copied().or(fallback.service_starter),
         course: COURSE.get().copied().or(fallback.course),
+        ..fallback
     }
 }

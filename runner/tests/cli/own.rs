@@ -73,6 +73,34 @@ fn a_new_crate_builds_and_passes_its_tests() {
     }
 }
 
+#[test]
+fn a_new_crate_depends_on_the_source_of_this_build_unless_another_is_named() {
+    let place = Place::new();
+    place.sim(&["new", "here", "--workload", "set"]).ends_with(0);
+    let manifest = place.read("here/Cargo.toml");
+    assert!(manifest.contains("/protocols/workloads\" }") && !manifest.contains("git ="));
+    assert!(place.read("here/src/main.rs").contains("workload = set, guarantees = [fresh_reads]"));
+    place.sim(&["new", "there", "--git", "https://example.com/sim", "--rev", "1a"]).ends_with(0);
+    let source = "git = \"https://example.com/sim\", rev = \"1a\"";
+    assert_eq!(place.read("there/Cargo.toml").matches(source).count(), 3);
+}
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run nightly starters`"]
+fn the_crate_of_every_workload_builds_and_passes_its_test() {
+    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("a folder above");
+    let place = Place::new();
+    for workload in ["register", "kv", "counter", "set", "log", "transactions"] {
+        place.sim(&["new", workload, "--workload", workload]).ends_with(0);
+        let folder = place.at(workload);
+        fs::copy(workspace.join("Cargo.lock"), folder.join("Cargo.lock")).expect("versions");
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["test", "--target-dir"]).arg(workspace.join("target/starters"));
+        let said = Said::by(cargo.current_dir(folder)).ends_with(0);
+        assert!(said.out.contains("1 passed") && !said.err.contains("warning"), "{said:#?}");
+    }
+}
+
 /// A service without the simulator in mind.
 fn service(place: &Place) {
     place.write("shop/Cargo.toml", "[package]\nname = \"web-shop\"\nedition = \"2021\"\n");
@@ -125,6 +153,8 @@ fn a_crate_is_written_only_to_an_empty_folder_whose_name_it_can_have() {
         (&["new", "7th"], "the folder name `7th` is not a valid crate name"),
         (&["new", "scenarios/ring.yaml"], "is not a valid crate name"),
         (&["new", "mine", "--path", "scenarios"], "scenarios is not a checkout of sim"),
+        (&["new", "mine", "--git", "sim"], "cannot use `sim` as a git URL"),
+        (&["new", "mine", "--workload", "stack"], "register, kv, counter, set, log"),
     ] {
         let said = place.sim(arguments).ends_with(2);
         assert!(said.err.contains(why), "{}", said.err);

@@ -229,6 +229,8 @@ impl<'de> de::Deserializer<'de> for Reader<'de, '_> {
     fn deserialize_unit<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
         match &self.node.value {
             Value::Null => visitor.visit_unit(),
+            // A protocol without settings has `()` as its config, and a swarm then sets no keys in it.
+            Value::Map(entries) if entries.is_empty() => visitor.visit_unit(),
             _ => Err(self.mismatch(&visitor)),
         }
     }

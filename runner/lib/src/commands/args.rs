@@ -297,7 +297,7 @@ pub(crate) struct Replay {
     #[command(flatten)]
     pub(crate) scenario: Scenario,
 
-    /// The seed to run; not needed for a saved failure
+    /// The seed to run [default: the first seed of the scenario, or that of a saved failure]
     #[arg(long, value_name = "N", value_parser = seed)]
     pub(crate) seed: Option<u64>,
 
@@ -571,9 +571,38 @@ pub(crate) struct New {
     #[arg(long = "tokio", conflicts_with = "is_async")]
     pub(crate) is_service: bool,
 
-    /// Make the new crate depend on this local checkout of `sim` instead of the public repository
+    /// Start from a one-file protocol whose clients and checkers are ready-made
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["is_async", "is_service"])]
+    pub(crate) workload: Option<Workload>,
+
+    /// Depend on this checkout of `sim` [default: the source that this program was built from]
     #[arg(long, value_name = "CHECKOUT")]
     pub(crate) path: Option<PathBuf>,
+
+    /// Depend on `sim` in this git repository
+    #[arg(long, value_name = "URL", conflicts_with = "path")]
+    pub(crate) git: Option<String>,
+
+    /// With --git, the commit to depend on
+    #[arg(long, value_name = "REV", requires = "git", conflicts_with = "path")]
+    pub(crate) rev: Option<String>,
+}
+
+/// A module of `sim-workloads`.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Workload {
+    /// One value, with write and read
+    Register,
+    /// A key-value store, with put, get, delete and compare-and-set
+    Kv,
+    /// A counter, with add and read
+    Counter,
+    /// A set, with add and read
+    Set,
+    /// A log, with append and read
+    Log,
+    /// Transactions that read and append to several lists
+    Transactions,
 }
 
 #[derive(Args, Debug)]

@@ -1,6 +1,7 @@
 //! `sim new`: writes a crate with a protocol, its scenarios and its tests.
 
 mod service;
+mod source;
 
 use std::fs;
 use std::io::{ErrorKind, Write as _};
@@ -8,8 +9,9 @@ use std::path::Path;
 
 use anyhow::{Context as _, bail};
 
-use crate::assets::Assets;
-use crate::commands::args::New;
+use self::source::Source;
+use crate::assets::{Assets, File};
+use crate::commands::args::{New, Workload};
 use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
@@ -22,34 +24,69 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
     let folder = &args.folder;
     let name = crate_name(folder)?;
     check_vacant(folder)?;
-    let checkout = args.path.as_deref().map(checkout).transpose()?;
-    let (files, in_async) =
-        assets.starter.context("this build does not include the starter crates")?;
-    for &file in files {
-        let (path, text) = if args.is_async && file.0 == in_async.0 { in_async } else { file };
+    let (files, scenario) = match args.workload {
+        Some(workload) => (with_workload(assets, workload, &name), "swarm --seeds 200"),
+        None => (payments(assets, args.is_async, &name), "lossy"),
+    };
+    let files = files.context("this build does not include the starter crates")?;
+    let source = Source::find(args, assets.origin)?;
+    for (path, text) in files {
         let text = match path {
-            "Cargo.toml" => with_sources(&text.replacen(EXAMPLE, &name, 1), checkout.as_deref()),
-            "README.md" => text.replacen(EXAMPLE, &name, 1),
-            _ => text.to_owned(),
+            "Cargo.toml" => source.fill_in(&text.replacen(EXAMPLE, &name, 1)),
+            _ => text,
         };
         files::place_text(&folder.join(path), &text)?;
     }
     let mut out = Out::new(color);
-    writeln!(
-        out,
-        "Created {name} with a protocol, properties, flaws, scenarios and tests. Try \
-         it:\n"
-    )?;
+    writeln!(out, "Created {name} with a protocol, scenarios and tests.")?;
+    writeln!(out, "It depends on sim at {}. Try it:\n", source.place())?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;
-    writeln!(out, "  cargo run -- run lossy")?;
+    writeln!(out, "  cargo run -- run {scenario}")?;
     writeln!(out, "  cargo test")?;
-    writeln!(out, "\nIts README.md lists more commands and explains each file.")?;
+    writeln!(out, "\nIts README.md lists more commands.")?;
     out.flush()?;
     Ok(0)
 }
 
 /// The name of the example, which the crate replaces by its own.
 const EXAMPLE: &str = "payments";
+
+/// The paths and texts of the files of a crate.
+type Files = Vec<(&'static str, String)>;
+
+/// The example with its own operations, properties and flaws.
+fn payments(assets: &Assets, is_async: bool, name: &str) -> Option<Files> {
+    let (files, in_async) = assets.starter?;
+    let adapted =
+        |&file: &File| match if is_async && file.0 == in_async.0 { in_async } else { file } {
+            (path @ "README.md", text) => (path, text.replacen(EXAMPLE, name, 1)),
+            (path, text) => (path, text.to_owned()),
+        };
+    Some(files.iter().map(adapted).collect())
+}
+
+/// The example `server`, with another workload in place of its register.
+fn with_workload(assets: &Assets, workload: Workload, name: &str) -> Option<Files> {
+    let (module, guarantee) = match workload {
+        Workload::Register => ("register", "linearizable"),
+        Workload::Kv => ("kv", "linearizable"),
+        Workload::Counter => ("counter", "fresh_reads"),
+        Workload::Set => ("set", "fresh_reads"),
+        Workload::Log => ("log", "linearizable"),
+        Workload::Transactions => ("transactions", "strict_serializable"),
+    };
+    // The name comes last, because it may contain any of the other words.
+    let adapted = |&(path, text): &File| {
+        let text = text.replace("register", module).replace("linearizable", guarantee);
+        let text = match path {
+            "README.md" => text.replacen("server", name, 1),
+            "src/main.rs" => text.replacen("\"server\"", &format!("\"{name}\""), 1),
+            _ => text.replacen("protocol: server", &format!("protocol: {name}"), 1),
+        };
+        (path, text)
+    };
+    Some(assets.workload_starter?.iter().map(adapted).collect())
+}
 
 /// The name of the crate: that of its folder.
 fn crate_name(folder: &Path) -> anyhow::Result<String> {
@@ -67,14 +104,6 @@ fn crate_name(folder: &Path) -> anyhow::Result<String> {
     Ok(name)
 }
 
-/// The absolute path of a checkout.
-fn checkout(path: &Path) -> anyhow::Result<String> {
-    if !path.join("sim-core/Cargo.toml").is_file() {
-        bail!("{} is not a checkout of sim: it has no sim-core/Cargo.toml", path.display());
-    }
-    Ok(shown(&absolute(path)))
-}
-
 /// Checks that a folder is empty, or does not exist.
 fn check_vacant(folder: &Path) -> anyhow::Result<()> {
     match fs::read_dir(folder).map(|mut entries| entries.next().is_none()) {
@@ -83,35 +112,4 @@ fn check_vacant(folder: &Path) -> anyhow::Result<()> {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
         Err(error) => Err(error).with_context(|| format!("cannot write to {}", folder.display())),
     }
-}
-
-/// The folder of each crate in a checkout.
-const CRATES: [(&str, &str); 6] = [
-    ("sim-core", "sim-core"),
-    ("sim-protocol-parts", "protocols/src/parts"),
-    ("sim-runner", "runner"),
-    ("sim-runner-lib", "runner/lib"),
-    ("sim-tokio", "runner/tokio"),
-    ("tokio", "runner/tokio/patch/tokio"),
-];
-
-/// A manifest, whose crates of `sim` come from a checkout, or from the public repository as it says.
-fn with_sources(manifest: &str, checkout: Option<&str>) -> String {
-    let Some(checkout) = checkout else { return manifest.to_owned() };
-    let repository = format!("git = \"{}\"", env!("CARGO_PKG_REPOSITORY"));
-    let line = |line: &str| {
-        let name = match line.split_once("package = \"") {
-            Some((_, renamed)) => renamed.split('"').next(),
-            None => line.split(' ').next(),
-        };
-        match CRATES.iter().find(|(known, _)| Some(*known) == name) {
-            // A string of JSON is one of TOML.
-            Some((_, folder)) => {
-                let path = serde_json::Value::from(format!("{checkout}/{folder}"));
-                line.replacen(&repository, &format!("path = {path}"), 1) + "\n"
-            }
-            None => line.to_owned() + "\n",
-        }
-    };
-    manifest.lines().map(line).collect()
 }

@@ -7,7 +7,7 @@ use std::process::Command;
 use anyhow::{Context as _, bail};
 use serde::Deserialize;
 
-use super::{check_vacant, checkout, with_sources};
+use super::{Source, check_vacant};
 use crate::assets::Assets;
 use crate::commands::args::New;
 use sim_text::files;
@@ -21,15 +21,14 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
     let folder = service.join("simulation");
     let folder = folder.strip_prefix(".").unwrap_or(&folder);
     check_vacant(folder)?;
-    let checkout = args.path.as_deref().map(checkout).transpose()?;
-    for &(path, text) in
-        assets.service_starter.context("this build does not include the starter crates")?
-    {
+    let files = assets.service_starter.context("this build does not include the starter crates")?;
+    let source = Source::find(args, assets.origin)?;
+    for &(path, text) in files {
         let text = match path {
             "Cargo.toml" => {
                 let text =
                     text.replacen("service = { path", &format!("{} = {{ path", package.name), 1);
-                with_sources(&text, checkout.as_deref())
+                source.fill_in(&text)
             }
             "README.md" => text.replacen("a service", &package.name, 1),
             _ => text.to_owned(),

@@ -1,0 +1,118 @@
+//! The liveness property of eventually consistent protocols.
+
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+
+use sim_core::check::{Goal, Step};
+use sim_core::subject::{Property, Subject};
+use sim_core::{NodeId, Protocol, RequestId, Time};
+
+/// A node that holds a copy of the replicated value. The guarantee `converges` needs this trait.
+pub trait Replica: Protocol {
+    /// The replicated value: `u64` for a counter, `BTreeSet<u64>` for a set, and any type for the
+    /// other workloads.
+    type Value: PartialEq + Debug;
+
+    /// The value that this node would return to a read. It is called after every step.
+    fn value(&self) -> Self::Value;
+}
+
+/// The acknowledged updates, which the value that the replicas converge on must include.
+pub(crate) trait Acknowledged<P: Replica>: Default {
+    /// Notes a reply. A request may be answered more than once.
+    fn note(&mut self, id: RequestId, reply: &P::Reply);
+
+    /// Describes an acknowledged update that a value lacks.
+    fn missing_from(&self, value: &P::Value) -> Option<String>;
+}
+
+/// For workloads in which a later update may overwrite an earlier one.
+impl<P: Replica> Acknowledged<P> for () {
+    fn note(&mut self, _: RequestId, _: &P::Reply) {}
+
+    fn missing_from(&self, _: &P::Value) -> Option<String> {
+        None
+    }
+}
+
+/// `converges`: all running nodes end up with the same [value](Replica).
+#[must_use]
+pub const fn converges<S: Subject<Protocol: Replica>>() -> Property<S> {
+    let about = "all running nodes end up with the same value";
+    Property::eventually::<Converges<S::Protocol, ()>>("converges", about)
+}
+
+/// Met while all running nodes have the same value, and that value includes the updates in `A`.
+pub(crate) struct Converges<P: Replica, A> {
+    values: BTreeMap<NodeId, P::Value>,
+    acknowledged: A,
+    since: Option<Time>,
+}
+
+impl<P: Replica, A: Default> Default for Converges<P, A> {
+    fn default() -> Self {
+        Self { values: BTreeMap::new(), acknowledged: A::default(), since: None }
+    }
+}
+
+impl<P: Replica, A: Acknowledged<P>> Converges<P, A> {
+    /// The value of all running nodes, if they agree.
+    fn common(&self) -> Option<&P::Value> {
+        let mut values = self.values.values();
+        values.next().filter(|first| values.all(|value| value == *first))
+    }
+
+    fn update(&mut self, time: Time) {
+        let is_met = self.common().is_some_and(|it| self.acknowledged.missing_from(it).is_none());
+        self.since = is_met.then(|| self.since.unwrap_or(time));
+    }
+}
+
+impl<P: Replica, A: Acknowledged<P>> Goal<P> for Converges<P, A> {
+    fn observe(&mut self, step: &Step<'_, P>) {
+        let mut has_changed = false;
+        for (id, reply) in step.replies() {
+            self.acknowledged.note(id, reply);
+            has_changed = true;
+        }
+        if let Some(value) = step.state.map(P::value)
+            && self.values.get(&step.node) != Some(&value)
+        {
+            self.values.insert(step.node, value);
+            has_changed = true;
+        }
+        if has_changed {
+            self.update(step.time);
+        }
+    }
+
+    fn crashed(&mut self, time: Time, node: NodeId) {
+        self.values.remove(&node);
+        self.update(time);
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn is_undone_by_requests(&self) -> bool {
+        true
+    }
+
+    fn unmet_precondition(&self) -> Option<String> {
+        self.values.is_empty().then(|| "no node is running".into())
+    }
+
+    fn waiting_for(&self) -> String {
+        let missing = self.common().and_then(|value| self.acknowledged.missing_from(value));
+        if let Some(missing) = missing {
+            return format!("all nodes agree, but {missing}");
+        }
+        let values = self.values.iter().map(|(node, value)| format!("{node} has {value:?}"));
+        values.collect::<Vec<_>>().join("; ")
+    }
+}

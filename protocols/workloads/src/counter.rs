@@ -1,0 +1,216 @@
+//! A counter that starts at 0 and only grows.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use sim_core::check::consistency::Fate;
+use sim_core::check::workload::Counter;
+use sim_core::check::{Judge, Judgement};
+use sim_core::history::{History, Outcome};
+use sim_core::subject::{Operations, Property, Subject};
+use sim_core::{Protocol, RequestId};
+use sim_protocol_parts::client::MayBeRead;
+
+use crate::Uses;
+use crate::convergence::{Acknowledged, Converges, Replica};
+use crate::history::{Matching, Reads, answered_at, named};
+
+/// A request to the counter.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Request {
+    /// `add 3`: increases the counter. Random requests add 1 to 5.
+    Add(u64),
+    /// `read`: returns the sum.
+    Read,
+}
+
+/// A reply of the counter.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Reply {
+    /// `added 3`: the reply to an addition, which repeats its amount.
+    Added(u64),
+    /// `7`: the reply to a read.
+    Value(u64),
+}
+
+/// The operations `add` and `read`.
+pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+    names: &["add", "read"],
+    draw: |kind, _, _, draw| {
+        if kind == 0 { Request::Add(1 + draw.below(5)) } else { Request::Read }
+    },
+    // The limit keeps every sum of a script far from overflowing.
+    parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
+        ["add", amount] => (amount.parse::<u32>().map(|amount| Request::Add(amount.into())))
+            .map_err(|_| format!("`{amount}` is not an amount: write 0 to {}", u32::MAX)),
+        ["read"] => Ok(Request::Read),
+        _ => Err("write `add 3` or `read`".into()),
+    },
+    parse_told: |text| {
+        let reply = match text.trim().strip_prefix("added ") {
+            Some(amount) => amount.parse().map(Reply::Added),
+            None => text.trim().parse().map(Reply::Value),
+        };
+        reply.map_err(|_| "write `added 3` or a sum, such as `7`".into())
+    },
+    ..Operations::NONE
+};
+
+/// `fresh_reads`: a read counts every addition that was acknowledged before it began, and no more
+/// than had been requested when it ended. This is Jepsen's `counter` checker.
+#[must_use]
+pub const fn fresh_reads<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "a read counts every acknowledged addition, and no more than were requested";
+    Property::of_the_history("fresh_reads", about, || checker(Reads::Fresh))
+}
+
+/// `valid_reads`: a read may be stale, but counts no more than had been requested when it ended.
+#[must_use]
+pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "a read counts no more than was requested";
+    Property::of_the_history("valid_reads", about, || checker(Reads::MayBeStale))
+}
+
+/// `converges`: all running nodes end up with the same [sum](Replica), which is at least that of
+/// the acknowledged additions.
+#[must_use]
+pub const fn converges<S: Subject<Protocol: Replica<Value = u64, Reply = Reply>>>() -> Property<S> {
+    let about = "all running nodes end up with the same sum, and no acknowledged addition is lost";
+    Property::eventually::<Converges<S::Protocol, Additions>>("converges", about)
+}
+
+/// A counter on one machine.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
+pub struct State(u64);
+
+impl State {
+    /// Executes a request.
+    pub const fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
+        match *request {
+            Request::Add(amount) => {
+                self.0 += amount;
+                Reply::Added(amount)
+            }
+            Request::Read => Reply::Value(self.0),
+        }
+    }
+}
+
+fn checker(reads: Reads) -> Box<dyn Judge<Request, Reply>> {
+    let answers = |request: &Request, reply: &Reply| match request {
+        Request::Add(amount) => *reply == Reply::Added(*amount),
+        Request::Read => matches!(reply, Reply::Value(_)),
+    };
+    Box::new(Matching { answers, check: Box::new(WithinBounds(reads)) })
+}
+
+struct WithinBounds(Reads);
+
+impl Judge<Request, Reply> for WithinBounds {
+    fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
+        let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
+        let (mut counter, mut checked) = (Counter::default(), Vec::new());
+        for operation in history.operations() {
+            let open = operation.invoked.order..answered_at(operation);
+            match (operation.asked, &operation.outcome) {
+                (_, Outcome::Refused) => continue,
+                (Request::Add(amount), Outcome::Ok(_)) if self.0 == Reads::Fresh => {
+                    counter.add(Fate::Committed, open, signed(amount));
+                }
+                (Request::Add(amount), _) => counter.add(Fate::Unknown, open, signed(amount)),
+                (Request::Read, Outcome::Ok(Reply::Value(sum))) => {
+                    counter.read(open, signed(*sum), false);
+                }
+                (Request::Read, _) => continue,
+            }
+            checked.push(operation);
+        }
+        counter.within_bounds().violations.first().map_or(Judgement::Holds, |finding| {
+            let operation = |place: u32| named(checked[place as usize]);
+            Judgement::Violated(finding.words(&|value| value.to_string(), &operation))
+        })
+    }
+}
+
+#[derive(Default)]
+struct Additions {
+    requests: BTreeSet<RequestId>,
+    sum: u64,
+}
+
+impl<P: Replica<Value = u64> + Protocol<Reply = Reply>> Acknowledged<P> for Additions {
+    fn note(&mut self, id: RequestId, reply: &Reply) {
+        if let Reply::Added(amount) = reply
+            && self.requests.insert(id)
+        {
+            self.sum = self.sum.saturating_add(*amount);
+        }
+    }
+
+    fn missing_from(&self, value: &u64) -> Option<String> {
+        let sum = self.sum;
+        (*value < sum)
+            .then(|| format!("they have {value}, and additions of {sum} were acknowledged"))
+    }
+}
+
+impl MayBeRead for Request {
+    fn is_read(&self) -> bool {
+        *self == Self::Read
+    }
+}
+
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Add(amount) => write!(f, "add {amount}"),
+            Self::Read => f.write_str("read"),
+        }
+    }
+}
+
+impl fmt::Debug for Reply {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Added(amount) => write!(f, "added {amount}"),
+            Self::Value(sum) => write!(f, "{sum}"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Node, assert_sound, assert_verdicts, unmet};
+
+    type Tested = Node<Request, Reply, u64>;
+
+    #[test]
+    fn the_sequential_counter_has_fresh_reads() {
+        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
+    }
+
+    #[test]
+    fn only_fresh_reads_forbids_a_stale_sum() {
+        for (property, allows_stale) in [(fresh_reads(), false), (valid_reads(), true)] {
+            let cases = [
+                ("add 3 => added 3; read => 0", allows_stale),
+                ("add 3 => ?; read => 0; read => 3", true),
+                ("add 3 => added 3; read => 6", false),
+                ("add 3 => refused; read => 3", false),
+                ("read => 3; add 3 => added 3", false),
+                ("add 3 => added 2", false),
+            ];
+            assert_verdicts::<Tested>(&OPERATIONS, &property, &cases);
+        }
+    }
+
+    #[test]
+    fn replicas_must_agree_on_a_sum_that_includes_what_was_acknowledged() {
+        let unmet = |sums: [u64; 2]| unmet::<Request, _, _>(&converges(), Reply::Added(3), sums);
+        assert_eq!(unmet([3, 3]), None);
+        assert_eq!(unmet([3, 0]).as_deref(), Some("n0 has 3; n1 has 0"));
+        let lost = "all nodes agree, but they have 0, and additions of 3 were acknowledged";
+        assert_eq!(unmet([0, 0]).as_deref(), Some(lost));
+    }
+}

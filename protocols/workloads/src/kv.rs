@@ -1,0 +1,53 @@
+//! A key-value store with `put x 1`, `get x`, `delete x` and `cas x 1 2`. All keys start absent.
+//!
+//! The replies are `done`, a value, `absent`, and `differs` for a compare-and-set that found another
+//! value. If your protocol lacks an operation, leave it out of the scenario's `clients.mix`.
+
+use sim_core::RequestId;
+use sim_core::subject::Property;
+pub use sim_protocol_parts::kv::{Command as Request, Key, OPERATIONS, Output as Reply};
+use sim_protocol_parts::kv::{Kv, linearizability};
+use sim_protocol_parts::machine::Machine as _;
+
+use crate::Uses;
+pub use crate::convergence::converges;
+
+/// `linearizable`: every operation appears to take effect at one instant between its request and
+/// its reply.
+#[must_use]
+pub const fn linearizable<S: Uses<Request, Reply>>() -> Property<S> {
+    linearizability(Kv::linearizable)
+}
+
+/// A key-value store on one machine.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub struct State(Kv);
+
+impl State {
+    /// Executes a request.
+    pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
+        self.0.apply(request)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Node, assert_sound, assert_verdicts};
+
+    type Tested = Node<Request, Reply>;
+
+    #[test]
+    fn the_sequential_store_is_linearizable() {
+        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[linearizable()]);
+    }
+
+    #[test]
+    fn an_acknowledged_put_must_be_read() {
+        let cases = [
+            ("put x 1 => done; get y => absent", true),
+            ("put x 1 => done; get x => absent", false),
+        ];
+        assert_verdicts::<Tested>(&OPERATIONS, &linearizable(), &cases);
+    }
+}

@@ -1,0 +1,92 @@
+//! Ready-made workloads for testing your own protocol: [`register`], [`kv`], [`counter`], [`set`],
+//! [`log`] and [`transactions`].
+//!
+//! Every workload is a module with the same parts:
+//!
+//! - `Request` and `Reply` are the types for [`Protocol::Request`](sim_core::Protocol::Request) and
+//!   [`Protocol::Reply`](sim_core::Protocol::Reply). They print in the syntax of scripts.
+//! - `OPERATIONS` parses that syntax and generates random requests.
+//! - `State` is a sequential implementation, for a protocol that replicates a state machine.
+//! - Each function is a guarantee that a protocol can claim, such as [`register::linearizable`].
+//!
+//! ```
+//! use sim_workloads::prelude::*;
+//! use sim_workloads::register::{self, Reply, Request, State};
+//!
+//! /// A register in the memory of one node.
+//! #[derive(Debug, Subject)]
+//! #[subject(workload = register, guarantees = [linearizable])]
+//! struct Server(State);
+//!
+//! impl Protocol for Server {
+//!     type Config = ();
+//!     type Message = Never;
+//!     type Timer = Never;
+//!     type Request = Request;
+//!     type Reply = Reply;
+//!     type Record = Never;
+//!
+//!     fn new(_: NodeId, _: &Cluster<()>) -> Self {
+//!         Self(State::default())
+//!     }
+//!
+//!     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
+//!         cx.reply(id, self.0.apply(id, &request));
+//!     }
+//!
+//!     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Never) {}
+//! }
+//!
+//! assert_eq!(Server::OPERATIONS.names, ["write", "read"]);
+//! assert_eq!(Server::PROPERTIES[0].name, "linearizable");
+//! ```
+
+#![forbid(unsafe_code)]
+
+pub mod counter;
+pub mod kv;
+pub mod log;
+pub mod register;
+pub mod set;
+pub mod transactions;
+
+mod convergence;
+mod history;
+mod numbers;
+#[cfg(test)]
+mod testing;
+
+use sim_core::client::Client;
+use sim_core::subject::Subject;
+/// A client that only ever sends a write to one node, for protocols in which any node accepts writes.
+///
+/// The default client retries at the next node, which would execute the write a second time. Select
+/// this one with `client = StickyClient<Request>`. It works with every workload but [`transactions`].
+pub use sim_protocol_parts::client::StaysWithIt as StickyClient;
+
+pub use self::convergence::Replica;
+
+/// A subject whose clients send requests of type `Q` and get replies of type `R`. It is implemented
+/// automatically.
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` does not use the requests and replies of this workload",
+    note = "in its `impl Protocol`, set `type Request = {Q}` and `type Reply = {R}`"
+)]
+pub trait Uses<Q, R>: Subject<Client: Client<Self::Protocol, Asked = Q, Told = R>> {}
+
+impl<S: Subject<Client: Client<S::Protocol, Asked = Q, Told = R>>, Q, R> Uses<Q, R> for S {}
+
+/// The names that most protocols use.
+pub mod prelude {
+    pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+    pub use sim_core::check::{Goal, Invariant, Step};
+    pub use sim_core::id::{ClientId, NodeSet};
+    pub use sim_core::protocol::{DiskDone, Kind, Never, Recovered, Tag};
+    pub use sim_core::subject::{
+        Deaths, Described, FaultModel, Flaws, Hazard, Named, Points, Property, Roles, Subject,
+    };
+    pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
+
+    pub use crate::{Replica, StickyClient};
+}

@@ -1,0 +1,173 @@
+//! An append-only log of numbers that starts empty. It also fits total-order broadcast.
+//!
+//! The checkers infer the order of appends from the reads, so no entry may be appended twice.
+
+use std::fmt;
+
+use sim_core::RequestId;
+use sim_core::check::Judge;
+use sim_core::check::consistency::{Keeps, Level, ListAppend};
+use sim_core::history::{Access, Reading, Value};
+use sim_core::subject::{Operations, Property};
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv::{linearizability, parse_value, value_of};
+
+use crate::Uses;
+pub use crate::convergence::converges;
+use crate::history::Matching;
+use crate::numbers;
+
+/// A request to the log.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Request {
+    /// `append 7`: adds an entry at the end. No two random requests append the same entry.
+    Append(u64),
+    /// `read`: returns all entries.
+    Read,
+}
+
+/// A reply of the log.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub enum Reply {
+    /// `done`: the reply to an append.
+    Done,
+    /// `[7 3]`: the reply to a read, oldest entry first.
+    Entries(Vec<u64>),
+}
+
+/// The operations `append` and `read`.
+pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+    names: &["append", "read"],
+    draw: |kind, _, id, _| if kind == 0 { Request::Append(value_of(id)) } else { Request::Read },
+    parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
+        ["append", entry] => parse_value(entry).map(Request::Append),
+        ["read"] => Ok(Request::Read),
+        _ => Err("write `append 7` or `read`".into()),
+    },
+    parse_told: |text| match text.trim() {
+        "done" => Ok(Reply::Done),
+        _ => (numbers::parse(text).map(Reply::Entries))
+            .ok_or_else(|| "write `done` or the entries, such as `[7 3]`".into()),
+    },
+    reading: |_, request, reply| Some(reading(*request, reply)),
+    ..Operations::NONE
+};
+
+/// `linearizable`: every operation appears to take effect at one instant between its request and
+/// its reply.
+#[must_use]
+pub const fn linearizable<S: Uses<Request, Reply>>() -> Property<S> {
+    linearizability(|| checker(Keeps::Time))
+}
+
+/// `consistent_prefix`: a read may be stale, but every read returns a prefix of the same log.
+#[must_use]
+pub const fn consistent_prefix<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "every read returns a prefix of the same log";
+    Property::of_the_history("consistent_prefix", about, || checker(Keeps::Nothing))
+}
+
+/// A log on one machine.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub struct State(Vec<u64>);
+
+impl State {
+    /// Executes a request.
+    pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
+        match *request {
+            Request::Append(entry) => {
+                self.0.push(entry);
+                Reply::Done
+            }
+            Request::Read => Reply::Entries(self.0.clone()),
+        }
+    }
+}
+
+/// Each operation is a transaction with one access. For those, strict serializability is
+/// linearizability (Herlihy & Wing, TOPLAS 1990).
+fn checker(keeps: Keeps) -> Box<dyn Judge<Request, Reply>> {
+    let answers = |request: &Request, reply: &Reply| request.is_read() == (*reply != Reply::Done);
+    let check = Box::new(ListAppend::new(Level::Serializable, keeps, OPERATIONS.reading));
+    Box::new(Matching { answers, check })
+}
+
+fn reading(request: Request, reply: Option<&Reply>) -> Reading {
+    let object = Value::Name("log".into());
+    let found = match reply {
+        Some(Reply::Entries(entries)) => {
+            Some(Value::List(entries.iter().copied().map(Value::Number).collect()))
+        }
+        Some(Reply::Done) | None => None,
+    };
+    let access = match request {
+        Request::Append(entry) => Access::Append { object, value: Value::Number(entry) },
+        Request::Read => Access::Read { object, found },
+    };
+    Reading {
+        function: "transaction",
+        object: None,
+        given: Value::Nil,
+        found: None,
+        declined: false,
+        accesses: Some(vec![access]),
+    }
+}
+
+impl MayBeRead for Request {
+    fn is_read(&self) -> bool {
+        *self == Self::Read
+    }
+}
+
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Append(entry) => write!(f, "append {entry}"),
+            Self::Read => f.write_str("read"),
+        }
+    }
+}
+
+impl fmt::Debug for Reply {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Done => f.write_str("done"),
+            Self::Entries(entries) => numbers::print(f, entries),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Node, assert_sound, assert_verdicts};
+
+    type Tested = Node<Request, Reply>;
+
+    #[test]
+    fn the_sequential_log_is_linearizable() {
+        assert_sound::<Tested, _>(
+            &OPERATIONS,
+            State::apply,
+            &[linearizable(), consistent_prefix()],
+        );
+    }
+
+    #[test]
+    fn only_linearizable_forbids_a_stale_prefix() {
+        for (property, allows_stale) in [(linearizable(), false), (consistent_prefix(), true)] {
+            let cases = [
+                ("append 1 => done; append 2 => done; read => [1]", allows_stale),
+                ("append 1 => done; read => []", allows_stale),
+                ("append 1 => ?; append 2 => done; read => [2]; read => [2 1]", true),
+                ("append 1 => ?; append 2 => ?; read => [1 2]; read => [2 1]", false),
+                ("append 1 => done; read => [1 1]", false),
+                ("append 1 => refused; read => [1]", false),
+                ("read => [1]", false),
+                ("read => done", false),
+            ];
+            assert_verdicts::<Tested>(&OPERATIONS, &property, &cases);
+        }
+    }
+}

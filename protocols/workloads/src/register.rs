@@ -1,0 +1,167 @@
+//! A single register that clients write and read. It starts empty.
+
+use std::fmt;
+
+use sim_core::RequestId;
+use sim_core::check::linearizable::{Model, judge};
+use sim_core::history::Reading;
+use sim_core::subject::{Operations, Property};
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv::{self, Command, Key, Output, linearizability, parse_value, value_of};
+
+use crate::Uses;
+pub use crate::convergence::converges;
+
+/// A request to the register.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Request {
+    /// `write 7`: stores a value. No two random requests write the same value.
+    Write(u64),
+    /// `read`: returns the value.
+    Read,
+}
+
+/// A reply of the register.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Reply {
+    /// `done`: the reply to a write.
+    Done,
+    /// `7`, or `absent` before the first write: the reply to a read.
+    Value(Option<u64>),
+}
+
+/// The operations `write` and `read`.
+pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+    names: &["write", "read"],
+    draw: |kind, _, id, _| if kind == 0 { Request::Write(value_of(id)) } else { Request::Read },
+    parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
+        ["write", value] => parse_value(value).map(Request::Write),
+        ["read"] => Ok(Request::Read),
+        _ => Err("write `write 7` or `read`".into()),
+    },
+    parse_told: |text| match text.trim() {
+        "done" => Ok(Reply::Done),
+        "absent" => Ok(Reply::Value(None)),
+        value => (value.parse().map(|value| Reply::Value(Some(value))))
+            .map_err(|_| "write `done`, `absent` or a value, such as `7`".into()),
+    },
+    reading: |_, request, reply| Some(reading(*request, reply)),
+    ..Operations::NONE
+};
+
+/// `linearizable`: every operation appears to take effect at one instant between its request and
+/// its reply.
+#[must_use]
+pub const fn linearizable<S: Uses<Request, Reply>>() -> Property<S> {
+    linearizability(judge::<State>)
+}
+
+/// A register on one machine.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
+pub struct State(Option<u64>);
+
+impl State {
+    /// Executes a request.
+    pub const fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
+        let reply;
+        (self.0, reply) = step(self.0, *request);
+        reply
+    }
+}
+
+const fn step(value: Option<u64>, request: Request) -> (Option<u64>, Reply) {
+    match request {
+        Request::Write(value) => (Some(value), Reply::Done),
+        Request::Read => (value, Reply::Value(value)),
+    }
+}
+
+impl Model for State {
+    type Operation = Request;
+    type Result = Reply;
+    type Key = Key;
+    type State = Option<u64>;
+
+    fn key(_: &Request) -> Key {
+        KEY
+    }
+
+    fn initial(_: &Key) -> Option<u64> {
+        None
+    }
+
+    fn apply(value: &Option<u64>, request: &Request) -> (Option<u64>, Reply) {
+        step(*value, *request)
+    }
+
+    fn is_read(request: &Request) -> bool {
+        request.is_read()
+    }
+
+    fn overwrites(request: &Request) -> bool {
+        !request.is_read()
+    }
+}
+
+/// Reports and exports treat the register as the key `x` of a store.
+const KEY: Key = Key(0);
+
+fn reading(request: Request, reply: Option<&Reply>) -> Reading {
+    let command = match request {
+        Request::Write(value) => Command::Put { key: KEY, value },
+        Request::Read => Command::Get { key: KEY },
+    };
+    let output = reply.map(|reply| match reply {
+        Reply::Done => Output::Done,
+        Reply::Value(value) => value.map_or(Output::Absent, Output::Value),
+    });
+    kv::reading(&command, output.as_ref())
+}
+
+impl MayBeRead for Request {
+    fn is_read(&self) -> bool {
+        *self == Self::Read
+    }
+}
+
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Write(value) => write!(f, "write {value}"),
+            Self::Read => f.write_str("read"),
+        }
+    }
+}
+
+impl fmt::Debug for Reply {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Done => f.write_str("done"),
+            Self::Value(Some(value)) => write!(f, "{value}"),
+            Self::Value(None) => f.write_str("absent"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Node, assert_sound, assert_verdicts};
+
+    type Tested = Node<Request, Reply>;
+
+    #[test]
+    fn the_sequential_register_is_linearizable() {
+        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[linearizable()]);
+    }
+
+    #[test]
+    fn a_read_may_not_go_back_to_an_older_value() {
+        let cases = [
+            ("write 1 => ?; read => absent; read => 1", true),
+            ("write 1 => ?; read => 1; read => absent", false),
+            ("write 1 => done; read => done", false),
+        ];
+        assert_verdicts::<Tested>(&OPERATIONS, &linearizable(), &cases);
+    }
+}

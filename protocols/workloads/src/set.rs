@@ -1,0 +1,216 @@
+//! A set of numbers that starts empty and only grows. It also fits a broadcast protocol.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use sim_core::check::{Judge, Judgement};
+use sim_core::history::{History, Operation, Outcome};
+use sim_core::subject::{Operations, Property, Subject};
+use sim_core::{Protocol, RequestId};
+use sim_protocol_parts::client::MayBeRead;
+use sim_protocol_parts::kv::{parse_value, value_of};
+
+use crate::Uses;
+use crate::convergence::{Acknowledged, Converges, Replica};
+use crate::history::{Matching, Reads, answered_at, named};
+use crate::numbers;
+
+/// A request to the set.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Request {
+    /// `add 7`: inserts an element. No two random requests add the same element.
+    Add(u64),
+    /// `read`: returns all elements.
+    Read,
+}
+
+/// A reply of the set.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub enum Reply {
+    /// `added 7`: the reply to an addition, which repeats its element.
+    Added(u64),
+    /// `[3 7]`: the reply to a read.
+    Elements(BTreeSet<u64>),
+}
+
+/// The operations `add` and `read`.
+pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+    names: &["add", "read"],
+    draw: |kind, _, id, _| if kind == 0 { Request::Add(value_of(id)) } else { Request::Read },
+    parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
+        ["add", element] => parse_value(element).map(Request::Add),
+        ["read"] => Ok(Request::Read),
+        _ => Err("write `add 7` or `read`".into()),
+    },
+    parse_told: |text| match text.trim().strip_prefix("added ") {
+        Some(element) => parse_value(element).map(Reply::Added),
+        None => (numbers::parse(text).map(Reply::Elements))
+            .ok_or_else(|| "write `added 7` or the elements, such as `[3 7]`".into()),
+    },
+    ..Operations::NONE
+};
+
+/// `fresh_reads`: a read returns every element that was acknowledged before it began, and only
+/// elements that had been requested when it ended.
+#[must_use]
+pub const fn fresh_reads<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "a read returns every acknowledged element, and only elements that were added";
+    Property::of_the_history("fresh_reads", about, || checker(Reads::Fresh))
+}
+
+/// `valid_reads`: a read may be stale, but returns only elements that had been requested when it
+/// ended.
+#[must_use]
+pub const fn valid_reads<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "a read returns only elements that were added";
+    Property::of_the_history("valid_reads", about, || checker(Reads::MayBeStale))
+}
+
+/// `converges`: all running nodes end up with the same [set](Replica), which has every
+/// acknowledged element.
+#[must_use]
+pub const fn converges<S>() -> Property<S>
+where
+    S: Subject<Protocol: Replica<Value = BTreeSet<u64>, Reply = Reply>>,
+{
+    let about = "all running nodes end up with the same set, and no acknowledged element is lost";
+    Property::eventually::<Converges<S::Protocol, Additions>>("converges", about)
+}
+
+/// A set on one machine.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub struct State(BTreeSet<u64>);
+
+impl State {
+    /// Executes a request.
+    pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
+        match *request {
+            Request::Add(element) => {
+                self.0.insert(element);
+                Reply::Added(element)
+            }
+            Request::Read => Reply::Elements(self.0.clone()),
+        }
+    }
+}
+
+fn checker(reads: Reads) -> Box<dyn Judge<Request, Reply>> {
+    let answers = |request: &Request, reply: &Reply| match request {
+        Request::Add(element) => *reply == Reply::Added(*element),
+        Request::Read => matches!(reply, Reply::Elements(_)),
+    };
+    Box::new(Matching { answers, check: Box::new(WithinBounds(reads)) })
+}
+
+struct WithinBounds(Reads);
+
+impl Judge<Request, Reply> for WithinBounds {
+    fn judge(&mut self, history: &History<Request, Reply>) -> Judgement {
+        // When each element was first requested, and the additions in the order of their replies.
+        let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
+        let mut acknowledged: Vec<(u64, &Operation<Request, Reply>)> = Vec::new();
+        for add in history.operations().iter().filter(|it| it.outcome != Outcome::Refused) {
+            if let Request::Add(element) = add.asked {
+                requested.entry(element).or_insert(add.invoked.order);
+                acknowledged.extend((self.0 == Reads::Fresh).then_some((element, add)));
+            }
+        }
+        acknowledged.sort_by_key(|(_, add)| answered_at(add));
+        let violation = history.operations().iter().find_map(|read| {
+            let Outcome::Ok(Reply::Elements(found)) = &read.outcome else { return None };
+            let is_new = |it: &&u64| requested.get(it).is_none_or(|at| *at > answered_at(read));
+            if let Some(element) = found.iter().find(is_new) {
+                return Some(format!(
+                    "{} returned {element}, which had not been added",
+                    named(read)
+                ));
+            }
+            let mut earlier =
+                acknowledged.iter().take_while(|(_, add)| answered_at(add) < read.invoked.order);
+            let (element, add) = earlier.find(|(element, _)| !found.contains(element))?;
+            let (read, add) = (named(read), named(add));
+            Some(format!("{read} did not return {element}, although {add} had been acknowledged"))
+        });
+        violation.map_or(Judgement::Holds, Judgement::Violated)
+    }
+}
+
+#[derive(Default)]
+struct Additions(BTreeSet<u64>);
+
+impl<P: Replica<Value = BTreeSet<u64>> + Protocol<Reply = Reply>> Acknowledged<P> for Additions {
+    fn note(&mut self, _: RequestId, reply: &Reply) {
+        if let Reply::Added(element) = reply {
+            self.0.insert(*element);
+        }
+    }
+
+    fn missing_from(&self, value: &BTreeSet<u64>) -> Option<String> {
+        let element = self.0.difference(value).next()?;
+        Some(format!("they lack {element}, which was acknowledged"))
+    }
+}
+
+impl MayBeRead for Request {
+    fn is_read(&self) -> bool {
+        *self == Self::Read
+    }
+}
+
+impl fmt::Debug for Request {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Add(element) => write!(f, "add {element}"),
+            Self::Read => f.write_str("read"),
+        }
+    }
+}
+
+impl fmt::Debug for Reply {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Added(element) => write!(f, "added {element}"),
+            Self::Elements(elements) => numbers::print(f, elements),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Node, assert_sound, assert_verdicts, unmet};
+
+    type Tested = Node<Request, Reply, BTreeSet<u64>>;
+
+    #[test]
+    fn the_sequential_set_has_fresh_reads() {
+        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
+    }
+
+    #[test]
+    fn only_fresh_reads_forbids_a_missing_element() {
+        for (property, allows_stale) in [(fresh_reads(), false), (valid_reads(), true)] {
+            let cases = [
+                ("add 3 => added 3; read => []", allows_stale),
+                ("add 3 => ?; read => []; read => [3]", true),
+                ("add 3 => added 3; read => [3 4]", false),
+                ("add 3 => refused; read => [3]", false),
+                ("read => [3]; add 3 => added 3", false),
+                ("read => added 3", false),
+            ];
+            assert_verdicts::<Tested>(&OPERATIONS, &property, &cases);
+        }
+    }
+
+    #[test]
+    fn replicas_must_agree_on_a_set_that_has_what_was_acknowledged() {
+        let unmet = |elements: [u64; 2]| {
+            let sets = elements.map(|element| BTreeSet::from([element]));
+            unmet::<Request, _, _>(&converges(), Reply::Added(3), sets)
+        };
+        assert_eq!(unmet([3, 3]), None);
+        assert_eq!(unmet([3, 4]).as_deref(), Some("n0 has {3}; n1 has {4}"));
+        let lost = "all nodes agree, but they lack 3, which was acknowledged";
+        assert_eq!(unmet([4, 4]).as_deref(), Some(lost));
+    }
+}

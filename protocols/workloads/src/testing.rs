@@ -1,0 +1,134 @@
+//! Helpers for testing a workload without running a protocol.
+
+use std::fmt::Debug;
+use std::hash::Hash;
+use std::marker::PhantomData;
+
+use sim_core::check::Judgement;
+use sim_core::client::OneReply;
+use sim_core::context::Effect;
+use sim_core::history::{History, Outcome};
+use sim_core::rng::Key;
+use sim_core::subject::{AskedOf, Check, Operations, Scope, ToldOf};
+use sim_protocol_parts::testing::{request, step};
+
+use crate::prelude::*;
+
+/// What the types of a [`Node`] must implement.
+pub(crate) trait Data: Clone + PartialEq + Hash + Debug + 'static {}
+
+impl<T: Clone + PartialEq + Hash + Debug + 'static> Data for T {}
+
+/// A replica with requests `Q`, replies `R` and a value `V`.
+#[derive(Debug)]
+pub(crate) struct Node<Q, R, V = ()>(V, PhantomData<(Q, R)>);
+
+impl<Q: Data, R: Data, V: Data + Default> Protocol for Node<Q, R, V> {
+    type Config = ();
+    type Message = Never;
+    type Timer = Never;
+    type Request = Q;
+    type Reply = R;
+    type Record = Never;
+
+    fn new(_: NodeId, _: &Cluster<()>) -> Self {
+        Self(V::default(), PhantomData)
+    }
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Never) {}
+}
+
+impl<Q: Data, R: Data, V: Data + Default> Replica for Node<Q, R, V> {
+    type Value = V;
+
+    fn value(&self) -> V {
+        self.0.clone()
+    }
+}
+
+impl<Q: Data, R: Data, V: Data + Default> Subject for Node<Q, R, V> {
+    type Protocol = Self;
+    type Client = OneReply<Self>;
+
+    const NAME: &'static str = "node";
+    const PROMISE: &'static str = "";
+    const PROPERTIES: &'static [Property<Self>] = &[];
+}
+
+type OperationsOf<S> = Operations<AskedOf<S>, AskedOf<S>, ToldOf<S>>;
+
+fn judge<S: Subject>(
+    property: &Property<S>,
+    history: &History<AskedOf<S>, ToldOf<S>>,
+) -> Judgement {
+    let Check::History(checker) = property.check else { panic!("not a property of histories") };
+    checker().judge(history)
+}
+
+/// Executes random requests one at a time. Requests and replies must parse as they print, and the
+/// properties must hold.
+pub(crate) fn assert_sound<S: Subject, M: Default>(
+    operations: &OperationsOf<S>,
+    apply: fn(&mut M, RequestId, &AskedOf<S>) -> ToldOf<S>,
+    properties: &[Property<S>],
+) {
+    let (mut state, mut history, mut draw) = (M::default(), History::default(), Key::new(1).draw());
+    for id in (1..=100).map(request) {
+        let kind = id.number as usize % operations.names.len();
+        let request = (operations.draw)(kind, Scope { keys: 3, nodes: 3 }, id, &mut draw);
+        let (reply, printed) = (apply(&mut state, id, &request), format!("{request:?}"));
+        let parsed = (operations.parse)(&printed, &|_| None).expect(&printed);
+        assert_eq!(format!("{parsed:?}"), printed);
+        assert_eq!((operations.parse_told)(&format!("{reply:?}")).as_ref(), Ok(&reply));
+        history.invoke(id, request, Time::ZERO);
+        history.complete(id.client, Outcome::Ok(reply), Time::ZERO);
+    }
+    assert!((operations.parse)("fly 7", &|_| None).is_err());
+    assert!((operations.parse_told)("perhaps").is_err());
+    for property in properties {
+        assert_eq!(judge(property, &history), Judgement::Holds, "{}", property.name);
+    }
+}
+
+/// Asserts whether a property holds for histories such as `write 1 => done; read => 1`. Each
+/// operation has a client of its own, and `?` is an unknown outcome.
+pub(crate) fn assert_verdicts<S: Subject>(
+    operations: &OperationsOf<S>,
+    property: &Property<S>,
+    cases: &[(&str, bool)],
+) {
+    for &(script, holds) in cases {
+        let mut history = History::default();
+        for (client, line) in (0..).map(ClientId).zip(script.split("; ")) {
+            let (request, reply) = line.split_once(" => ").expect("a request and its outcome");
+            let request = (operations.parse)(request, &|_| None).expect(request);
+            let outcome = match reply {
+                "?" => Outcome::Unknown,
+                "refused" => Outcome::Refused,
+                reply => Outcome::Ok((operations.parse_told)(reply).expect(reply)),
+            };
+            history.invoke(RequestId { client, number: 1 }, request, Time::ZERO);
+            history.complete(client, outcome, Time::ZERO);
+        }
+        match (judge(property, &history), holds) {
+            (Judgement::Holds, true) | (Judgement::Violated(_), false) => {}
+            (verdict, _) => panic!("{} of `{script}`: {verdict:?}", property.name),
+        }
+    }
+}
+
+/// Why a liveness property is not met after two nodes with these values have both sent a reply to
+/// the same request.
+pub(crate) fn unmet<Q: Data, R: Data, V: Data + Default>(
+    property: &Property<Node<Q, R, V>>,
+    reply: R,
+    values: [V; 2],
+) -> Option<String> {
+    let Check::Goal(goal) = property.check else { panic!("not a liveness property") };
+    let mut goal = goal(&Cluster::new(vec![(); 2]));
+    let effects = [Effect::Reply { request: request(1), reply }];
+    for (node, value) in (0..).zip(values) {
+        goal.observe(&step(node, &Node(value, PhantomData), &effects));
+    }
+    goal.met_since().is_none().then(|| goal.waiting_for())
+}

@@ -1,0 +1,114 @@
+//! Transactions over several keys, each of which holds a list that starts empty.
+//!
+//! A transaction reads all its keys, and then appends its own [`RequestId`] to those in `appends`.
+//! The reply has each key with the list that was read, which lets the checkers infer the order of
+//! the transactions. To abort a transaction, call `cx.redirect(id, None)`. The client then tries
+//! again with the same id.
+//!
+//! Scripts write `read x,y`, `append x,y` or `append x reading y`, and expect `x [c1#1 c2#1], y []`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim_core::RequestId;
+use sim_core::check::Judge;
+use sim_core::check::consistency::{Keeps, Level};
+use sim_core::subject::Property;
+pub use sim_protocol_parts::kv::Key;
+use sim_protocol_parts::transactions::consistent;
+pub use sim_protocol_parts::transactions::{
+    Found as Reply, List, OPERATIONS, Transaction as Request,
+};
+
+use crate::Uses;
+use crate::history::Matching;
+
+/// `strict_serializable`: the transactions appear to run one at a time, in an order that agrees
+/// with real time.
+#[must_use]
+pub const fn strict_serializable<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "transactions appear to run one at a time, in an order that agrees with real time";
+    let check = || checker(Level::Serializable, Keeps::Time);
+    Property::of_the_history("strict_serializable", about, check)
+}
+
+/// `serializable`: the transactions appear to run one at a time, in any order.
+#[must_use]
+pub const fn serializable<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "transactions appear to run one at a time";
+    Property::of_the_history("serializable", about, || checker(Level::Serializable, Keeps::Nothing))
+}
+
+/// `snapshot_isolation`: each transaction reads a snapshot, and concurrent transactions do not
+/// write the same key.
+#[must_use]
+pub const fn snapshot_isolation<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "each transaction reads a snapshot, and concurrent ones do not write the same key";
+    Property::of_the_history("snapshot_isolation", about, || {
+        checker(Level::Snapshot, Keeps::Nothing)
+    })
+}
+
+/// `read_committed`: transactions only read what has been committed.
+#[must_use]
+pub const fn read_committed<S: Uses<Request, Reply>>() -> Property<S> {
+    let about = "transactions only read what has been committed";
+    Property::of_the_history("read_committed", about, || {
+        checker(Level::ReadCommitted, Keeps::Nothing)
+    })
+}
+
+/// A database on one machine.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+pub struct State(BTreeMap<Key, List>);
+
+impl State {
+    /// Executes a transaction.
+    pub fn apply(&mut self, id: RequestId, request: &Request) -> Reply {
+        let read = |key: Key| (key, self.0.get(&key).cloned().unwrap_or_default());
+        let reply = Reply(request.read().map(read).collect());
+        for key in &request.appends {
+            let list = self.0.entry(*key).or_default();
+            *list = list.with(id);
+        }
+        reply
+    }
+}
+
+fn checker(level: Level, keeps: Keeps) -> Box<dyn Judge<Request, Reply>> {
+    let answers = |request: &Request, reply: &Reply| {
+        let keys: BTreeSet<Key> = reply.0.iter().map(|(key, _)| *key).collect();
+        keys.len() == reply.0.len() && keys == request.read().collect()
+    };
+    Box::new(Matching { answers, check: consistent(level, keeps) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{Node, assert_sound, assert_verdicts};
+
+    type Tested = Node<Request, Reply>;
+
+    fn strongest_first() -> [Property<Tested>; 4] {
+        [strict_serializable(), serializable(), snapshot_isolation(), read_committed()]
+    }
+
+    #[test]
+    fn the_sequential_database_has_every_guarantee() {
+        assert_sound::<Tested, _>(&OPERATIONS, State::apply, &strongest_first());
+    }
+
+    #[test]
+    fn each_level_forbids_one_more_anomaly_than_the_next() {
+        let stale_read = "append x => x []; read x => x []";
+        let write_skew = "append x reading y => x [], y []; append y reading x => y [], x []";
+        let fractured_read = "append x,y => x [], y []; read x,y => x [c1#1], y []";
+        let aborted_read = "append x => refused; read x => x [c1#1]";
+        let missing_key = "read x,y => x []";
+        let anomalies = [stale_read, write_skew, fractured_read, aborted_read, missing_key];
+        for (level, property) in strongest_first().iter().enumerate() {
+            let cases: Vec<_> = (0..).zip(anomalies).map(|(at, it)| (it, at < level)).collect();
+            assert_verdicts(&OPERATIONS, property, &cases);
+        }
+    }
+}

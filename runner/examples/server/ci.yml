@@ -1,0 +1,20 @@
+name: ci
+on: [push, pull_request]
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: Swatinem/rust-cache@v2
+      - run: cargo test
+      - name: Run 10,000 new seeds
+        run: >
+          cargo run --release -- run swarm --seeds ${{ github.run_number }}0000..${{ github.run_number }}9999
+          --format html=results/report.html
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() }}
+        with: { name: report, path: results/report.html }
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with: { name: results, path: results }

@@ -1,0 +1,143 @@
+//! Where a new crate gets the crates of `sim` from.
+
+use std::path::Path;
+
+use anyhow::bail;
+
+use crate::assets::Origin;
+use crate::commands::args::New;
+use sim_text::paths::{absolute, shown};
+
+/// The folder of each crate in a checkout.
+const CRATES: [(&str, &str); 7] = [
+    ("sim-core", "sim-core"),
+    ("sim-protocol-parts", "protocols/src/parts"),
+    ("sim-workloads", "protocols/workloads"),
+    ("sim-runner", "runner"),
+    ("sim-runner-lib", "runner/lib"),
+    ("sim-tokio", "runner/tokio"),
+    ("tokio", "runner/tokio/patch/tokio"),
+];
+
+const ADVICE: &str = "Pass --path CHECKOUT or --git URL to say where the source of sim is.";
+
+/// The source of `sim`.
+#[derive(Debug)]
+pub(super) enum Source {
+    /// The absolute path of a checkout.
+    Checkout(String),
+    Git {
+        url: String,
+        revision: Option<String>,
+    },
+}
+
+impl Source {
+    /// The source on the command line, or else the one that this program was built from.
+    pub(super) fn find(args: &New, origin: Option<Origin>) -> anyhow::Result<Self> {
+        match (&args.path, &args.git) {
+            (Some(path), _) if is_checkout(path) => Ok(Self::Checkout(shown(&absolute(path)))),
+            (Some(path), _) => {
+                bail!("{} is not a checkout of sim: it has no sim-core/Cargo.toml", path.display())
+            }
+            (None, Some(url)) if !url.contains("://") => bail!(
+                "Cargo cannot use `{url}` as a git URL: begin it with https://, ssh:// or file://"
+            ),
+            (None, Some(url)) if is_gone(url) => bail!("there is no git repository at {url}"),
+            (None, Some(url)) => Ok(Self::Git { url: url.clone(), revision: args.rev.clone() }),
+            (None, None) => Self::of_this_build(origin),
+        }
+    }
+
+    fn of_this_build(origin: Option<Origin>) -> anyhow::Result<Self> {
+        let gone = match origin {
+            Some(Origin::Checkout(path)) if is_checkout(Path::new(path)) => {
+                return Ok(Self::Checkout(shown(Path::new(path))));
+            }
+            Some(Origin::Git { url, revision }) if !is_gone(url) => {
+                return Ok(Self::Git { url: url.into(), revision: Some(revision.into()) });
+            }
+            Some(Origin::Checkout(place) | Origin::Git { url: place, .. }) => place,
+            None => bail!("this build of sim does not know where its source came from.\n{ADVICE}"),
+        };
+        bail!("sim was built from {gone}, which no longer has its source.\n{ADVICE}")
+    }
+
+    /// A template of a manifest, with this source in place of the `git` key of every crate of `sim`.
+    pub(super) fn fill_in(&self, manifest: &str) -> String {
+        let filled = |line: &str| {
+            let name = match line.split_once("package = \"") {
+                Some((_, renamed)) => renamed.split('"').next(),
+                None => line.split(' ').next(),
+            };
+            let (_, folder) = CRATES.iter().find(|(known, _)| Some(*known) == name)?;
+            let (before, rest) = line.split_once("git = \"")?;
+            let (_, after) = rest.split_once('"')?;
+            Some(format!("{before}{}{after}", self.keys(folder)))
+        };
+        manifest.lines().map(|line| filled(line).unwrap_or_else(|| line.into()) + "\n").collect()
+    }
+
+    /// The keys of a dependency on the crate in this folder.
+    fn keys(&self, folder: &str) -> String {
+        // A JSON string is also a TOML string.
+        let string = |text: &str| serde_json::Value::from(text);
+        match self {
+            Self::Checkout(path) => format!("path = {}", string(&format!("{path}/{folder}"))),
+            Self::Git { url, revision: None } => format!("git = {}", string(url)),
+            Self::Git { url, revision: Some(revision) } => {
+                format!("git = {}, rev = {}", string(url), string(revision))
+            }
+        }
+    }
+
+    /// The path or URL.
+    pub(super) fn place(&self) -> &str {
+        let (Self::Checkout(place) | Self::Git { url: place, .. }) = self;
+        place
+    }
+}
+
+fn is_checkout(path: &Path) -> bool {
+    path.join("sim-core/Cargo.toml").is_file()
+}
+
+/// Whether a URL names a local folder that does not exist. Anything else is left to Cargo.
+fn is_gone(url: &str) -> bool {
+    let plain_path = url.strip_prefix("file://").filter(|path| cfg!(unix) && !path.contains('%'));
+    // Git leaves out the suffix when it records a URL.
+    plain_path.is_some_and(|path| {
+        path.starts_with('/')
+            && !Path::new(path).exists()
+            && !Path::new(&format!("{path}.git")).exists()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_build_whose_source_is_gone_asks_for_one() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let gone = &*format!("{}/gone", folder.path().display()).leak();
+        let mut origins = vec![None, Some(Origin::Checkout(gone))];
+        if cfg!(unix) {
+            origins
+                .push(Some(Origin::Git { url: format!("file://{gone}").leak(), revision: "1a" }));
+        }
+        for origin in origins {
+            let error = Source::of_this_build(origin).expect_err("no source").to_string();
+            assert!(error.ends_with(ADVICE) && error.contains(gone) == origin.is_some(), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_build_from_git_pins_its_revision() {
+        let origin = Origin::Git { url: "https://example.com/sim", revision: "1a" };
+        let source = Source::of_this_build(Some(origin)).expect("a source");
+        let manifest = "other = { git = \"x\" }\nsim-core = { git = \"SOURCE\", features = [] }\n";
+        let filled = manifest.replace("\"SOURCE\"", "\"https://example.com/sim\", rev = \"1a\"");
+        assert_eq!(source.fill_in(manifest), filled);
+    }
+}
