@@ -30,6 +30,10 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
             warn_without_overflow_checks(cli.color);
             ExitCode::from(commands::execute(catalogue, &released::shipped_or(assets), &cli))
         }
+        Err(_) if std::env::args_os().len() <= 1 => {
+            complain(Color::Auto, &commands::usage::first_steps(catalogue.scenarios()));
+            ExitCode::from(2)
+        }
         Err(error) => {
             let error = commands::usage::with_tip(error, catalogue.scenarios());
             // `--help` and `--version` are reported as errors too, but print to standard output.

@@ -17,7 +17,8 @@ fn suite() -> Place {
 fn a_folder_gets_a_line_for_each_scenario_and_a_verdict() {
     let place = suite();
     let said = place.ring(&["run", "scenarios"]).ends_with(1);
-    let lines: Vec<&str> = said.out.lines().collect();
+    let rest = said.out.strip_prefix("Running 2 scenarios\n").expect(&said.out);
+    let lines: Vec<&str> = rest.lines().collect();
     assert!(
         lines[0].starts_with("PASSED        scenarios/ring.yaml: 20 seeds in "),
         "{}",
@@ -45,7 +46,7 @@ fn a_folder_gets_a_line_for_each_scenario_and_a_verdict() {
 #[test]
 fn the_line_of_a_lesson_says_that_it_was_violated() {
     let both = ["run", "raft/flaws/vote_not_durable", "raft/figure_8", "--seeds", "1"];
-    let said = Place::new().sim(&both).ends_with(0).out;
+    let said = Place::new().sim(&both).ends_with(0).words();
     assert!(said.contains("vote_not_durable: violated as expected, seed 0 in "), "{said}");
     assert!(said.contains("figure_8: seed 0 in "), "{said}");
 }

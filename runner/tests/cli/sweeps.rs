@@ -359,3 +359,16 @@ fn a_swarm_lists_what_no_run_has_seen() {
     let scripted = report(&["registry/paused"]);
     assert!(!scripted.contains("never seen"), "{scripted}");
 }
+
+#[test]
+fn a_scenario_with_a_script_shows_its_description_and_its_replies() {
+    let place = Place::new();
+    let words = place.sim(&["run", "crdt/eleven", "--seeds=2"]).ends_with(0).words();
+    assert!(words.contains("Three partitioned nodes increment a counter"), "{words}");
+    assert!(
+        words.contains("500ms node1: count -> 5") && words.contains("5s node3: count -> 11"),
+        "{words}"
+    );
+    let unscripted = place.ring(&["run", "scenarios/ring.yaml"]).ends_with(0).out;
+    assert!(!unscripted.contains("their replies"), "{unscripted}");
+}

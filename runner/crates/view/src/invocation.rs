@@ -49,7 +49,8 @@ impl Invocation {
         self.line("learn", exercise, course.as_slice(), &[])
     }
 
-    fn program(&self) -> String {
+    /// The words that start the program, without arguments.
+    pub fn program(&self) -> String {
         self.words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")
     }
 

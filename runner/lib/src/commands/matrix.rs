@@ -48,7 +48,18 @@ pub(super) fn run(
     let name = &source.name;
     let (rows, said, broken) = (Vec::new(), Vec::new(), Vec::new());
     let mut tables = SoFar::default();
-    let mut grid = Grid { args, source, matrix, rows, said, broken, stopped: Vec::new(), clock };
+    let about_all = cells.first().map_or("", |(_, scenario)| scenario.about());
+    let mut grid = Grid {
+        args,
+        source,
+        about: about_all,
+        matrix,
+        rows,
+        said,
+        broken,
+        stopped: Vec::new(),
+        clock,
+    };
     for (place, (cell, (source, scenario))) in matrix.cells.iter().zip(cells).enumerate() {
         let scenario = scenario.as_ref();
         let plan = plan(args, scenario, stop);
@@ -126,6 +137,8 @@ fn about(labels: &str, summary: &Summary, under_way: &[UnderWay]) -> String {
 struct Grid<'a> {
     args: &'a Run,
     source: &'a Source,
+    /// The description of the scenario.
+    about: &'a str,
     matrix: &'a Matrix,
     rows: Vec<Row<'a>>,
     /// The reports about cells that are not as expected.
@@ -175,7 +188,7 @@ impl<'a> Grid<'a> {
         let said: String = said.iter().map(|text| format!("{text}\n")).collect();
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
-        let table = grid::for_people(&path, matrix, rows, elapsed);
+        let table = grid::for_people(&path, self.about, matrix, rows, elapsed);
         Ok(ScenarioReport {
             name: source.name.clone(),
             seeds,

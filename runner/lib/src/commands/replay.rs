@@ -9,7 +9,7 @@ use std::path::Path;
 use anyhow::{Context as _, anyhow, bail};
 use sim_core::{Duration, Time};
 
-use super::{change, drawing, prepare, seed_or_only};
+use super::{change, drawing, prepare};
 use crate::commands::args::{Replay, Scenario};
 use sim_record::outcome::{Outcome, Verdict};
 use sim_record::recording::{Departure, Event, Recording, Retraced};
@@ -26,7 +26,7 @@ use sim_view::terminal::{Color, Out, columns, complain};
 
 pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyhow::Result<u8> {
     let run =
-        find_run(catalogue, &args.scenario, args.seed, |scenario| seed_or_only(None, scenario))?;
+        find_run(catalogue, &args.scenario, args.seed, |scenario| Ok(scenario.seeds().start))?;
     let mut out = Out::new(color);
     if args.interactive && !args.as_scenario {
         return interactive(catalogue, &run, out.is_colored());

@@ -43,6 +43,14 @@ impl<'a> Reports<'a> {
         Ok(Self { formats, is_quiet, color, scenarios, clock: Stopwatch::start(), reports, lost })
     }
 
+    /// Says how many scenarios are about to run, if there are several and the output is for people.
+    pub(super) fn announce(&self) -> anyhow::Result<()> {
+        if !self.is_alone() && !self.is_quiet && self.printed() == ReportFormat::Human {
+            print(&format!("Running {} scenarios\n", self.scenarios), self.color)?;
+        }
+        Ok(())
+    }
+
     /// The detail in which a sweep must be summed up for these formats.
     pub(super) fn detail(&self) -> Detail {
         match self.formats.iter().any(|export| export.format == ReportFormat::Html) {

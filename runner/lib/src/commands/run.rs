@@ -50,6 +50,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &Run, color: Color) -> anyhow::Re
         return shard::run(args, shard, (source, scenario.as_ref()), color);
     }
     let reports = Reports::new(&args.formats, args.quiet, color, scenarios.len())?;
+    reports.announce()?;
     let (stop, budget) = (signals::heed(), Budget::new(args.budget));
     let invocation = Invocation::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {

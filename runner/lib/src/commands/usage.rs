@@ -8,6 +8,29 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use sim_scenario::BuiltIn;
 use sim_view::invocation::Invocation;
 
+/// What the program prints if it is started without arguments.
+pub(crate) fn first_steps(built_in: BuiltIn) -> String {
+    let steps = match built_in.names().any(|name| name == "partition") {
+        true => [
+            ("Test Raft under a partition and a crash", "run partition --seeds 100"),
+            ("Inject faults yourself, in a browser", "play raft/playground"),
+            ("Start testing your own protocol", "new my-protocol --workload register"),
+        ],
+        false => [
+            ("List the protocols and scenarios", "list"),
+            ("Run a scenario on many seeds", "run SCENARIO"),
+            ("Shrink a failing seed", "shrink SCENARIO --seed N"),
+        ],
+    };
+    let sim = Invocation::of_this_process().program();
+    let steps = steps.map(|(what, arguments)| format!("{what}:\n  {sim} {arguments}\n"));
+    format!(
+        "A deterministic simulator for testing distributed systems.\n\n{}\n\
+         Usage: {sim} <COMMAND>\nTo list all commands: {sim} --help",
+        steps.join("\n")
+    )
+}
+
 /// The error with a command that does what was probably meant.
 pub(crate) fn with_tip(mut error: Error, built_in: BuiltIn) -> Error {
     if let Some(tip) = tip(&error, built_in) {
@@ -26,7 +49,20 @@ fn tip(error: &Error, built_in: BuiltIn) -> Option<String> {
         (ErrorKind::InvalidSubcommand, Some(ContextValue::String(typed)), _) => {
             let is_shipped = built_in.names().any(|name| name == typed);
             let is_scenario = is_shipped || Path::new(typed).exists();
-            is_scenario.then(|| format!("to run a scenario: {}", sim.run(typed, &[], &[])))
+            let sim_with = |arguments| format!("{} {arguments}", sim.program());
+            match typed.as_str() {
+                _ if is_scenario => {
+                    Some(format!("to run a scenario: {}", sim.run(typed, &[], &[])))
+                }
+                "init" | "create" => Some(format!("to create a crate: {}", sim_with("new DIR"))),
+                "test" | "sweep" => {
+                    Some(format!("to run a scenario: {}", sim_with("run SCENARIO")))
+                }
+                "demo" | "example" | "examples" => {
+                    Some(format!("to list the available scenarios: {}", sim.list()))
+                }
+                _ => None,
+            }
         }
         (ErrorKind::MissingRequiredArgument, _, Some(ContextValue::Strings(missing))) => {
             let scenario = missing.iter().any(|argument| argument.contains("<SCENARIO>"));

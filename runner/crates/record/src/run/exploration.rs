@@ -14,7 +14,12 @@ pub(crate) fn exploration(
 ) -> Result<(Exploration, u32), String> {
     if !facts.is_explorable {
         let name = facts.name;
-        return Err(format!("{name} cannot be explored: its states cannot be copied and compared"));
+        return Err(format!(
+            "{name} cannot be explored: its states cannot be copied and compared.\n\
+             If it is your own state machine, add `#[derive(Clone, PartialEq, Eq, Hash)]` to the type\n\
+             that implements `Protocol`, and `explore` to its `#[subject(…)]`. In a handwritten\n\
+             `impl Subject`, set `EXPLORE` to `Some(Exploration::of)` instead."
+        ));
     }
     let Some(bounds) = &scenario.outline.explore else {
         let timer = facts.timers.first().map(|timer| format!("timers: {{ {timer}: 2 }}, "));

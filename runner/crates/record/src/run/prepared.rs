@@ -126,6 +126,12 @@ pub trait Prepared: Send + Sync {
     }
     /// Runs a seed and returns the clients' operations with their results; with a recording, uses its decisions.
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation>;
+    /// Runs a seed and returns the operations of the scenario's script, each with the node that it was sent through, or
+    /// else its client. Without a script, nothing runs.
+    #[doc(hidden)]
+    fn script_history(&self, _seed: u64) -> Vec<(String, Operation)> {
+        Vec::new()
+    }
     /// Runs a seed and returns what each node would have logged, if the protocol says it; with a recording, uses its
     /// decisions.
     fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {

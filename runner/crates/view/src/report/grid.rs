@@ -8,7 +8,7 @@ use sim_core::Duration;
 use crate::report::figures::Figures;
 use crate::report::json::SCHEMA;
 use crate::report::service::{Service, ratio};
-use crate::report::{Ending, Word};
+use crate::report::{Ending, Word, human};
 use sim_record::file_parts::Build;
 use sim_scenario::{Matrix, MatrixCell, Source};
 use sim_text::durations::spent;
@@ -86,7 +86,13 @@ fn values(row: &Row<'_>, points: &[&'static str]) -> Vec<String> {
 }
 
 /// The tables that are printed for a grid: one for each measured quantity, or else one of service figures.
-pub fn for_people(path: &str, matrix: &Matrix, rows: &[Row<'_>], elapsed: Duration) -> String {
+pub fn for_people(
+    path: &str,
+    about: &str,
+    matrix: &Matrix,
+    rows: &[Row<'_>],
+    elapsed: Duration,
+) -> String {
     let seeds: u64 = rows.iter().map(|row| row.seeds).sum();
     let (cells, seeds) = (many(rows.len() as u64, "cell"), many(seeds, "seed"));
     let text = format!("{}: {cells}, {seeds} in {}\n\n", paths::visible(path), spent(elapsed));
@@ -97,7 +103,8 @@ pub fn for_people(path: &str, matrix: &Matrix, rows: &[Row<'_>], elapsed: Durati
         }
         measures => measures.iter().map(|measure| table_of(measure, matrix, rows)).collect(),
     };
-    text + &tables.join("\n")
+    let about: String = human::about(about).iter().map(|line| format!("{line}\n")).collect();
+    text + &about + &tables.join("\n")
 }
 
 /// The table of one quantity.

@@ -1,6 +1,7 @@
 //! A sweep for people: the properties, the totals, and each violation with the command that replays it. 80 columns;
 //! colour only for problems and for the verdict.
 
+mod script;
 mod untested;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,6 +38,8 @@ const MESSAGE_LINES: usize = 12;
 pub fn summary(report: &Report<'_>, session: &Session<'_>) -> String {
     let mut lines = header(report, session);
     lines.push(String::new());
+    lines.extend(about(report.about));
+    lines.extend(script::script(report, session));
     lines.extend(properties(report.summary, &report.prepared.invariants()));
     lines.push(String::new());
     lines.extend(measured(report.summary));
@@ -81,6 +84,13 @@ fn header(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
         let roles = wrapped(&format!("initial roles: {roles}"), WIDTH - 2);
         lines.extend(roles.iter().map(|line| format!("  {line}")));
     }
+    lines
+}
+
+/// The description of a scenario, followed by an empty line.
+pub(super) fn about(text: &str) -> Vec<String> {
+    let mut lines = wrapped(text.trim(), WIDTH);
+    lines.extend((!lines.is_empty()).then(String::new));
     lines
 }
 

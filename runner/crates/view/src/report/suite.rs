@@ -71,7 +71,10 @@ pub(super) fn of_one(report: &ScenarioReport, among: &Suite<'_>) -> String {
             let (word, style) = word(report.ending.word);
             let ScenarioReport { path, ran, elapsed, .. } = report;
             let path = visible(path);
-            let line = format!("{style}{word:12}{style:#}  {path}: {ran} in {}\n", spent(*elapsed));
+            let ran = format!("{ran} in {}", spent(*elapsed));
+            let fits = 14 + path.chars().count() + 2 + ran.chars().count() <= WIDTH;
+            let gap = if fits { " ".into() } else { format!("\n{:14}", "") };
+            let line = format!("{style}{word:12}{style:#}  {path}:{gap}{ran}\n");
             // These two words say little without their reasons.
             let notes = match report.ending.word {
                 Word::Unmet | Word::Inconclusive => &report.ending.why,

@@ -23,6 +23,7 @@ use sim_search::progress::Spinner;
 use sim_text::durations::spent;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, hex, many, wrapped};
+use sim_view::invocation::{Invocation, quoted};
 use sim_view::report::Word;
 use sim_view::terminal::{BAD, Color, GOOD, Out};
 
@@ -267,15 +268,27 @@ impl<'a> Lesson<'a> {
                 ))?;
             }
             1 | 2 => match self.shrunk(failure, program)? {
-                Some(smallest) if number == 1 => drop(sim("replay")?.arg(smallest).status()?),
-                Some(smallest) => {
-                    sim("explain")?.arg(smallest).args(["--no-shrink", TIME]).status()?;
-                }
+                Some(smallest) if number == 1 => self.show("replay", &smallest, &[])?,
+                Some(smallest) => self.show("explain", &smallest, &["--no-shrink", TIME])?,
                 None => self.say("There is no single run to show.")?,
             },
             _ => self.say(&hints::mistakes(self.exercise, &self.earliest(failure, program)?))?,
         }
         self.say("")
+    }
+
+    /// Runs another command as a hint. Its output suggests options that `learn` does not have, so the hint names it.
+    fn show(&mut self, command: &str, scenario: &Path, options: &[&str]) -> anyhow::Result<()> {
+        let program = Invocation::of_this_process().program();
+        let line = [&[&*program, command, &quoted(&shown(scenario))], options].concat().join(" ");
+        writeln!(
+            self.out,
+            "This hint comes from the command below. Add any suggested options to it."
+        )?;
+        writeln!(self.out, "  {line}\n")?;
+        self.out.flush()?;
+        sim(command)?.arg(scenario).args(options).status()?;
+        Ok(())
     }
 
     /// The failure of the easiest scenario, by which mistakes are known: a change may have broken one that had passed.

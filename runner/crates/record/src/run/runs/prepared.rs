@@ -242,6 +242,24 @@ impl Prepared for Runs {
         history::told(simulation, self.names())
     }
 
+    fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {
+        if self.scenario.script.is_empty() && self.scenario.asks.is_empty() {
+            return Vec::new();
+        }
+        let (mut history, scripted) = (self.history(seed, None), self.scripted_clients());
+        history.retain(|operation| scripted.contains(&operation.client().0));
+        // The clients beside nodes follow the others, in the order of the nodes.
+        let beside: Vec<_> = self.beside().into_iter().collect();
+        let sender = |operation: &Operation| {
+            let place = operation.client().0.checked_sub(self.outline().world.clients.count);
+            match place.and_then(|place| beside.get(place as usize)) {
+                Some(node) => self.names().node(*node),
+                None => self.names().client(operation.client()),
+            }
+        };
+        history.into_iter().map(|operation| (sender(&operation), operation)).collect()
+    }
+
     fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
         let _about = panics::about(seed);
         let recorder = TraceRecorder::new(self.facts.tracer?(), self.names());

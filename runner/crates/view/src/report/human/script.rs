@@ -1,0 +1,70 @@
+//! The replies to a scenario's script, so that a report shows the answer and not only that it was checked.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use sim_core::{Duration, Time};
+
+use super::INDENT;
+use crate::report::{Report, Session, Word};
+use sim_record::history::{How, Operation};
+use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
+
+/// The most requests that are shown.
+const REQUESTS: usize = 14;
+/// The most characters of a request with its reply.
+const LENGTH: usize = 200;
+/// Showing the replies takes one more run, which is not worth this much real time.
+const LONG_RUN: Duration = Duration::from_secs(5);
+
+/// The scripted requests of the first seed with their results, followed by an empty line.
+pub(super) fn script(report: &Report<'_>, session: &Session<'_>) -> Vec<String> {
+    let (seed, ran) = (report.summary.seeds.start, report.summary.ran);
+    let is_quick = session.elapsed.as_nanos() < LONG_RUN.as_nanos().saturating_mul(ran);
+    if !is_quick || report.ending.word == Word::Interrupted {
+        return Vec::new();
+    }
+    let operations = report.prepared.script_history(seed);
+    if operations.is_empty() {
+        return Vec::new();
+    }
+    let mut lines = vec![format!("{:INDENT$}requests and their replies in seed {seed}", "script")];
+    let shown = most_telling(&operations);
+    for (sender, operation) in &shown {
+        let time = operation.invoked.time.since(Time::ZERO).to_string();
+        let text = readable(&format!("{sender}: {} -> {}", operation.asked, result(operation)));
+        let rows = wrapped(&clipped(&text, LENGTH), WIDTH - INDENT);
+        let labels = [&*time].into_iter().chain(std::iter::repeat(""));
+        lines.extend(labels.zip(rows).map(|(label, row)| format!("{label:>10}  {row}")));
+    }
+    if shown.len() < operations.len() {
+        let rest = many((operations.len() - shown.len()) as u64, "more request");
+        lines.push(format!("{:INDENT$}and {rest}, which `replay --plot` shows", ""));
+    }
+    lines.push(String::new());
+    lines
+}
+
+fn result(operation: &Operation) -> &str {
+    match (operation.how, operation.told.as_deref()) {
+        (How::Ok, Some(reply)) if !reply.is_empty() => reply,
+        (How::Unknown, _) => "no reply",
+        (how, _) => how.word(),
+    }
+}
+
+/// The operations that fit, in their order. A reply that many requests get, such as `done`, says the least, and a script
+/// usually ends with its answer.
+fn most_telling(operations: &[(String, Operation)]) -> Vec<&(String, Operation)> {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for (_, operation) in operations {
+        *counts.entry(result(operation)).or_default() += 1;
+    }
+    let (before, last) = operations.split_at(operations.len().saturating_sub(REQUESTS / 3));
+    let mut shown: Vec<_> = before.iter().collect();
+    shown.sort_by_key(|(_, operation)| (counts[result(operation)], Reverse(operation.invoked)));
+    shown.truncate(REQUESTS - last.len());
+    shown.sort_by_key(|(_, operation)| operation.invoked);
+    shown.extend(last);
+    shown
+}
