@@ -44,7 +44,7 @@ step_diagnosis() {
 # The commands in the manual and the controls of its examples, run by the release build because many are large sweeps.
 step_manual() {
     needs_release_build
-    SIM=$sim with_oldest_rust cargo test --workspace --test manual -- --ignored
+    SIM=$sim with_oldest_rust cargo test --workspace --test manual -- --ignored --skip tutorial::
     SIM=$sim with_oldest_rust cargo test --workspace --test scenarios controls:: -- --ignored
 }
 
@@ -60,11 +60,12 @@ step_loader() {
     LOADER_SECONDS=10 LOADER_SEED=${FIRST:-0} with_oldest_rust cargo test --quiet --workspace --test scenarios loader
 }
 
-# The crates that a release of `sim new` wrote and, at night, also those that it writes today.
+# The tutorial, the crates that a release of `sim new` wrote and, at night, also those that it writes today.
 step_starters() {
     local tests=(released::)
     ! is_nightly || tests+=(own::)
     with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 "${tests[@]}"
+    with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }
 
 # The tests of these workspaces compare fingerprints with recorded ones, which a release build must reproduce too.

@@ -4,16 +4,16 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use crate::{blocks, files, root};
+use crate::{blocks, files, root, tutorial};
 
 /// A command of the manual, with the lines that the manual shows below it.
-struct Example {
-    command: String,
-    expected: Vec<String>,
+pub(super) struct Example {
+    pub(super) command: String,
+    pub(super) expected: Vec<String>,
 }
 
 /// The commands of a `console` block. A backslash continues a command on the next line.
-fn examples(block: &str) -> Vec<Example> {
+pub(super) fn examples(block: &str) -> Vec<Example> {
     let mut examples: Vec<Example> = Vec::new();
     for line in block.replace("\\\n", " ").lines() {
         match (line.strip_prefix("$ "), examples.last_mut()) {
@@ -29,7 +29,7 @@ fn examples(block: &str) -> Vec<Example> {
 
 /// The first piece of expected text that is missing from the output, or out of order. Line breaks and indentation are
 /// ignored, because they depend on the width of the terminal.
-fn first_missing(expected: &[String], output: &str) -> Option<String> {
+pub(super) fn first_missing(expected: &[String], output: &str) -> Option<String> {
     let normalise = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     let output = normalise(output);
     let mut rest = output.as_str();
@@ -98,7 +98,8 @@ fn every_command_runs_and_prints_what_the_manual_shows() {
     let only = std::env::var_os("PAGE").unwrap_or_default().to_string_lossy().into_owned();
     let (mut ran, mut problems) = (0, Vec::new());
     for (name, text) in pages().into_iter().filter(|(name, _)| name.contains(&only)) {
-        if !text.contains("\n$ sim") {
+        // The tutorial has a test of its own.
+        if !text.contains("\n$ sim") || name == tutorial::PAGE {
             continue;
         }
         let folder = scratch_folder();

@@ -6,6 +6,8 @@ mod examples;
 mod links;
 mod quotations;
 mod tables;
+#[cfg(unix)]
+mod tutorial;
 
 use std::fs;
 use std::path::{Path, PathBuf};

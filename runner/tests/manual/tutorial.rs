@@ -1,0 +1,90 @@
+//! Follows the tutorial from an empty folder: saves its files, applies its diffs and runs its commands.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use crate::commands::{Example, examples, first_missing};
+use crate::{blocks, read, root};
+
+pub(super) const PAGE: &str = "docs/tutorial.md";
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run starters`"]
+fn every_step_prints_what_the_tutorial_shows() {
+    let scratch = tempfile::tempdir().expect("a temporary folder");
+    let mut reader = Reader { folder: scratch.path().to_owned(), seed: None };
+    let mut ran = 0;
+    for (language, block) in blocks(&read(PAGE)) {
+        let folder = &reader.folder;
+        let (first, rest) = block.split_once('\n').expect("a block has a line");
+        match (&*language, first.split_once(' ')) {
+            ("rust", Some(("//", file))) | ("yaml", Some(("#", file))) => {
+                fs::write(folder.join(file), &block).expect("a new file");
+            }
+            ("diff", Some(("---", file))) => apply(rest, &folder.join(file)),
+            ("console", _) => {
+                for example in examples(&block) {
+                    reader.run(&example);
+                    ran += 1;
+                }
+            }
+            _ => {
+                let scenario = fs::read_to_string(folder.join("scenarios/swarm.yaml"));
+                assert!(scenario.expect("`sim new` writes it").contains(&block), "{block}");
+            }
+        }
+    }
+    assert!(ran > 10, "only {ran} commands");
+}
+
+/// Applies a diff with a single hunk, whose old text must occur exactly once.
+fn apply(diff: &str, file: &Path) {
+    let without = |sign: char| -> String {
+        let lines = diff.lines().filter(|line| !line.starts_with(sign));
+        lines.map(|line| format!("{}\n", &line[1..])).collect()
+    };
+    let (text, old) = (fs::read_to_string(file).expect("an earlier step wrote it"), without('+'));
+    assert_eq!(text.matches(&old).count(), 1, "{diff}");
+    fs::write(file, text.replace(&old, &without('-'))).expect("the file can be changed");
+}
+
+/// Someone who types the commands of the tutorial.
+struct Reader {
+    folder: PathBuf,
+    /// The failing seed that the last report offered to replay. The tutorial says to use it instead of the printed one.
+    seed: Option<String>,
+}
+
+impl Reader {
+    fn run(&mut self, example: &Example) {
+        let mut words: Vec<&str> = example.command.split_whitespace().collect();
+        if let Some(option) = words.iter().position(|word| *word == "--seed") {
+            words[option + 1] = self.seed.as_deref().expect("an earlier sweep failed");
+        }
+        let program = match words[..] {
+            ["cd", name] => {
+                self.folder.push(name);
+                // With the versions of this repository, a new release of a dependency cannot fail the test.
+                let lock_file = self.folder.join("Cargo.lock");
+                fs::copy(root().join("Cargo.lock"), lock_file).expect("a lock file");
+                return;
+            }
+            ["sim", ..] => env!("CARGO_BIN_EXE_sim"),
+            ["cargo", ..] => env!("CARGO"),
+            _ => panic!("cannot run `{}`", example.command),
+        };
+        let mut command = Command::new(program);
+        command.args(&words[1..]).current_dir(&self.folder).stdin(Stdio::null());
+        command.env("NO_COLOR", "1").env("CARGO_TARGET_DIR", root().join("target/starters"));
+        let ran = command.output().expect("the program starts");
+        let [out, err] = [&ran.stdout, &ran.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+        let report = format!("$ {}\n{out}\n{err}", words.join(" "));
+        let shows_violation = example.expected.iter().any(|line| line.contains("VIOLATED"));
+        assert_eq!(ran.status.code(), Some(i32::from(shows_violation)), "{report}");
+        assert_eq!(first_missing(&example.expected, &out), None, "{report}");
+        assert!(!err.contains("warning"), "{report}");
+        let after_option = out.split_once(" --seed ").map(|(_, rest)| rest);
+        self.seed = after_option.and_then(|rest| rest.split_whitespace().next()).map(String::from);
+    }
+}
