@@ -34,6 +34,19 @@ fn a_decision_that_never_applies_is_reported_with_its_line_and_is_no_success() {
 }
 
 #[test]
+fn an_optional_schedule_passes_and_says_what_was_not_applied() {
+    let place = scheduled("  - message: B -> A Token#1\n    drop: true\n");
+    let run = |value: &str| {
+        place.ring(&["run", "scenarios/scheduled.yaml", &format!("--set=expect.schedule={value}")])
+    };
+    let said = run("optional").ends_with(0);
+    assert!(said.words().contains("no run applied 1 decision of the schedule"), "{}", said.out);
+    run("required").ends_with(3);
+    let said = run("optinal").ends_with(2);
+    assert!(said.err.contains("`optional`"), "{}", said.err);
+}
+
+#[test]
 fn decisions_that_are_taken_are_a_success() {
     let place = scheduled("  - message: A -> B Token#2\n    delay: 100ms\n");
     let said = place.ring(&["run", "scenarios/scheduled.yaml"]).ends_with(0);

@@ -20,15 +20,6 @@ const LEAST_PERCENT: usize = 75;
 /// Fewer flaws do not give a meaningful percentage.
 const FEWEST_MEASURED: usize = 100;
 
-/// The flaws whose shrunk scenario is inconclusive with the correct protocol, which violates nothing.
-const INCONCLUSIVE: [&str; 3] = [
-    // No request is answered.
-    "lock_service/counts_retries",
-    "paxos/ballot_not_durable",
-    // The schedule delays messages that the correct protocol never sends.
-    "quorum_store/late_answers_counted",
-];
-
 /// The result for one flaw.
 struct Diagnosis {
     name: String,
@@ -136,10 +127,6 @@ fn shrunk_scenarios_are_fair_and_explanations_show_the_faulty_step() {
             println!("explain shows the faulty step for {shown} of {all} {half} flaws");
             (shown, all)
         });
-    let is_known = |report: &&String| {
-        report.contains("\nINCONCLUSIVE") && INCONCLUSIVE.iter().any(|it| report.starts_with(it))
-    };
-    let unexpected: Vec<&str> = unfair.iter().filter(|it| !is_known(it)).map(|it| &**it).collect();
-    assert!(unexpected.is_empty(), "{}", unexpected.join("\n"));
+    assert!(unfair.is_empty(), "{}", unfair.join("\n"));
     assert!(held_out < FEWEST_MEASURED || 100 * shown >= LEAST_PERCENT * held_out);
 }

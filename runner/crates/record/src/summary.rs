@@ -68,6 +68,8 @@ pub(crate) struct Conditions {
     pub(crate) scheduled: Vec<Family>,
     /// Whether a coverage point can end a run.
     pub(crate) may_end_early: bool,
+    /// Whether a sweep may pass although it never applies a decision of the schedule.
+    pub(crate) is_schedule_optional: bool,
 }
 
 /// The result of a sweep: its runs, added up.

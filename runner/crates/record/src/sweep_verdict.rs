@@ -70,7 +70,11 @@ impl Summary {
     pub(crate) fn checklist(&self) -> Checklist {
         let mut checklist = self.requested();
         checklist.doubt(self.nothing_exercised());
-        checklist.doubt(self.idle());
+        match (self.conditions.is_schedule_optional, self.idle().count() as u64) {
+            (true, idle @ 1..) => checklist
+                .qualify([format!("no run applied {} of the schedule", many(idle, "decision"))]),
+            _ => checklist.doubt(self.idle()),
+        }
         checklist.doubt(self.estimates.iter().filter_map(far_from_its_law));
         if !self.judges_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);

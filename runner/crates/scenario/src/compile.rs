@@ -134,6 +134,7 @@ pub(super) fn scenario(
     let queue = clients::queue(&document);
     let expect = expect::expect(&mut check, &document, words, calm.as_ref());
     let answered_within = expect::answered_within(&mut check, &document);
+    let is_schedule_optional = expect::is_schedule_optional(&mut check, &document);
     let mut measure = measure::measure(&mut check, &document, words);
     let measured = measure::expected(&mut check, &document, words, facts);
     let unlisted = measured.iter().map(|it| it.name).filter(|name| !measure.contains(name));
@@ -196,6 +197,7 @@ pub(super) fn scenario(
         asks,
         traffic,
         answered_within,
+        is_schedule_optional,
         queue,
         measured,
         spared,

@@ -114,6 +114,8 @@ pub struct Compiled {
     pub traffic: Traffic,
     /// The time in which every request is answered, whatever faults there are.
     pub answered_within: Option<Duration>,
+    /// Whether a sweep may pass although it never applies a decision of the schedule.
+    pub is_schedule_optional: bool,
     /// Whether requests wait for their client, and count from their beginning.
     pub queue: bool,
     /// The expected values of measured quantities.

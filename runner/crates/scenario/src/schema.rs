@@ -411,6 +411,7 @@ pub(super) struct ExpectSpec {
     pub(super) core: Maybe<NodeList>,
     pub(super) answered_within: Maybe<Duration>,
     pub(super) measured: Maybe<Entries<Values>>,
+    pub(super) schedule: Maybe<String>,
 }
 
 /// The expected values of a quantity, in its unit: `30%..45%`, `4..8`.

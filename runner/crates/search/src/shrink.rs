@@ -20,6 +20,7 @@ mod pins;
 mod preconditions;
 mod reason;
 mod recount;
+mod recovery;
 mod requests;
 mod search;
 mod settings;
@@ -171,6 +172,7 @@ const OTHERS: u64 = 24;
 /// Shrinks a run. Tries the strategies until one leads to a small scenario, and returns the smallest.
 pub fn shrink(options: &ShrinkOptions<'_>) -> Shrunk {
     let mut search = Search::of(options);
+    prepare(&mut search);
     let (first, outcome) = (search.best.clone(), search.outcome.clone());
     for way in &WAYS {
         if search.is_over() {
@@ -178,7 +180,6 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> Shrunk {
         }
         search.seeds = Seeds::Own;
         (search.best, search.outcome) = (first.clone(), outcome.clone());
-        prepare(&mut search);
         if !way.is_coarse_first || coarse::remove_most(&mut search) {
             remove_parts(&mut search, way);
             pin_chance(&mut search);
@@ -217,9 +218,12 @@ pub fn tidy(options: &ShrinkOptions<'_>) -> Shrunk {
 impl<'a> Search<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
         let mut first = Draft::new(&options.text, options.seed);
+        let ShrinkOptions { property, has_drawn_faults, .. } = *options;
         let preconditions = match options.control.is_same_code() {
-            true => Preconditions::waived(options.property),
-            false => Preconditions::of(&mut first, options.property, options.outcome.ended),
+            true => Preconditions::waived(property),
+            false => {
+                Preconditions::of(&mut first, property, options.outcome.ended, has_drawn_faults)
+            }
         };
         let is_liveness = first.has_goal(options.property) && options.property != builtin::REPLY;
         let detail =
@@ -268,9 +272,6 @@ impl<'a> Search<'a> {
         }
         let judge = search.judge;
         search.judge.control_seeds = judge.control_seeds(&search.best);
-        if !options.has_drawn_faults {
-            search.judge.preconditions.keep_faults(&search.best, search.outcome.ended);
-        }
         search.judge.needs_a_reply = preconditions.are_enforced
             && !preconditions.needs_progress()
             && judge.gets_a_reply(&search.best, &search.outcome, &mut 0);
@@ -321,6 +322,7 @@ impl<'a> Search<'a> {
             Ending::Interrupted => self.unfinished(found),
         };
         self.progress.over();
+        let found = Found { draft: self.as_regression_test(found.draft), ..found };
         let control = match self.is_control_unsuitable {
             true => ControlResult::Unsuitable,
             false => self.judge.try_control(&found.draft, CONTROL_SEEDS, &self.deadline),
@@ -344,13 +346,24 @@ impl<'a> Search<'a> {
         }
     }
 
+    /// The same scenario with an optional schedule, unless the fixed code is known to apply all of it. A fix may remove
+    /// the very message that a decision delays.
+    fn as_regression_test(&self, draft: Draft) -> Draft {
+        let is_applied = || {
+            let result = self.judge.try_control(&draft, 1, &self.deadline);
+            self.judge.control.is_same_code() && result == ControlResult::Passed(1)
+        };
+        let optional = (draft.has("schedule") && !is_applied()).then(|| scalar("optional"));
+        draft.with_at(&draft::path(&["expect", "schedule"]), optional)
+    }
+
     /// Rounds the numbers of an unfinished result, with the part of the budget that was kept back for this.
     fn rounded(&mut self, found: Found) -> Found {
         self.judge.deadline = self.deadline.after_percent(ROUNDING_ENDS);
         self.budget.release_reserve(self.judge.deadline);
         self.seeds = if found.needs_no_chance { pins::EVERY } else { Seeds::Own };
         (self.best, self.outcome) = (found.draft.clone(), found.outcome.clone());
-        times::leave_time(self);
+        recovery::leave_time(self);
         self.takes(times::with_whole_milliseconds(&self.best));
         self.takes(settings::with_short_quantities(&self.best, &self.judge.preconditions));
         times::round(self);
@@ -423,7 +436,7 @@ impl Shrunk {
     }
 }
 
-/// Makes the changes with which every strategy begins.
+/// Makes the changes from which all strategies start.
 fn prepare(search: &mut Search<'_>) {
     expect_only_the_property(search);
     if search.judge.preconditions.are_enforced
@@ -491,7 +504,7 @@ fn pin_chance(search: &mut Search<'_>) {
         }
     }
     nodes::rename_nodes(search);
-    times::leave_time(search);
+    recovery::leave_time(search);
 }
 
 /// Expects only this property, because the scenario may violate others too.
@@ -499,7 +512,7 @@ fn expect_only_the_property(search: &mut Search<'_>) {
     let property = search.judge.property;
     let Some(expect) = search.best.get("expect").cloned() else { return };
     let goal = expect.get("eventually").and_then(|goals| goals.get(property)).cloned();
-    let alone = match goal {
+    let mut alone = match goal {
         Some(within) => map([("eventually", map([(property, within)]))]),
         None if property == builtin::ANSWERED_WITHIN => {
             let within = expect.get(property).cloned().expect("it is judged with this time");
@@ -507,6 +520,7 @@ fn expect_only_the_property(search: &mut Search<'_>) {
         }
         None => map([("always", list(vec![scalar(property)]))]),
     };
+    alone.set("schedule", expect.get("schedule").cloned());
     let mut alone = search.best.with("expect", Some(alone));
     // A scripted request may rely on one that is removed. For the other two properties, `expect` exempts a request.
     if ![builtin::SCRIPT, builtin::REPLY, builtin::ANSWERED_WITHIN].contains(&property) {
@@ -526,6 +540,7 @@ fn as_lesson(expect: &Node) -> Node {
     let property = goal.map(|(goal, _)| goal).or(timed).map(|property| list(vec![property]));
     let property = always.or(property);
     lesson.set("always", None);
+    lesson.set("schedule", None);
     lesson.set("violated", property);
     lesson
 }

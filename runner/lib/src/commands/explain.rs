@@ -131,20 +131,10 @@ fn shrink_first(
 ) -> anyhow::Result<Option<(Run, PathBuf)>> {
     let _ends = signals::without_result(format!("seed {}", run.seed));
     let shrunk = sim_search::shrink::shrink(&ShrinkOptions {
-        catalogue,
-        text: run.text.clone(),
-        seed: run.seed,
-        outcome: run.outcome.clone(),
-        property: run.property,
-        has_drawn_faults: run.has_drawn_faults,
-        control,
         jobs: threads(args.jobs),
-        needs_faults: false,
         time: Duration::from_nanos(args.budget.as_nanos() / 2),
         runs: MOST_RUNS,
-        stop: signals::heed(),
-        progress,
-        known: &Known::default(),
+        ..run.shrink_options(catalogue, control, signals::heed(), progress, &Known::default())
     });
     let is_fair = !matches!(shrunk.control, ControlResult::Failed(_));
     if shrunk.ending == Ending::Interrupted || !is_fair || !shrunk.is_much_smaller() {

@@ -1,5 +1,8 @@
 //! The failing run of a seed or of a kept failure, for commands that need one.
 
+use std::sync::atomic::AtomicBool;
+
+use sim_core::Duration;
 use sim_core::subject::Flaw;
 
 use super::{INCONCLUSIVE, change, prepare, seed_or_only};
@@ -10,7 +13,8 @@ use sim_record::run::kept::{self, Kept};
 use sim_record::run::prepared::Notes;
 use sim_record::run::signals;
 use sim_scenario::Source;
-use sim_search::shrink::Control;
+use sim_search::progress::Spinner;
+use sim_search::shrink::{Control, Known, ShrinkOptions};
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{Color, complain};
@@ -122,6 +126,33 @@ impl Run {
             }
         }
         Ok(control)
+    }
+
+    /// The options for shrinking this run on one thread, without a limit.
+    pub(super) fn shrink_options<'a>(
+        &self,
+        catalogue: &'a Catalogue,
+        control: &'a Control,
+        stop: &'a AtomicBool,
+        progress: &'a Spinner,
+        known: &'a Known,
+    ) -> ShrinkOptions<'a> {
+        ShrinkOptions {
+            catalogue,
+            text: self.text.clone(),
+            seed: self.seed,
+            outcome: self.outcome.clone(),
+            property: self.property,
+            has_drawn_faults: self.has_drawn_faults,
+            control,
+            jobs: 1,
+            needs_faults: false,
+            time: Duration::MAX,
+            runs: u64::MAX,
+            stop,
+            progress,
+            known,
+        }
     }
 
     /// The run of a seed in the scenario with this text; `None` if it does not fail.

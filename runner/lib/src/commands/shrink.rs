@@ -43,23 +43,13 @@ pub(super) fn shrink(catalogue: &Catalogue, args: &Shrink, color: Color) -> anyh
     let stop = signals::heed();
     let jobs = threads(args.jobs);
     let (known, progress) = (Known::default(), Spinner::new(args.quiet, "initial run"));
+    let left = args.budget.as_nanos().saturating_sub(clock.elapsed().as_nanos());
     let options = ShrinkOptions {
-        catalogue,
-        text: run.text.clone(),
-        seed: run.seed,
-        outcome: run.outcome.clone(),
-        property: run.property,
-        has_drawn_faults: run.has_drawn_faults,
-        control: &control,
         jobs,
         needs_faults: args.needs_faults,
-        time: Duration::from_nanos(
-            args.budget.as_nanos().saturating_sub(clock.elapsed().as_nanos()),
-        ),
+        time: Duration::from_nanos(left),
         runs: args.runs.unwrap_or(u64::MAX),
-        stop,
-        progress: &progress,
-        known: &known,
+        ..run.shrink_options(catalogue, &control, stop, &progress, &known)
     };
     let report = |shrunk: &Shrunk| {
         write(&run, shrunk, &path, args.lesson)?;
@@ -146,7 +136,7 @@ fn last_input(run: &Run) -> Option<&str> {
 }
 
 /// What the control shows about the shrunk scenario.
-pub(super) fn control_report(control: &Control, result: ControlResult) -> String {
+pub(super) fn control_report(control: &Control, result: &ControlResult) -> String {
     let with = match control {
         Control::BuiltInSolution => "with the built-in solution".into(),
         Control::Overrides(overrides) => format!("with {}", overrides.join(" and ")),
@@ -160,7 +150,10 @@ pub(super) fn control_report(control: &Control, result: ControlResult) -> String
             format!("none: the built-in solution does not pass the original run, so {advice}")
         }
         ControlResult::Passed(0) => format!("there was no time for a final run {with}"),
-        ControlResult::Passed(seeds) => format!("passes on {} {with}", many(seeds, "seed")),
+        ControlResult::Passed(seeds) => format!("passes on {} {with}", many(*seeds, "seed")),
+        ControlResult::Inconclusive(why) => {
+            format!("violates nothing {with}, but that run is inconclusive: {why}")
+        }
         ControlResult::Failed(seed) => format!(
             "seed {seed} does not pass {with} either, so this scenario may not show the bug"
         ),
@@ -198,7 +191,7 @@ fn summary(
         let anomaly = anomaly::named_by(violation);
         lines.extend(anomaly.map(|anomaly| format!("anomaly     {anomaly}, as before")));
     }
-    lines.extend(labelled("control", &control_report(control, shrunk.control)));
+    lines.extend(labelled("control", &control_report(control, &shrunk.control)));
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
         && before != now
     {

@@ -14,6 +14,7 @@ use crate::spelt_out::SpeltOut;
 use crate::story_options::StoryOptions;
 use crate::summary::over_time::RunOverTime;
 use crate::summary::{Expectations, Summary};
+use crate::sweep_verdict::SweepVerdict;
 use crate::variation::{Decision, Variation};
 
 /// A scenario that is ready to run.
@@ -56,6 +57,16 @@ pub trait Prepared: Send + Sync {
             }
         }
         outcome
+    }
+    /// Why a sweep of only this run would be inconclusive, if it would.
+    #[doc(hidden)]
+    fn doubts(&self, outcome: &Outcome) -> Vec<String> {
+        let mut summary = self.summary(0..1, 1);
+        summary.add(outcome);
+        match summary.verdict() {
+            SweepVerdict::Inconclusive(reasons) => reasons,
+            _ => Vec::new(),
+        }
     }
     /// Whether a quorum is up and connected at some time after the last planned fault.
     fn quorum_remains(&self) -> bool;

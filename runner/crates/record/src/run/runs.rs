@@ -171,6 +171,7 @@ impl Runs {
             warnings: self.scenario.warnings.clone(),
             scheduled: world.faults.iter().map(|fault| fault.kind.family()).collect(),
             may_end_early: !world.until.is_empty(),
+            is_schedule_optional: self.scenario.is_schedule_optional,
         }
     }
 

@@ -8,7 +8,7 @@ use sim_core::time::{Duration, Time};
 use super::checker::{Checker, section};
 use super::topology::Topology;
 use crate::de::{At, Entries, OneOrMore};
-use crate::remedy::{APPENDED, Remedy, choose, cut, set, set_at, write};
+use crate::remedy::{APPENDED, Remedy, choose, cut, meant, set, set_at, write};
 use crate::schema::{Document, ExpectSpec, Maybe, Share};
 use crate::vocabulary::{ALWAYS_JUDGED, Vocabulary};
 use crate::{Expect, Least};
@@ -202,6 +202,18 @@ pub(super) fn answered_within(check: &mut Checker<'_>, document: &Document) -> O
         );
     }
     Some(length)
+}
+
+/// Whether a sweep may pass although it never applies a decision of its schedule.
+pub(super) fn is_schedule_optional(check: &mut Checker<'_>, document: &Document) -> bool {
+    const CHOICES: [&str; 2] = ["required", "optional"];
+    let schedule = section(&document.expect).and_then(|expect| expect.schedule.as_ref());
+    let Some(At { span, value: Some(text) }) = schedule else { return false };
+    if !CHOICES.contains(&text.as_str()) {
+        let help = meant(text, CHOICES, "The choices are");
+        check.error(span, format!("`{text}` is not a valid value for `expect.schedule`"), help);
+    }
+    text == "optional"
 }
 
 /// The properties that a scenario is expected to violate.

@@ -73,7 +73,7 @@ impl Control {
 }
 
 /// How the control did on the shrunk scenario.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ControlResult {
     /// There is no control.
     Absent,
@@ -81,6 +81,8 @@ pub enum ControlResult {
     Unsuitable,
     /// It passed on this many seeds, which are all that there was time for.
     Passed(u64),
+    /// It violates nothing on the scenario's own seed, but that run is inconclusive, for this reason.
+    Inconclusive(String),
     /// It did not pass on this seed.
     Failed(u64),
 }

@@ -12,7 +12,8 @@ use sim_core::{Duration, Time};
 use sim_yaml::{Node, scalar};
 
 use super::draft::{Draft, PAUSE, Path, Step, length, path};
-use super::times::{instants, with_timeout};
+use super::recovery::with_timeout;
+use super::times::instants;
 
 /// The preconditions of one failing run.
 #[derive(Clone, Copy)]
@@ -70,7 +71,12 @@ impl<'a> Preconditions<'a> {
     }
 
     /// The preconditions that the original scenario meets. Notes the pause before each of its scripted requests.
-    pub(super) fn of(original: &mut Draft, property: &'a str, violated: Time) -> Self {
+    pub(super) fn of(
+        original: &mut Draft,
+        property: &'a str,
+        violated: Time,
+        has_drawn_faults: bool,
+    ) -> Self {
         note_pauses(original);
         let limit = length(original.at(&limit_of(property)));
         let has_deadline = limit.is_some() || is_about_the_script(property);
@@ -89,6 +95,10 @@ impl<'a> Preconditions<'a> {
         let depends_on_script = time_limit.is_some() || is_about_the_script(property);
         let scripted =
             if depends_on_script { count_before(original, "script", violated) } else { 0 };
+        // What the user expects of a request may depend on the faults that they wrote: a `watch` is only answered because
+        // a node crashes.
+        let depends_on_faults = is_about_the_script(property) && !has_drawn_faults;
+        let faults = if depends_on_faults { count_before(original, "faults", violated) } else { 0 };
         Self {
             property,
             are_enforced: true,
@@ -97,16 +107,8 @@ impl<'a> Preconditions<'a> {
             final_read,
             scripted,
             script: hash_of_script(original, scripted),
-            faults: 0,
+            faults,
             time_limit,
-        }
-    }
-
-    /// Also keeps the faults that the user wrote, if the property is about the script. What the user expects of a request
-    /// may depend on them: a `watch` is only answered because a node crashes.
-    pub(super) fn keep_faults(&mut self, original: &Draft, violated: Time) {
-        if self.are_enforced && is_about_the_script(self.property) {
-            self.faults = count_before(original, "faults", violated);
         }
     }
 
@@ -271,7 +273,7 @@ expect: { always: [all_delivered] }
     #[test]
     fn a_scripted_request_keeps_the_pause_before_it() {
         let mut draft = Draft::new(ORIGINAL, 0);
-        let preconditions = Preconditions::of(&mut draft, "all_delivered", Time::MAX);
+        let preconditions = Preconditions::of(&mut draft, "all_delivered", Time::MAX, false);
         let moved = |draft: &Draft, line, at: &str| {
             preconditions.apply(draft.with_text(&entry("script", line, "at"), at)).is_some()
         };
@@ -290,7 +292,7 @@ run: { for: 20s }
 expect: { eventually: { converged: 3s } }
 ";
         let mut draft = Draft::new(text, 0);
-        let preconditions = Preconditions::of(&mut draft, "converged", Time::MAX);
+        let preconditions = Preconditions::of(&mut draft, "converged", Time::MAX, false);
         let limit = |draft: Draft| {
             preconditions.apply(draft)?.text_at(&limit_of("converged")).map(str::to_owned)
         };

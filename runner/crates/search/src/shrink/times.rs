@@ -1,9 +1,7 @@
 //! Shortens runs and the gaps in them, and rounds their times.
 
 use sim_core::{Duration, Time};
-use sim_yaml::{Node, scalar};
-
-use sim_record::outcome::Outcome;
+use sim_yaml::Node;
 
 use super::draft::{Draft, PAUSE, Path, entry, length, path};
 use super::search::Search;
@@ -148,60 +146,6 @@ pub(super) fn with_whole_milliseconds(draft: &Draft) -> Draft {
     moved(draft, |time| time / MILLI * MILLI).lasting_for(draft.lasting())
 }
 
-/// The least time after a violation, which is enough for several retries at the default timeouts.
-const LEAST_RECOVERY: u64 = 2_000 * MILLI;
-
-/// Leaves time after the violation, or at least rounds up the end of the run. Once the bug is fixed, the scenario is a
-/// regression test, which only passes if the run is long enough for a request to be answered.
-pub(super) fn leave_time(search: &mut Search<'_>) -> bool {
-    let Search { best, outcome, judge, .. } = &*search;
-    let end = best.lasting().as_nanos();
-    // A goal has a time of its own.
-    let has_goal = best.get("expect").is_some_and(|it| it.get("eventually").is_some());
-    let extra = if has_goal { &[0][..] } else { &[end.max(LEAST_RECOVERY), end, 0] };
-    let later = extra.iter().map(|extra| round_up(end.saturating_add(*extra)));
-    let longer = later.filter(|it| *it != end).map(|it| best.lasting_for(Duration::from_nanos(it)));
-    // No control has shown that a correct system gets any request through.
-    let recovering = (judge.preconditions.are_enforced && !judge.preconditions.needs_progress())
-        .then(|| with_time_to_recover(best, outcome, judge.original_length));
-    let patient = recovering.as_ref().filter(|_| outcome.operations.latencies.is_empty());
-    let patient = patient.and_then(|it| with_timeout(it, Duration::from_nanos(LEAST_RECOVERY)));
-    let candidates: Vec<Draft> = patient.into_iter().chain(recovering).chain(longer).collect();
-    search.first_of(search.seeds, &candidates).is_some()
-}
-
-/// The same scenario, in which the faults end after the violation and the run goes on. If the violation ends the failing
-/// run, a longer run costs nothing, so it gets at least its original length.
-pub(super) fn with_time_to_recover(draft: &Draft, failed: &Outcome, original: Duration) -> Draft {
-    let violated = failed.ended.since(Time::ZERO).as_nanos();
-    let end = round_up(violated.saturating_add(violated.max(LEAST_RECOVERY)));
-    let is_cut_short = violated < draft.lasting().as_nanos();
-    let end = Duration::from_nanos(end).max(if is_cut_short { original } else { draft.lasting() });
-    healed(&draft.lasting_for(end), round_up(violated + 1))
-}
-
-/// The same scenario with clients that wait this long for a reply, if they give up sooner.
-pub(super) fn with_timeout(draft: &Draft, least: Duration) -> Option<Draft> {
-    let timeout = path(&["clients", "timeout"]);
-    (length(draft.at(&timeout))? < least).then(|| draft.with_text(&timeout, least.to_string()))
-}
-
-/// The same scenario in which the faults without an end stop at this time.
-fn healed(draft: &Draft, at: u64) -> Draft {
-    const CAN_END: [&str; 4] = ["crash", "partition", "cut", "link"];
-    let mut faults = draft.list("faults").to_vec();
-    let is_endless = |fault: &Node| {
-        let has_begun = length(fault.get("at")).is_none_or(|begins| begins.as_nanos() < at);
-        has_begun
-            && fault.get("until").is_none()
-            && CAN_END.iter().any(|kind| fault.get(kind).is_some())
-    };
-    for fault in faults.iter_mut().filter(|fault| is_endless(fault)) {
-        fault.set("until", Some(scalar(Duration::from_nanos(at).to_string())));
-    }
-    draft.with_list("faults", faults)
-}
-
 /// Rounder lengths near this one, the roundest first.
 pub(super) fn rounder(nanos: u64) -> Vec<u64> {
     let mut better = Vec::new();
@@ -229,7 +173,7 @@ const GRAINS: [u64; 13] = [
 ];
 
 /// The next length with two significant digits.
-fn round_up(nanos: u64) -> u64 {
+pub(super) fn round_up(nanos: u64) -> u64 {
     let digits = nanos.checked_ilog10().unwrap_or(0);
     let grain = 10_u64.pow(digits.saturating_sub(1));
     nanos.div_ceil(grain) * grain

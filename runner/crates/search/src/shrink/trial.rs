@@ -16,7 +16,7 @@ use super::control::{Control, ControlResult};
 use super::draft::Draft;
 use super::preconditions::Preconditions;
 use super::reason::{Detail, Reason};
-use super::times;
+use super::recovery;
 
 /// The seeds on which a candidate must fail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -179,7 +179,7 @@ impl Judge<'_> {
     }
 
     /// Whether a failing run has no requests, or answers one of them: before the violation, or else in the
-    /// [time that the result is given afterwards](times::with_time_to_recover).
+    /// [time that the result is given afterwards](recovery::with_time_to_recover).
     pub(super) fn gets_a_reply(&self, draft: &Draft, failed: &Outcome, runs: &mut u64) -> bool {
         let is_answered = |outcome: &Outcome| !outcome.operations.latencies.is_empty();
         if is_answered(failed) || !(draft.has("script") || draft.has("clients")) {
@@ -187,7 +187,7 @@ impl Judge<'_> {
         }
         *runs += 1;
         let unchecked = map([("always", list(vec![scalar(builtin::NO_PANIC)]))]);
-        let continued = times::with_time_to_recover(draft, failed, self.original_length);
+        let continued = recovery::with_time_to_recover(draft, failed, self.original_length);
         let continued = self.load(&continued.with("expect", Some(unchecked)));
         continued.is_some_and(|scenario| is_answered(&scenario.worker().run(failed.seed)))
     }
@@ -235,8 +235,15 @@ impl Judge<'_> {
             if passed == seeds || deadline.is_over() {
                 break;
             }
-            if !self.passes_as_control(&control, &worker.run(seed)) {
+            let outcome = worker.run(seed);
+            if !self.passes_as_control(&control, &outcome) {
                 return ControlResult::Failed(seed);
+            }
+            // The file names only this seed, so `sim run` has no other run in which to check a property.
+            if seed == draft.seed
+                && let Some(why) = scenario.doubts(&outcome).into_iter().next()
+            {
+                return ControlResult::Inconclusive(why);
             }
             passed += 1;
         }

@@ -30,8 +30,8 @@ pub fn lines(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
     lines.extend(rows.into_iter().flat_map(|(_, row)| row));
     lines.push(String::new());
     lines.extend(legend);
-    lines.extend(decided(explanation, about));
-    lines.extend(further(about));
+    lines.extend(decided(explanation));
+    lines.extend(further(explanation, about));
     lines
 }
 
@@ -42,7 +42,7 @@ pub fn steps_shown(explanation: &Explanation, about: &About<'_>) -> usize {
 
 /// The evidence that fits between the other parts.
 fn rows<'a>(explanation: &'a Explanation, about: &About<'_>) -> Rows<'a> {
-    let parts = [verdict(explanation, about), decided(explanation, about), further(about)];
+    let parts = [verdict(explanation, about), decided(explanation), further(explanation, about)];
     let taken = parts.iter().map(Vec::len).sum::<usize>() + BLANK_LINES;
     let room = MOST_LINES.saturating_sub(taken).max(FEWEST_STEPS);
     let rows = evidence(&explanation.evidence, room);
@@ -186,22 +186,23 @@ fn change(entry: &[(&'static str, String)], was: &[(&'static str, String)]) -> S
 }
 
 /// The nearest run that passes.
-fn decided(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
-    let mut lines = Vec::new();
-    if let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling {
-        lines.extend(wrapped(&format!("The run passes if {}.", change(entry, was)), WIDTH));
-    }
-    if !explanation.is_complete {
-        lines.extend(wrapped(about.why_not(), WIDTH));
-    }
-    lines
+fn decided(explanation: &Explanation) -> Vec<String> {
+    let Some(Sibling { entry, was, breaks_ns: None, .. }) = &explanation.sibling else {
+        return Vec::new();
+    };
+    wrapped(&format!("The run passes if {}.", change(entry, was)), WIDTH)
 }
 
-fn further(about: &About<'_>) -> Vec<String> {
-    let mut lines = vec![String::from(match about.shrunk_from {
-        Some(_) => "Use --all for more detail, or --no-shrink for the original run. To replay it:",
-        None => "Use --all for more detail. To replay the run:",
-    })];
+/// What the user can do next.
+fn further(explanation: &Explanation, about: &About<'_>) -> Vec<String> {
+    let advice = match about.shrunk_from {
+        _ if !explanation.is_complete => format!("{} To replay the run:", about.why_not()),
+        Some(_) => String::from(
+            "Use --all for more detail, or --no-shrink for the original run. To replay it:",
+        ),
+        None => String::from("Use --all for more detail. To replay the run:"),
+    };
+    let mut lines = vec![advice];
     lines.push(format!("{INDENT}{}", about.replay));
     lines.extend(about.drawn.map(|drawn| format!("{INDENT}{drawn}")));
     if about.is_interrupted {

@@ -4,7 +4,6 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 use anyhow::Context as _;
-use sim_core::Duration;
 
 use super::course::Exercise;
 use super::judge::{self, Failure, Judge};
@@ -40,27 +39,19 @@ pub(super) fn check(
     let source = source.with_overrides(&judge::overrides(wrong))?;
     let text = judge.catalogue.prepare(&source)?.as_scenario(&source.text, seed, None);
     let run = Run::of(judge.catalogue, source, seed, text)?.context("the seed no longer fails")?;
+    let (stop, progress) = (AtomicBool::new(false), Spinner::new(true, "shrinking"));
     let shrunk = shrink::shrink(&ShrinkOptions {
-        catalogue: judge.catalogue,
-        text: run.text,
-        seed,
-        outcome: run.outcome,
-        property: run.property,
-        has_drawn_faults: run.has_drawn_faults,
-        control: &Control::None,
         jobs: judge.jobs,
-        needs_faults: false,
-        time: Duration::MAX,
         runs: RUNS,
-        stop: &AtomicBool::new(false),
-        progress: &Spinner::new(true, "shrinking"),
-        known: &Known::default(),
+        ..run.shrink_options(judge.catalogue, &Control::None, &stop, &progress, &Known::default())
     });
     let text = shrunk.text("A shrunk failure.", false);
     let scenario = judge.prepare(Source::new("shrunk.yaml", text.clone()), reference)?;
     let mut worker = scenario.worker();
     let unfair = (0..SEEDS).chain([shrunk.seed()]).find_map(|seed| {
-        let why = match worker.run(seed).verdict {
+        let outcome = worker.run(seed);
+        let why = match outcome.verdict {
+            Verdict::Passed if seed == shrunk.seed() => scenario.doubts(&outcome).pop()?,
             Verdict::Passed => return None,
             Verdict::Violated(violation) => violation.message,
             Verdict::Inconclusive { why, .. } => why,
