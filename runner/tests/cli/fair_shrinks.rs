@@ -16,6 +16,7 @@ fn shrunk(place: &Place, scenario: &str, flaw: &str, options: &[&str]) -> (Strin
 
 #[track_caller]
 fn passes_without_the_flaw(place: &Place) {
+    let _ = place.sim(&["run", "small.yaml", "--set=config.flaw=none"]).ends_with(0);
     let _ = place.sim(&["run", "small.yaml", "--set=config.flaw=none", "--seeds=20"]).ends_with(0);
 }
 
@@ -43,6 +44,25 @@ fn a_missed_goal_keeps_the_nodes_and_the_request_that_it_needs() {
     place.write("idle.yaml", idle);
     let idle = place.sim(&["run", "idle.yaml"]).ends_with(3);
     assert!(idle.words().contains("no value was proposed"), "{}", idle.out);
+}
+
+#[test]
+fn a_bug_that_needs_impatient_clients_gets_a_request_after_the_violation() {
+    let place = Place::new();
+    let options = ["--no-control", "--runs=1500"];
+    let (_, text) = shrunk(&place, "paxos/reborn_proposers", "ballot_not_durable", &options);
+    assert!(text.contains("timeout: 50ms") && text.contains("through: P"), "{text}");
+    passes_without_the_flaw(&place);
+}
+
+#[test]
+fn a_schedule_is_optional_unless_the_fixed_code_has_applied_it() {
+    let place = Place::new();
+    let text = |options| shrunk(&place, "raft/lost_vote", "vote_not_durable", options).1;
+    assert!(text(&["--no-control"]).contains("schedule: optional"));
+    passes_without_the_flaw(&place);
+    let controlled = text(&[]);
+    assert!(controlled.contains("schedule:\n") && !controlled.contains("optional"), "{controlled}");
 }
 
 #[test]

@@ -238,12 +238,13 @@ pub fn explain(
     explanation.faults = faults(&run, broken);
     let decisions = scenario.decisions(seed, &Variation::default());
     let case = Case { workers, run: &run, past, decisions, broken };
+    // These few runs come first, because the search for a sibling may use up the budget.
+    if has_states {
+        passing.add_other_seeds(&case.workers);
+    }
     if let Some((sibling, lines)) = sibling::nearest(&case) {
         passing.lines = sibling.breaks_ns.is_none().then_some(lines);
         explanation.sibling = Some(sibling);
-    }
-    if has_states {
-        passing.add_other_seeds(&case.workers);
     }
     explanation.evidence = steps(&passing);
     known(&explanation, Some(&run));

@@ -8,7 +8,7 @@ use sim_yaml::{Node, scalar};
 use sim_record::outcome::Outcome;
 use sim_scenario::schedule_entry::as_node;
 
-use super::draft::{Draft, length, path};
+use super::draft::{Draft, PAUSE, length, path};
 use super::search::Search;
 use super::times::round_up;
 
@@ -39,6 +39,12 @@ pub(super) fn leave_time(search: &mut Search<'_>) {
 /// Gives the clients a better chance of a reply, without which a run is inconclusive. The faulty system may have
 /// answered a request in time only because of its bug.
 fn help_clients(search: &mut Search<'_>) {
+    // A request that lasts longer would use up the pause before a final read.
+    let needs_pause = |line: &Node| length(line.get(PAUSE)).is_some_and(|it| !it.is_zero());
+    let is_answered = !search.outcome.operations.latencies.is_empty();
+    if is_answered && search.best.list("script").iter().any(needs_pause) {
+        return;
+    }
     let Some(patient) = with_timeout(&search.best, Duration::from_nanos(LEAST_RECOVERY)) else {
         return;
     };
