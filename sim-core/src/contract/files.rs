@@ -10,9 +10,12 @@
 //! "All File Systems Are Not Created Equal"): of each [sector](SECTOR) a prefix of its writes,
 //! perhaps with the first part of the next one; of the changes to the directory any subset.
 
+mod contents;
+
 use std::collections::BTreeMap;
 use std::fmt;
 
+pub use self::contents::Contents;
 use crate::contract::protocol::Recovered;
 
 /// The size of a sector in bytes. Writes to different sectors survive a crash independently.
@@ -74,7 +77,8 @@ pub enum Call {
     SyncDirectory,
 }
 
-/// The files that a process finds after a restart, by name.
+/// The files that a process finds after a restart, by name. Their holes are filled with zeros; to
+/// keep them sparse, apply the recovered calls to [`Contents`] instead.
 ///
 /// ```
 /// use sim_core::files::{Call, Files};
@@ -133,7 +137,7 @@ impl From<Recovered<Call>> for Files {
 }
 
 /// Writes bytes at an offset, and fills a gap with zeros.
-pub(crate) fn put(contents: &mut Vec<u8>, at: usize, bytes: &[u8]) {
+fn put(contents: &mut Vec<u8>, at: usize, bytes: &[u8]) {
     let end = at + bytes.len();
     if contents.len() < end {
         contents.resize(end, 0);

@@ -281,6 +281,28 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
+    /// The process was killed, and the operating system keeps its cache. A log has no cache that a
+    /// protocol could see, and what a process reads from it is durable. So its writes become
+    /// durable, as if the next process synced the log before reading it, unless that sync fails.
+    pub(crate) fn kill(&mut self, leave: Leave<'_>, losses: Losses<'_>) {
+        let written = self.written();
+        match P::DISK.files {
+            None if self.sync_fails(written) => drop(self.fail(written, leave, losses)),
+            None => self.settle(written),
+            Some(files) => {
+                let last = std::mem::take(&mut self.buffered);
+                let calls: Vec<_> = last.iter().map(|it| (files.call)(it.record())).collect();
+                self.volume.end_process(&calls);
+                self.settled = written;
+            }
+        }
+    }
+
+    /// Whether a killed process has left changes in the cache.
+    pub(crate) fn has_cache(&self) -> bool {
+        P::DISK.files.is_some() && self.volume.is_dirty()
+    }
+
     /// Whether there was room for more.
     fn has_room(&self) -> bool {
         !self.faults.iter().any(|(_, ails)| *ails == Ailment::Full)
@@ -323,6 +345,18 @@ mod tests {
         disk.settle(covered);
         crash(&mut disk, DiskSettings::default(), 0);
         assert_eq!(records(&disk), [1, 2]);
+    }
+
+    #[test]
+    fn a_kill_makes_the_records_of_a_log_durable_unless_the_disk_fails() {
+        let mut disk = Disk::<Highest>::new();
+        disk.write(1);
+        disk.kill(&mut |_| Left::NOTHING, None);
+        disk.write(2);
+        disk.add_fault(0, Ailment::Fails);
+        disk.kill(&mut |_| Left::NOTHING, None);
+        crash(&mut disk, DiskSettings::default(), 0);
+        assert_eq!(records(&disk), [1]);
     }
 
     #[test]

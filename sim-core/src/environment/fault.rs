@@ -99,6 +99,8 @@ pub enum FaultKind {
     },
     /// A process stops as in a crash. At the end, or at once if there is none, the node restarts
     /// with a new config, which it keeps: another version, or other settings.
+    ///
+    /// This enum cannot grow, so a [kill](Self::kill) is stored in this variant too.
     Upgrade {
         /// The process.
         seat: Seat,
@@ -162,8 +164,39 @@ pub enum FaultKind {
     Heal,
 }
 
+/// The `to` of an upgrade that is a kill. No setup has this many upgrades.
+const KILL: u32 = u32::MAX;
+
 impl FaultKind {
-    /// The name of the fault in scenarios, traces and counters.
+    /// Kills a process, which restarts at the end. Unlike in a crash, its machine keeps running: the
+    /// next process finds all writes to [files](crate::files), but a later crash can still lose those
+    /// that were not synced. The records of a log become durable. It counts as a [`Family::Crash`].
+    ///
+    /// ```
+    /// use sim_core::Seat;
+    /// use sim_core::fault::{Family, FaultKind};
+    ///
+    /// let kill = FaultKind::kill(Seat(1));
+    /// assert_eq!((kill.name(), kill.family(), kill.seats()), ("kill", Family::Crash, &[Seat(1)][..]));
+    /// ```
+    #[must_use]
+    pub const fn kill(seat: Seat) -> Self {
+        Self::Upgrade { seat, to: KILL }
+    }
+
+    /// Whether it is a [kill](Self::kill).
+    #[must_use]
+    pub const fn is_kill(&self) -> bool {
+        matches!(self, Self::Upgrade { to: KILL, .. })
+    }
+
+    /// The name of the fault in scenarios and traces.
+    #[must_use]
+    pub const fn name(&self) -> &'static str {
+        if self.is_kill() { "kill" } else { self.family().name() }
+    }
+
+    /// The family that counters count it in.
     #[must_use]
     pub const fn family(&self) -> Family {
         match self {
@@ -171,7 +204,7 @@ impl FaultKind {
             Self::Cut { .. } => Family::Cut,
             Self::Clog { .. } => Family::Clog,
             Self::Link { .. } => Family::Link,
-            Self::Crash { .. } => Family::Crash,
+            Self::Crash { .. } | Self::Upgrade { to: KILL, .. } => Family::Crash,
             Self::Restart { .. } => Family::Restart,
             Self::Upgrade { .. } => Family::Upgrade,
             Self::Pause { .. } => Family::Pause,
@@ -238,7 +271,8 @@ impl FaultKind {
         if let Targets::Nodes(seats) = self.targets() { seats } else { &[] }
     }
 
-    /// Replaces each seat among the targets by any number of others. An upgrade keeps its seat.
+    /// Replaces each seat among the targets by any number of others. An upgrade keeps its seat,
+    /// and a kill takes the first of the others if there are any.
     pub fn replace_seats(&mut self, by: &mut dyn FnMut(Seat) -> Vec<Seat>) {
         let mut ends = |list: &mut Vec<Endpoint>| {
             let old = std::mem::take(list);
@@ -267,6 +301,7 @@ impl FaultKind {
             | Self::Corrupt { seats, .. } => {
                 *seats = std::mem::take(seats).into_iter().flat_map(by).collect();
             }
+            Self::Upgrade { seat, to: KILL } => *seat = by(*seat).first().copied().unwrap_or(*seat),
             // A config belongs to one node, so its seat is not replaced.
             Self::Upgrade { .. } | Self::Buggify { .. } | Self::Heal => {}
         }

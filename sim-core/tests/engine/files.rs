@@ -102,6 +102,20 @@ fn a_crash_keeps_any_part_of_the_unsynced_writes() {
 }
 
 #[test]
+fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
+    let kill = |until| Fault { at: ms(2), until: Some(ms(until)), kind: FaultKind::kill(Seat(0)) };
+    // The crash would come after the end of the run.
+    assert_eq!(all_found(&[], 200, &[kill(3)]), [Some(28)].into());
+    let any = all_found(&[], 50, &[]);
+    assert_eq!(all_found(EVERYTHING, 50, &[kill(3)]), any, "the sync never ended");
+    assert_eq!(
+        all_found(EVERYTHING, 50, &[kill(60)]),
+        any,
+        "the machine crashes before the restart"
+    );
+}
+
+#[test]
 fn a_failing_disk_may_keep_some_of_the_writes() {
     let kind = FaultKind::Disk { seats: vec![Seat(0)], ails: Ailment::Fails };
     let refuses = Fault { at: ms(1), until: Some(ms(10)), kind };

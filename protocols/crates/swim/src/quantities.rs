@@ -31,6 +31,7 @@ fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     for_good.flat_map(|fault| {
         let seats = match &fault.kind {
             FaultKind::Crash { seats, .. } => &seats[..],
+            kill if kill.is_kill() => kill.seats(),
             _ => &[],
         };
         seats.iter().map(|seat| (NodeId(seat.0), fault.at))

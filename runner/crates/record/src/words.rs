@@ -156,7 +156,7 @@ fn filled(named: &NamedWorld, kind: &FaultKind, words: &str) -> String {
         Targets::Site(site) => site.into(),
         Targets::All => "everything".into(),
     };
-    let words = words.replace("{key}", kind.family().name());
+    let words = words.replace("{key}", kind.name());
     words.replace("{settings}", &settings(named, kind)).replace("{targets}", &targets)
 }
 

@@ -323,10 +323,12 @@ impl Made<'_> {
                 }
                 further
             }
-            FaultKind::Upgrade { .. } => unreachable!("no swarm draws an upgrade"),
+            FaultKind::Upgrade { .. } if !kind.is_kill() => {
+                unreachable!("no swarm draws an upgrade")
+            }
             _ => Vec::new(),
         };
-        ((kind.family().name(), targets), further)
+        ((kind.name(), targets), further)
     }
 
     /// Whether one of the nodes may be down, paused, gone or not started when this fault strikes it.

@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 
 use super::{Losses, Unsynced};
 use crate::contract::decide::Left;
-use crate::contract::files::{Call, SECTOR, put};
+use crate::contract::files::{Call, Contents, SECTOR};
 
 /// Decides how many writes to one place become durable at a sync or a crash.
 ///
@@ -14,17 +14,21 @@ use crate::contract::files::{Call, SECTOR, put};
 /// though most have no files.
 pub(super) type Leave<'a> = &'a mut dyn FnMut(Unsynced) -> Left;
 
-#[derive(Default, Hash)]
+#[derive(Default)]
 pub(crate) struct Volume {
     /// The file of each name: as it is durable, and as the process sees it.
     durable: BTreeMap<String, Inode>,
     cached: BTreeMap<String, Inode>,
     /// The durable contents of each file, even if no durable name leads to it.
-    contents: BTreeMap<Inode, Vec<u8>>,
-    /// Changes that are only in the cache, oldest first.
-    dirty: Vec<Dirty>,
+    contents: BTreeMap<Inode, Contents>,
+    /// Changes that are only in the cache, by [file](Dirty::file) and then by age, so that a sync
+    /// only visits those that it covers.
+    dirty: BTreeMap<Option<Inode>, Vec<(u64, Dirty)>>,
+    /// The number of changes ever made, which gives each its age.
+    changes: u64,
     /// The number of files ever created.
     files: Inode,
+    references: References,
 }
 
 /// A derived `clone` is inlined, and so compiled for every protocol too.
@@ -35,8 +39,53 @@ impl Clone for Volume {
             cached: self.cached.clone(),
             contents: self.contents.clone(),
             dirty: self.dirty.clone(),
+            changes: self.changes,
             files: self.files,
+            references: self.references.clone(),
         }
+    }
+}
+
+/// Only the order of the changes matters, not their numbers.
+impl Hash for Volume {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        let dirty = oldest_first(self.dirty.values().flatten().map(|(age, it)| (*age, it)));
+        (&self.durable, &self.cached, &self.contents, dirty, self.files).hash(hasher);
+    }
+}
+
+/// Counts the names that lead to each file: durable ones, cached ones, and those in dirty changes.
+#[derive(Clone, Default)]
+struct References {
+    counts: BTreeMap<Inode, u32>,
+    /// The files that have lost their last name. The next sync frees their space.
+    orphans: Vec<Inode>,
+}
+
+impl References {
+    fn add(&mut self, file: Option<Inode>) {
+        if let Some(file) = file {
+            *self.counts.entry(file).or_default() += 1;
+        }
+    }
+
+    fn remove(&mut self, file: Option<Inode>) {
+        let Some(file) = file else { return };
+        let count = self.counts.get_mut(&file).expect("the name was counted");
+        *count -= 1;
+        if *count == 0 {
+            self.counts.remove(&file);
+            self.orphans.push(file);
+        }
+    }
+
+    /// Points a name at a file, or removes it.
+    fn assign(&mut self, names: &mut BTreeMap<String, Inode>, name: &str, file: Option<Inode>) {
+        self.add(file);
+        self.remove(match file {
+            Some(file) => names.insert(name.to_owned(), file),
+            None => names.remove(name),
+        });
     }
 }
 
@@ -78,9 +127,9 @@ impl Volume {
         match call {
             Call::Write { file, at, bytes } => self.write(file, *at, bytes),
             Call::Truncate { file, length } => {
-                let file = self.cached.get(file);
-                let change = file.map(|&file| Dirty::Length { file, length: *length });
-                self.dirty.extend(change);
+                if let Some(&file) = self.cached.get(file) {
+                    self.add(Dirty::Length { file, length: *length });
+                }
             }
             Call::Rename { from, to } => {
                 if let Some(&file) = self.cached.get(from) {
@@ -94,12 +143,10 @@ impl Volume {
             }
             Call::Sync { file } => {
                 if let Some(&file) = self.cached.get(file) {
-                    self.write_back(&|dirty| dirty.file() == Some(file), leave, losses);
+                    self.sync(Some(file), leave, losses);
                 }
             }
-            Call::SyncDirectory => {
-                self.write_back(&|dirty| dirty.file().is_none(), leave, losses);
-            }
+            Call::SyncDirectory => self.sync(None, leave, losses),
         }
     }
 
@@ -111,88 +158,116 @@ impl Volume {
         });
         while !bytes.is_empty() {
             let (now, rest) = bytes.split_at(bytes.len().min(SECTOR - at % SECTOR));
-            self.dirty.push(Dirty::Bytes { file, at, bytes: now.to_vec() });
+            self.add(Dirty::Bytes { file, at, bytes: now.to_vec() });
             (at, bytes) = (at + now.len(), rest);
         }
     }
 
     fn link(&mut self, names: Vec<(String, Option<Inode>)>) {
-        names.iter().for_each(|(name, file)| assign(&mut self.cached, name, *file));
-        self.dirty.push(Dirty::Names(names));
+        names.iter().for_each(|(_, file)| self.references.add(*file));
+        names.iter().for_each(|(name, file)| self.references.assign(&mut self.cached, name, *file));
+        self.add(Dirty::Names(names));
     }
 
-    /// Writes some changes back from the cache. For each place, `leave` decides how many of them
-    /// become durable.
-    fn write_back(
-        &mut self,
-        is_covered: &dyn Fn(&Dirty) -> bool,
-        leave: Leave<'_>,
-        losses: Losses<'_>,
-    ) {
-        let all = std::mem::take(&mut self.dirty);
-        let (covered, others): (Vec<_>, Vec<_>) = all.into_iter().partition(is_covered);
-        self.dirty = others;
-        let mut shares: Vec<Option<Share>> = vec![None; covered.len()];
-        for first in 0..covered.len() {
-            if shares[first].is_some() {
+    fn add(&mut self, change: Dirty) {
+        self.changes += 1;
+        self.dirty.entry(change.file()).or_default().push((self.changes, change));
+    }
+
+    /// Writes back the changes to the contents of a file, or those to all names.
+    fn sync(&mut self, file: Option<Inode>, leave: Leave<'_>, losses: Losses<'_>) {
+        let covered = oldest_first(self.dirty.remove(&file).into_iter().flatten());
+        self.write_back(covered, leave, losses);
+    }
+
+    /// Writes changes back from the cache. For each place, in order of its first change, `leave`
+    /// decides how many of them become durable.
+    fn write_back(&mut self, covered: Vec<Dirty>, leave: Leave<'_>, losses: Losses<'_>) {
+        let mut sectors: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (index, change) in covered.iter().enumerate() {
+            if let Some(sector) = change.sector() {
+                sectors.entry(sector).or_default().push(index);
+            }
+        }
+        let mut shares = vec![Share::Nothing; covered.len()];
+        for (first, change) in covered.iter().enumerate() {
+            let (sector, alone) = (change.sector(), [first]);
+            let place = sector.map_or(&alone[..], |sector| &sectors[&sector]);
+            if place[0] != first {
                 continue;
             }
-            let is_there = |&other: &usize| covered[other].is_to_the_place_of(&covered[first]);
-            let place: Vec<usize> = (first..covered.len()).filter(is_there).collect();
-            let may_tear = matches!(covered[first], Dirty::Bytes { .. });
+            let may_tear = sector.is_some();
             let left = leave(Unsynced { writes: place.len() as u64, may_tear, has_room: true });
-            for (nth, &change) in (0..).zip(&place) {
-                shares[change] = Some(match nth {
+            for (nth, &change) in (0..).zip(place) {
+                shares[change] = match nth {
                     nth if nth < left.kept => Share::All,
                     nth if nth == left.kept && left.torn && may_tear => Share::Half,
                     _ => Share::Nothing,
-                });
+                };
             }
         }
         if let Some(losses) = losses {
             losses.extend(covered.iter().zip(&shares).filter_map(|(change, share)| match share {
-                Some(Share::All) => None,
-                Some(Share::Half) => Some(format!("half of {}", self.describe(change))),
-                _ => Some(self.describe(change)),
+                Share::All => None,
+                Share::Half => Some(format!("half of {}", self.describe(change))),
+                Share::Nothing => Some(self.describe(change)),
             }));
         }
         for (change, share) in covered.into_iter().zip(shares) {
-            self.keep(change, share.unwrap_or(Share::Nothing));
+            self.keep(change, share);
         }
-        let (durable, cached, dirty) = (&self.durable, &self.cached, &self.dirty);
-        self.contents.retain(|file, _| {
-            let leads_there = |names: &BTreeMap<_, Inode>| names.values().any(|it| it == file);
-            leads_there(durable) || leads_there(cached) || dirty.iter().any(|it| it.names(*file))
-        });
+        for file in self.references.orphans.drain(..) {
+            self.contents.remove(&file);
+        }
     }
 
     fn keep(&mut self, change: Dirty, share: Share) {
         match change {
+            Dirty::Names(names) => {
+                for (name, file) in names.iter().filter(|_| share != Share::Nothing) {
+                    self.references.assign(&mut self.durable, name, *file);
+                }
+                names.iter().for_each(|(_, file)| self.references.remove(*file));
+            }
             _ if share == Share::Nothing => {}
             Dirty::Bytes { file, at, bytes } => {
                 let length = if share == Share::Half { bytes.len() / 2 } else { bytes.len() };
-                put(self.contents.entry(file).or_default(), at, &bytes[..length]);
+                self.contents.entry(file).or_default().write(at, &bytes[..length]);
             }
             Dirty::Length { file, length } => {
-                self.contents.entry(file).or_default().resize(length, 0);
-            }
-            Dirty::Names(names) => {
-                names.iter().for_each(|(name, file)| assign(&mut self.durable, name, *file));
+                self.contents.entry(file).or_default().set_len(length)
             }
         }
     }
 
-    /// The process crashed, and the cache is lost. `last` are its latest calls, whose syncs had not
-    /// ended.
-    pub(super) fn crash(&mut self, last: &[&Call], leave: Leave<'_>, losses: Losses<'_>) {
+    /// The process ended. `last` are its latest calls, whose syncs had not ended.
+    pub(super) fn end_process(&mut self, last: &[&Call]) {
         let syncs = |call: &&&Call| matches!(call, Call::Sync { .. } | Call::SyncDirectory);
         let last = last.iter().filter(|call| !syncs(call));
         last.for_each(|call| self.call(call, &mut |_| Left::ALL, None));
-        self.write_back(&|_| true, leave, losses);
+    }
+
+    /// The machine crashed, and the cache is lost. `last` is as for
+    /// [`end_process`](Self::end_process).
+    pub(super) fn crash(&mut self, last: &[&Call], leave: Leave<'_>, losses: Losses<'_>) {
+        self.end_process(last);
+        let dirty = oldest_first(std::mem::take(&mut self.dirty).into_values().flatten());
+        self.write_back(dirty, leave, losses);
         // Rebuilt in normal form, so that volumes with equal contents are equal.
         let found = std::mem::take(self);
-        found.image().iter().for_each(|call| self.call(call, &mut |_| Left::ALL, None));
-        self.write_back(&|_| true, &mut |_| Left::ALL, None);
+        for (name, old) in &found.durable {
+            self.files += 1;
+            self.references.assign(&mut self.durable, name, Some(self.files));
+            self.references.assign(&mut self.cached, name, Some(self.files));
+            if let Some(contents) = found.contents.get(old).filter(|it| !it.is_empty()) {
+                self.contents.insert(self.files, contents.clone());
+            }
+        }
+    }
+
+    /// Whether a crash could lose anything.
+    pub(super) fn is_dirty(&self) -> bool {
+        !self.dirty.is_empty() || self.cached != self.durable
     }
 
     /// The call that made a change, as text.
@@ -218,13 +293,21 @@ impl Volume {
         format!("{call:?}")
     }
 
-    /// Calls that recreate the durable files.
+    /// Calls that recreate the files as a new process sees them. After a crash, these are the
+    /// durable ones.
     pub(super) fn image(&self) -> Vec<Call> {
         let file = |(name, file): (&String, &Inode)| {
-            let bytes = self.contents.get(file).cloned().unwrap_or_default();
-            Call::Write { file: name.clone(), at: 0, bytes }
+            let mut contents = self.contents.get(file).cloned().unwrap_or_default();
+            for (_, change) in self.dirty.get(&Some(*file)).into_iter().flatten() {
+                match change {
+                    Dirty::Bytes { at, bytes, .. } => contents.write(*at, bytes),
+                    Dirty::Length { length, .. } => contents.set_len(*length),
+                    Dirty::Names(_) => unreachable!("changes to names belong to no file"),
+                }
+            }
+            contents.calls(name)
         };
-        self.durable.iter().map(file).collect()
+        self.cached.iter().flat_map(file).collect()
     }
 
     /// The number of sectors in use.
@@ -240,12 +323,18 @@ impl Volume {
     }
 
     /// Inverts every bit of a sector; says whether the sector exists.
-    pub(super) fn rot(&mut self, sector: usize) -> bool {
-        let sectors = self.contents.values_mut().flat_map(|bytes| bytes.chunks_mut(SECTOR));
-        let rotten = sectors.into_iter().nth(sector);
-        let is_there = rotten.is_some();
-        rotten.into_iter().flatten().for_each(|byte| *byte = !*byte);
-        is_there
+    pub(super) fn rot(&mut self, mut sector: usize) -> bool {
+        for contents in self.contents.values_mut() {
+            let sectors = contents.len().div_ceil(SECTOR);
+            if sector < sectors {
+                let mut bytes = contents.read(sector * SECTOR, SECTOR);
+                bytes.iter_mut().for_each(|byte| *byte = !*byte);
+                contents.write(sector * SECTOR, &bytes);
+                return true;
+            }
+            sector -= sectors;
+        }
+        false
     }
 }
 
@@ -258,27 +347,20 @@ impl Dirty {
         }
     }
 
-    /// Whether it gives this file a name.
-    fn names(&self, file: Inode) -> bool {
-        matches!(self, Self::Names(names) if names.iter().any(|(_, named)| *named == Some(file)))
-    }
-
-    /// Whether the later of the two cannot become durable without the earlier.
-    fn is_to_the_place_of(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Bytes { file: a, at: i, .. }, Self::Bytes { file: b, at: j, .. }) => {
-                (a, i / SECTOR) == (b, j / SECTOR)
-            }
-            _ => std::ptr::eq(self, other),
+    /// The sector that it writes to. Such a change cannot become durable without the earlier ones
+    /// to that sector, whereas every other change is a place of its own.
+    const fn sector(&self) -> Option<(Inode, usize)> {
+        match self {
+            Self::Bytes { file, at, .. } => Some((*file, *at / SECTOR)),
+            _ => None,
         }
     }
 }
 
-fn assign(names: &mut BTreeMap<String, Inode>, name: &str, file: Option<Inode>) {
-    match file {
-        Some(file) => drop(names.insert(name.to_owned(), file)),
-        None => drop(names.remove(name)),
-    }
+fn oldest_first<T>(changes: impl Iterator<Item = (u64, T)>) -> Vec<T> {
+    let mut changes: Vec<_> = changes.collect();
+    changes.sort_by_key(|(age, _)| *age);
+    changes.into_iter().map(|(_, change)| change).collect()
 }
 
 #[cfg(test)]
@@ -386,6 +468,27 @@ mod tests {
         volume.call(&write("a", 0, &[1, 1]), &mut |_| Left::ALL, None);
         volume.call(&sync("a"), &mut |_| Left::ALL, None);
         assert_eq!(volume.image(), [write("a", 0, &[1, 1])], "written again");
+    }
+
+    #[test]
+    fn the_next_process_sees_the_cache_and_a_later_crash_loses_it() {
+        let mut volume = after(&[write("a", 0, &[1]), sync("a"), Call::SyncDirectory]);
+        volume.end_process(&[&write("a", 1, &[2]), &rename("a", "b"), &sync("b")]);
+        assert_eq!(volume.image(), [write("b", 0, &[1, 2])]);
+        volume.crash(&[], &mut |_| Left::NOTHING, None);
+        assert_eq!(volume.image(), [write("a", 0, &[1])]);
+    }
+
+    /// If a sync visited other changes or files than its own, this would take minutes.
+    #[test]
+    fn a_sync_costs_only_what_it_covers() {
+        let mut volume = after(&[write("log", 0, &vec![1; 100_000 * SECTOR])]);
+        for file in (0..10_000).map(|number| number.to_string()) {
+            let calls = [write(&file, 0, &[1]), sync(&file), Call::SyncDirectory];
+            calls.iter().for_each(|call| volume.call(call, &mut |_| Left::ALL, None));
+        }
+        volume.call(&sync("log"), &mut |_| Left::ALL, None);
+        assert_eq!(volume.size(), 110_000);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! Faults: the beginning and the end of each kind.
 
+use super::lifecycle::Cache;
 use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Context;
@@ -27,12 +28,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | FaultKind::Link { .. } => self.state.begin_network_fault(number, &fault.kind),
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
-                    self.begin_crash(number, seat, *mid_step);
+                    self.begin_crash(number, seat, *mid_step, Cache::Lost);
                 }
                 return;
             }
             FaultKind::Restart { seats } | FaultKind::Start { seats } => {
                 return self.each(&fault, seats, &|sim, seat| sim.restart_seat(seat));
+            }
+            FaultKind::Upgrade { seat, .. } if fault.kind.is_kill() => {
+                return self.begin_crash(number, *seat, false, Cache::Kept);
             }
             FaultKind::Upgrade { seat, to } => {
                 return self.begin_upgrade(number, *seat, *to, fault.until.is_none());
@@ -142,12 +146,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    fn begin_crash(&mut self, fault: u32, seat: Seat, mid_step: bool) {
+    fn begin_crash(&mut self, fault: u32, seat: Seat, mid_step: bool, cache: Cache) {
         let node = &mut self.nodes[seat.index()];
         if matches!(node.status, Status::Absent | Status::Left) {
             return;
         }
         node.down_by.hold(Holder::Fault(fault));
+        if node.status == Status::Down && cache == Cache::Lost && node.disk.has_cache() {
+            let losses = self.leave_disk(seat, cache);
+            return self.emit_losses(seat, &losses);
+        }
         if !node.status.is_alive() || (mid_step && node.has_pending_crash()) {
             return;
         }
@@ -158,7 +166,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let about = self.state.keys.nemesis.about(MID_STEP).about(self.state.now.as_nanos());
             self.nodes[seat.index()].pending_crash = Some(about.about(u64::from(seat.0)).draw());
         } else {
-            self.crash(seat);
+            self.end_process(seat, cache);
         }
     }
 

@@ -5,9 +5,19 @@ use crate::contract::choice::Stream;
 use crate::contract::client::Client;
 use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::Protocol;
+use crate::environment::disk::Unsynced;
 use crate::observe::trace::Happening;
 use crate::run::node::{Input, Status};
 use crate::values::id::Seat;
+
+/// What happens to the page cache when a process ends.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Cache {
+    /// The machine has crashed.
+    Lost,
+    /// Only the process was killed.
+    Kept,
+}
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Starts a new process in the seat, with the disk of the last one.
@@ -40,23 +50,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// A crash drops the process: only its disk survives (rule 4).
     pub(super) fn crash(&mut self, seat: Seat) {
-        let node = &mut self.nodes[seat.index()];
-        if !node.status.is_alive() {
+        self.end_process(seat, Cache::Lost);
+    }
+
+    /// Drops the process in a seat, if there is one.
+    pub(super) fn end_process(&mut self, seat: Seat, cache: Cache) {
+        if !self.nodes[seat.index()].status.is_alive() {
             return;
         }
+        let losses = self.leave_disk(seat, cache);
+        let node = &mut self.nodes[seat.index()];
         node.status = Status::Down;
         let cut = node.suspended.take();
-        let about =
-            self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
-        let mut draw = about.about(0).draw();
-        let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
-        let mut losses = Vec::new();
-        node.disk.crash(
-            |lost| {
-                ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), say)
-            },
-            self.trace.is_some().then_some(&mut losses),
-        );
         node.process = None;
         node.forget();
         let unplanned = node.unplanned.take();
@@ -75,5 +80,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Some(crash) = unplanned {
             self.begin_unplanned_crash(seat, crash);
         }
+    }
+
+    /// Decides what becomes of the unsynced writes of a seat. Returns the lost ones if the run is
+    /// traced.
+    pub(super) fn leave_disk(&mut self, seat: Seat, cache: Cache) -> Vec<String> {
+        let node = &mut self.nodes[seat.index()];
+        let about =
+            self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
+        let mut draw = about.about(0).draw();
+        let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
+        let mut leave = |lost: Unsynced| {
+            ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), say)
+        };
+        let mut losses = Vec::new();
+        let traced = self.trace.is_some().then_some(&mut losses);
+        match cache {
+            Cache::Lost => node.disk.crash(leave, traced),
+            Cache::Kept => node.disk.kill(&mut leave, traced),
+        }
+        losses
     }
 }

@@ -214,10 +214,10 @@ impl Follower for TrailRecorder {
                 self.cause(&format!("{} -> {} {why}", self.end(*from), self.end(*to)));
             }
             Happening::FaultBegins { fault } => {
-                self.cause(&format!("{} begins", fault.kind.family().name()));
+                self.cause(&format!("{} begins", fault.kind.name()));
             }
             Happening::FaultEnds { fault } => {
-                self.cause(&format!("{} ends", fault.kind.family().name()));
+                self.cause(&format!("{} ends", fault.kind.name()));
             }
             Happening::Crashed { seat, cut } => {
                 let cut = cut.map(|(done, of)| format!(" after {done} of {of}"));

@@ -82,6 +82,9 @@ pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
         | (FaultKind::Crash { seats, .. }, FaultKind::Restart { seats: back }) => {
             seats.iter().all(|seat| back.contains(seat))
         }
+        (_, FaultKind::Restart { seats }) if earlier.is_kill() => {
+            seats.contains(&earlier.seats()[0])
+        }
         (_, FaultKind::Heal) => {
             matches!(earlier.targets(), Targets::Sides(_) | Targets::Link { .. })
         }
@@ -97,7 +100,7 @@ fn periods(faults: &[Fault], ended: Time) -> Vec<(Family, Range<Time>)> {
     for fault in faults.iter().filter(|fault| fault.kind.has_an_end()) {
         let ends =
             repairs.iter().filter(|it| it.at >= fault.at && is_ended_by(&fault.kind, &it.kind));
-        let is_instant = matches!(fault.kind, FaultKind::Upgrade { .. });
+        let is_instant = fault.kind.family() == Family::Upgrade;
         let until = fault.until.unwrap_or(if is_instant { fault.at } else { ended });
         let until = ends.map(|repair| repair.at).fold(until.min(ended), Time::min);
         periods.push((fault.kind.family(), fault.at..until));

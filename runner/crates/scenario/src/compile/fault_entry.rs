@@ -227,6 +227,16 @@ impl Entry<'_, '_> {
         Some(FaultKind::Crash { seats: self.seats()?, mid_step })
     }
 
+    /// One fault for each node. Each would be triggered independently, so a trigger takes only one.
+    pub(super) fn kills(&mut self) -> Vec<FaultKind> {
+        let seats = self.seats().unwrap_or_default();
+        if seats.contains(&trap::REST) || (self.keys.when.is_some() && seats.len() > 1) {
+            let what = "a `kill` fault with a trigger or a role can only name single nodes";
+            self.error(what, "write a separate entry for each node");
+        }
+        seats.into_iter().map(FaultKind::kill).collect()
+    }
+
     /// One fault for each node: its new config depends on its old one.
     pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
         let seats = self.seats().unwrap_or_default();

@@ -113,7 +113,9 @@ pub(super) fn faults(
                 plan.entries.push(triggered(role));
                 continue;
             }
-            if let FaultKind::Upgrade { seat, to } = &mut kind {
+            if !kind.is_kill()
+                && let FaultKind::Upgrade { seat, to } = &mut kind
+            {
                 *to = u32::try_from(plan.upgrades.len()).expect("a file holds fewer");
                 plan.upgrades.push(Upgrade { node: NodeId(seat.0), at, entry });
             }

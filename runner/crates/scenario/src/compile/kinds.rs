@@ -33,6 +33,8 @@ pub(crate) static KINDS: &[Kind] = &[
         .with(&["mid_step"])
         .begins("crash {targets}{settings}")
         .ends("restart {targets}"),
+    Kind { key: "kill", ..Kind::new(Family::Crash, Nodes, Many(|it| it.kills())) }
+        .ends("restart {targets}"),
     Kind::new(Family::Restart, Nodes, One(|it| Some(FaultKind::Restart { seats: it.seats()? }))),
     Kind::new(Family::Upgrade, Nodes, Many(|it| it.upgrades()))
         .with(&["config"])
@@ -180,7 +182,7 @@ impl Kind {
 
     /// The kind that a fault of the engine is told as, whichever row built it.
     pub fn of(fault: &FaultKind) -> &'static Self {
-        Self::called(fault.family().name()).expect("each family has a row")
+        Self::called(fault.name()).expect("each family has a row")
     }
 
     pub(super) const fn tampers(&self) -> bool {

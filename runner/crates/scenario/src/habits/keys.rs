@@ -64,13 +64,8 @@ const NAMES: [(&[&str], &str, &str); 6] = [
 ];
 
 /// The same for faults.
-const FAULTS: [(&str, &str); 5] = [
-    ("kill", "crash"),
-    ("stop", "crash"),
-    ("split", "partition"),
-    ("begin", "at"),
-    ("end", "until"),
-];
+const FAULTS: [(&str, &str); 4] =
+    [("stop", "crash"), ("split", "partition"), ("begin", "at"), ("end", "until")];
 
 fn called(name: &str) -> Remedy {
     write(name).in_words(format!("use `{name}` instead"))

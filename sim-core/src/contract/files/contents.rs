@@ -1,0 +1,166 @@
+//! The contents of a file that can have holes.
+
+use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
+
+use super::{Call, put};
+
+/// The unit in which space is allocated, as on ext4.
+const PAGE: usize = 4_096;
+
+/// The contents of a sparse file. A range that was never written reads as zeros, and takes no memory.
+///
+/// ```
+/// use sim_core::files::Contents;
+///
+/// let mut contents = Contents::default();
+/// contents.write(1 << 30, b"end");
+/// assert_eq!(contents.read((1 << 30) - 1, 10), b"\0end");
+/// assert_eq!((contents.len(), contents.allocated()), ((1 << 30) + 3, 3));
+/// ```
+#[derive(Clone, Default, Debug)]
+pub struct Contents {
+    /// The pages that were written, by number, each up to its last written byte.
+    pages: BTreeMap<usize, Vec<u8>>,
+    length: usize,
+}
+
+impl Contents {
+    /// The length in bytes, including holes.
+    #[must_use]
+    pub const fn len(&self) -> usize {
+        self.length
+    }
+
+    /// Whether the length is 0.
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.length == 0
+    }
+
+    /// The length without the pages that were never written.
+    #[must_use]
+    pub fn allocated(&self) -> usize {
+        let last = self.pages.keys().next_back();
+        last.map_or(0, |&last| (self.pages.len() - 1) * PAGE + self.length_of(last))
+    }
+
+    /// Reads at most this many bytes from an offset.
+    #[must_use]
+    pub fn read(&self, at: usize, most: usize) -> Vec<u8> {
+        let mut bytes = vec![0; most.min(self.length.saturating_sub(at))];
+        let end = at + bytes.len();
+        for (number, page) in self.pages.range(at / PAGE..end.div_ceil(PAGE)) {
+            let start = number * PAGE;
+            let (from, to) = (at.max(start), end.min(start + page.len()));
+            if from < to {
+                bytes[from - at..to - at].copy_from_slice(&page[from - start..to - start]);
+            }
+        }
+        bytes
+    }
+
+    /// Writes bytes at an offset. The file grows to at least that offset, even if there are none.
+    pub fn write(&mut self, mut at: usize, mut bytes: &[u8]) {
+        self.length = self.length.max(at + bytes.len());
+        while !bytes.is_empty() {
+            let (now, rest) = bytes.split_at(bytes.len().min(PAGE - at % PAGE));
+            put(self.pages.entry(at / PAGE).or_default(), at % PAGE, now);
+            (at, bytes) = (at + now.len(), rest);
+        }
+    }
+
+    /// Truncates the file, or extends it with a hole.
+    pub fn set_len(&mut self, length: usize) {
+        self.pages.split_off(&length.div_ceil(PAGE));
+        if let Some(page) = self.pages.get_mut(&(length / PAGE)) {
+            page.truncate(length % PAGE);
+        }
+        self.length = length;
+    }
+
+    /// Calls that create a file with these contents: a write for each run of pages between holes.
+    pub(crate) fn calls(&self, name: &str) -> Vec<Call> {
+        let mut runs = vec![(0, Vec::new())];
+        for (&number, page) in &self.pages {
+            if runs.last().is_some_and(|(at, bytes)| at + bytes.len() < number * PAGE) {
+                runs.push((number * PAGE, Vec::new()));
+            }
+            let (at, bytes) = runs.last_mut().expect("there is a first run");
+            bytes.extend(page);
+            bytes.resize(number * PAGE + self.length_of(number) - *at, 0);
+        }
+        let ends_with_hole = runs.last().is_some_and(|(at, bytes)| at + bytes.len() < self.length);
+        let hole =
+            ends_with_hole.then(|| Call::Truncate { file: name.into(), length: self.length });
+        let write = |(at, bytes)| Call::Write { file: name.into(), at, bytes };
+        runs.into_iter().map(write).chain(hole).collect()
+    }
+
+    /// The part of a page that is within the file.
+    fn length_of(&self, page: usize) -> usize {
+        PAGE.min(self.length - page * PAGE)
+    }
+}
+
+/// Zeros hash the same whether they were written or are a hole, so that an exploration sees one state.
+impl Hash for Contents {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        for (number, page) in &self.pages {
+            if let Some(last) = page.iter().rposition(|byte| *byte != 0) {
+                (true, number, &page[..=last]).hash(hasher);
+            }
+        }
+        (false, self.length).hash(hasher);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::contract::files::Files;
+    use crate::values::hash::content;
+    use crate::values::rng::Key;
+
+    #[test]
+    fn a_sparse_file_behaves_as_a_dense_one() {
+        for seed in 0..100 {
+            let mut draw = Key::new(seed).draw();
+            let mut offset = |pages| (draw.index(pages) * PAGE + draw.index(5)).saturating_sub(2);
+            let (mut sparse, mut dense) = (Contents::default(), Vec::new());
+            for step in 1..12_u8 {
+                let (at, length) = (offset(9), offset(3));
+                if step % 3 == 0 {
+                    sparse.set_len(at);
+                    dense.resize(at, 0);
+                } else {
+                    sparse.write(at, &vec![step; length]);
+                    put(&mut dense, at, &vec![step; length]);
+                }
+                let (at, most) = (offset(9), offset(9));
+                assert!(
+                    sparse.read(at, most) == dense[at.min(dense.len())..dense.len().min(at + most)]
+                );
+            }
+            let mut files = Files::default();
+            sparse.calls("a").iter().for_each(|call| files.apply(call));
+            assert!(files.read("a") == Some(&dense), "seed {seed}");
+            let mut filled = Contents::default();
+            filled.write(0, &dense);
+            assert_eq!(content(&sparse), content(&filled), "seed {seed}");
+            assert_eq!((filled.allocated(), filled.calls("a").len()), (dense.len(), 1));
+        }
+    }
+
+    #[test]
+    fn a_hole_is_not_stored() {
+        let mut contents = Contents::default();
+        contents.write(PAGE << 10, &[1]);
+        contents.set_len(1 << 30);
+        assert_eq!(contents.allocated(), PAGE);
+        let calls: Vec<String> = contents.calls("a").iter().map(|it| format!("{it:?}")).collect();
+        let expected =
+            ["a at 0: 0 bytes", "a at 4194304: 4096 bytes", "truncate a to 1073741824 bytes"];
+        assert_eq!(calls, expected);
+    }
+}
