@@ -62,6 +62,7 @@ impl Executable {
     /// # Errors
     /// A clause that says why it cannot run and, after a semicolon, what to do about it.
     pub fn new(path: &Path, contents: &[u8]) -> Result<Self, String> {
+        let written = Path::new(".").join(path.parent().unwrap_or(path));
         let path = path.canonicalize().map_err(|error| format!("{error}; check the path"))?;
         let (Some(folder), Some(name)) =
             (path.parent(), path.file_name().and_then(|it| it.to_str()))
@@ -98,9 +99,11 @@ impl Executable {
             system.extend(installation(file));
         }
         system.retain(|root| Path::new("/").join(root).symlink_metadata().is_ok());
+        // The program can be a link into another folder.
+        let is_in_place = written.canonicalize().is_ok_and(|written| written == folder);
         let image = HostImage {
             system,
-            folder: folder.into(),
+            folder: if is_in_place { written.components().collect() } else { folder.into() },
             program: name.into(),
             included: language.iter().flat_map(|it| it.includes).map(|it| it.to_string()).collect(),
             extensions: language.map_or(&[], |language| language.extensions),

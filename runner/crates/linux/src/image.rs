@@ -5,6 +5,7 @@ use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 
 use sim_os::{Builtin, Device, Errno, FileSystem, Image, ImageEntry, START_DATE};
+use sim_text::inputs;
 
 use crate::abi::SECOND;
 use crate::address_space::STACK;
@@ -23,7 +24,8 @@ pub(crate) const HOME: &str = "data";
 pub(crate) struct HostImage {
     /// Files and directories that appear at the same path as on the host.
     pub(crate) system: Vec<String>,
-    /// The program's folder on the host, and the program's name.
+    /// The program's folder on the host, and the program's name. The folder is relative if the user
+    /// wrote it so, which lets a saved failure find the same files in another checkout.
     pub(crate) folder: PathBuf,
     pub(crate) program: String,
     /// Files and directories of that folder that are visible in full.
@@ -46,11 +48,16 @@ pub(crate) fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<>
 
 impl HostImage {
     /// The place on the host that a path of the guest corresponds to.
-    pub(crate) fn host_path(&self, path: &str) -> Option<PathBuf> {
+    fn host_path(&self, path: &str) -> Option<PathBuf> {
         match below(APP, path) {
             Some(rest) => Some(self.folder.join(rest)),
             None => self.is_system(path).then(|| Path::new("/").join(path)),
         }
+    }
+
+    /// The place on the host of a file whose contents the guest is about to use.
+    pub(crate) fn use_file(&self, path: &str) -> Option<PathBuf> {
+        self.host_path(path).inspect(|file| inputs::note(file))
     }
 
     fn is_system(&self, path: &str) -> bool {
@@ -134,7 +141,7 @@ impl Image for HostImage {
 
     fn read(&self, path: &str, offset: u64, length: usize) -> sim_os::Result<Vec<u8>> {
         let mut bytes = vec![0; length];
-        let file = self.host_path(path).and_then(|host| File::open(host).ok());
+        let file = self.use_file(path).and_then(|host| File::open(host).ok());
         file.and_then(|file| file.read_exact_at(&mut bytes, offset).ok()).ok_or(Errno::Io)?;
         Ok(bytes)
     }

@@ -8,6 +8,7 @@
 
 pub mod durations;
 pub mod files;
+pub mod inputs;
 pub mod names;
 pub mod paths;
 pub mod suggest;

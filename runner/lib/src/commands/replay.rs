@@ -20,7 +20,7 @@ use sim_record::run::signals;
 use sim_record::story_options::{States, StoryOptions};
 use sim_scenario::Source;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
-use sim_text::{PROGRAM, files};
+use sim_text::{PROGRAM, files, inputs};
 use sim_view::page::origin::Origin;
 use sim_view::terminal::{Color, Out, columns, complain};
 
@@ -38,16 +38,18 @@ pub(super) fn replay(catalogue: &Catalogue, args: &Replay, color: Color) -> anyh
     let options = options(args, &out);
     run.scenario.check_story(&options).map_err(|wrong| anyhow!(wrong))?;
     let is_told = !export::all(catalogue, &run, args, &mut out, color)?;
-    let (outcome, difference) = match &args.html {
-        Some(file) => drawn(catalogue, &run, args, file, &mut out)?,
-        None if is_told => tell(&run, options.clone(), &mut out)?,
+    let (replayed, read) = inputs::collect(|| match &args.html {
+        Some(file) => drawn(catalogue, &run, args, file, &mut out),
+        None if is_told => tell(&run, options.clone(), &mut out),
         None if run.kept.is_none() => {
-            (run.scenario.on_its_own(run.scenario.worker().run(run.seed)), None)
+            Ok((run.scenario.on_its_own(run.scenario.worker().run(run.seed)), None))
         }
-        None => tell(&run, options.clone(), &mut io::sink())?,
-    };
+        None => tell(&run, options.clone(), &mut io::sink()),
+    });
+    let (outcome, difference) = replayed?;
+    let changes = run.kept.as_ref().and_then(|kept| kept.image.changes(&read));
     let idle = idle(&run, &outcome);
-    for text in difference.iter().chain(&idle) {
+    for text in difference.iter().chain(&changes).chain(&idle) {
         let lines = wrapped(text, options.width).join("\n");
         if is_told {
             writeln!(out, "\n{lines}")?;

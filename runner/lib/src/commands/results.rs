@@ -17,12 +17,14 @@ use sim_core::Duration;
 
 use sim_record::file_parts::{Build, Violation};
 use sim_record::recording::Recording;
+use sim_record::run::image::Image;
 use sim_record::run::kept::{self, File};
 use sim_record::run::prepared::Prepared;
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Failure;
 use sim_text::files::{find_room_in, place_text, remove_abandoned};
+use sim_text::inputs;
 use sim_view::report::Report;
 use sim_view::report::json::Sweep;
 
@@ -90,8 +92,9 @@ pub(crate) fn write(
         for failure in to_keep(property) {
             let name = OsString::from(format!("{property}-{}.json", failure.seed));
             // Recording is slow, so the sweep leaves it to this second run.
-            let run = scenario.record(report.text, failure.seed);
-            place(&failures.join(&name), &file_of(report, property, failure, run))?;
+            let (run, read) = inputs::collect(|| scenario.record(report.text, failure.seed));
+            let file = file_of(report, property, failure, run, Image::of(&read));
+            place(&failures.join(&name), &file)?;
             kept.insert(name);
         }
     }
@@ -107,6 +110,7 @@ fn file_of(
     property: &str,
     failure: &Failure,
     (plan, recording): (String, Recording),
+    image: Image,
 ) -> File {
     let lines = |text: &str| text.lines().map(String::from).collect();
     File {
@@ -119,6 +123,7 @@ fn file_of(
         replay: report.replay_anywhere(failure.seed),
         text: lines(&sim_scenario::pinned(report.text)),
         plan: lines(&sim_scenario::pinned(&plan)),
+        image,
         recording,
     }
 }

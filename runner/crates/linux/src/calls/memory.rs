@@ -106,7 +106,7 @@ impl Guest {
         offset: u64,
     ) -> Reply {
         let length = pages(start, length)?;
-        let path = self.machine.fs().image_path(ino).and_then(|path| self.image.host_path(path));
+        let path = self.machine.fs().image_path(ino).and_then(|path| self.image.use_file(path));
         if let Some(path) = path {
             let arguments = [start, length, protection as u64, REAL_FLAGS as u64, 0, offset];
             self.tracee.map_host_file(&path, arguments)?;

@@ -15,6 +15,7 @@ use serde_json::Value;
 
 use crate::file_parts::{Build, ScenarioOf, Violation};
 use crate::recording::Recording;
+use crate::run::image::Image;
 use sim_scenario::Source;
 use sim_text::paths::shown;
 
@@ -42,6 +43,9 @@ pub struct File {
     pub text: Vec<String>,
     /// The same with the world that the seed drew, as a scenario of its own.
     pub plan: Vec<String>,
+    /// The files of the host that the run has read. The first files of schema 4 lack this.
+    #[serde(default, skip_serializing_if = "Image::is_empty")]
+    pub image: Image,
     /// The decisions and events of the run.
     pub recording: Recording,
 }
@@ -71,6 +75,8 @@ pub struct Kept {
     pub build: String,
     /// The scenario of the run alone, and the recording; schema 1 has neither.
     pub run: Option<(Source, Recording)>,
+    /// The files of the host that the run has read, if they were recorded.
+    pub image: Image,
 }
 
 /// Whether a file is a kept failure, judged by its ending.
@@ -104,6 +110,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
                 fingerprint: file.violation.fingerprint,
                 build: file.build.to_string(),
                 run: None,
+                image: Image::default(),
             })
         }
         Some(Some(schema @ 2..=4)) => {
@@ -119,6 +126,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<Kept> {
                 fingerprint: file.violation.fingerprint,
                 build: file.build.to_string(),
                 run: Some((source(&file.plan), file.recording)),
+                image: file.image,
             })
         }
         Some(Some(schema)) => {

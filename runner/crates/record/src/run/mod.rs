@@ -5,6 +5,7 @@
 mod answers;
 pub mod catalogue;
 pub(crate) mod exploration;
+pub mod image;
 pub mod kept;
 pub mod memory;
 pub(crate) mod meter;

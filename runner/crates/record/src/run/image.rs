@@ -1,0 +1,83 @@
+//! The files of the host that a saved run has read, and how they differ at a replay.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+use sim_text::inputs;
+use sim_text::words::many;
+
+/// The most files that a message names.
+const MOST_NAMED: usize = 5;
+
+/// The hash of each file, by path.
+#[derive(Default, Debug, Serialize, Deserialize)]
+pub struct Image(BTreeMap<String, String>);
+
+impl Image {
+    /// Hashes the files that a run has just read.
+    pub fn of(files: &BTreeSet<PathBuf>) -> Self {
+        let entry = |file: &PathBuf| {
+            let hash = inputs::hash(file).unwrap_or_else(|_| "unreadable".into());
+            (file.to_string_lossy().into_owned(), hash)
+        };
+        Self(files.iter().map(entry).collect())
+    }
+
+    /// Whether no file is recorded.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// A sentence that names the files that differ from the recorded ones, given those that the
+    /// replay has read.
+    pub fn changes(&self, read: &BTreeSet<PathBuf>) -> Option<String> {
+        let change = |(path, saved): (&String, &String)| match inputs::hash(Path::new(path)) {
+            Ok(hash) => (hash != *saved).then(|| format!("{path} has changed")),
+            Err(_) => Some(format!("{path} is missing")),
+        };
+        let mut changes: Vec<String> = self.0.iter().filter_map(change).collect();
+        // After a change, further reads are its consequence and would only distract from it.
+        if changes.is_empty() && !self.is_empty() {
+            let paths = read.iter().map(|file| file.to_string_lossy());
+            let new = paths.filter(|path| !self.0.contains_key(path.as_ref()));
+            changes.extend(new.map(|path| format!("{path} was not read then")));
+        }
+        if changes.len() > MOST_NAMED {
+            let more = changes.split_off(MOST_NAMED).len() as u64;
+            changes.push(format!("and {}", many(more, "other file")));
+        }
+        let list = changes.join(", ");
+        (!list.is_empty())
+            .then(|| format!("The program's files differ from those of the saved run: {list}."))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn files_that_changed_vanished_or_are_new_are_named() {
+        let folder = tempfile::tempdir().unwrap();
+        let [a, b, c] = ["a", "b", "c"].map(|name| folder.path().join(name));
+        [&a, &b, &c].iter().for_each(|file| fs::write(file, "old").unwrap());
+        let ((), read) = inputs::collect(|| [&a, &b, &a].iter().for_each(|it| inputs::note(it)));
+        let image = Image::of(&read);
+        assert_eq!(image.changes(&read), None);
+        let more = [a.clone(), c.clone()].into();
+        assert!(
+            image
+                .changes(&more)
+                .unwrap()
+                .ends_with(&format!(": {} was not read then.", c.display()))
+        );
+        assert_eq!(Image::default().changes(&more), None, "an older saved failure has no image");
+        fs::write(&a, "new").unwrap();
+        fs::remove_file(&b).unwrap();
+        let expected = format!(": {} has changed, {} is missing.", a.display(), b.display());
+        assert!(image.changes(&more).unwrap().ends_with(&expected));
+    }
+}
