@@ -26,6 +26,7 @@ pub(crate) fn libraries() -> BTreeMap<String, String> {
         ("go/go.mod", include_str!("../learn/go/go.mod")),
         ("go/node.go", include_str!("../learn/go/node.go")),
         ("python/build.py", include_str!("../learn/python/build.py")),
+        ("python/bundle.py", include_str!("../learn/python/bundle.py")),
         ("python/node.py", include_str!("../learn/python/node.py")),
         ("python/pack.py", sim_programs::PACK_PY),
     ];

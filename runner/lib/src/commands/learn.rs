@@ -26,7 +26,7 @@ use sim_core::Duration;
 
 use self::course::Course;
 use self::judge::Judge;
-use self::language::Language;
+use self::language::{Language, Python};
 use self::lesson::Lesson;
 use self::progress::Progress;
 use super::{args, threads};
@@ -46,6 +46,10 @@ pub(crate) struct Learn {
     /// The language of your solution [default: the language already in the folder, or rust]
     #[arg(long = "in", value_name = "LANGUAGE")]
     language: Option<Language>,
+
+    /// How to run a solution in Python [default: native where that is possible, but wasi with --mark]
+    #[arg(long, value_name = "RUNTIME")]
+    python: Option<Python>,
 
     /// Show the next hint. There are four: the guarantee that was violated, a minimal failing run,
     /// the steps that led to the failure, and known mistakes that fail in the same way
@@ -114,7 +118,8 @@ pub(super) fn learn(
     let course = Course::open(assets, args.course.as_deref())?;
     let named = args.exercise.as_deref().map(|name| course.find(name)).transpose()?;
     let (jobs, salt) = (threads(args.jobs), args.salt.as_deref());
-    let judge = Judge { catalogue, jobs, salt, most: args.seeds.unwrap_or(u64::MAX) };
+    let (most, python) = (args.seeds.unwrap_or(u64::MAX), args.python(catalogue)?);
+    let judge = Judge { catalogue, jobs, salt, most, python };
     if let (Some(program), Some(exercise)) = (&args.program, named) {
         return isolated::print(&judge, exercise, program);
     }
@@ -166,9 +171,22 @@ impl Learn {
         Ok(())
     }
 
+    /// How solutions in Python run. Marking runs other people's code, so it is confined by default.
+    fn python(&self, catalogue: &Catalogue) -> anyhow::Result<Python> {
+        let is_marking = !self.marked.is_empty() || self.program.is_some();
+        Ok(match self.python {
+            Some(Python::Native) => {
+                judge::check_linux_programs(catalogue).map(|()| Python::Native)?
+            }
+            None if !is_marking && judge::check_linux_programs(catalogue).is_ok() => Python::Native,
+            Some(Python::Wasi) | None => Python::Wasi,
+        })
+    }
+
     /// The line that begins or resumes an exercise of this course.
     fn command(&self, exercise: &str) -> String {
-        Invocation::of_this_process().learn(exercise, self.course.as_deref())
+        let line = Invocation::of_this_process().learn(exercise, self.course.as_deref());
+        if self.python == Some(Python::Wasi) { line + " --python wasi" } else { line }
     }
 }
 

@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 use serde::{Deserialize, Serialize};
 
 use super::course::Exercise;
+use super::language::Python;
 use crate::commands::run::salted;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{Notes, Prepared};
@@ -21,6 +22,7 @@ pub(super) struct Judge<'a> {
     pub(super) salt: Option<&'a str>,
     /// The most seeds of a scenario to run.
     pub(super) most: u64,
+    pub(super) python: Python,
 }
 
 pub(super) enum Verdict {
@@ -48,6 +50,17 @@ pub(super) struct Failure {
 pub(super) fn overrides(program: &Path) -> [String; 2] {
     let program = serde_json::Value::from(program.to_string_lossy());
     [format!("config.program={program}"), "config.runtime=interpreter".into()]
+}
+
+/// Checks that this machine can run Linux programs, by preparing a scenario with one that every system has.
+pub(super) fn check_linux_programs(catalogue: &Catalogue) -> anyhow::Result<()> {
+    let probe = "{ protocol: maelstrom, nodes: [n0], config: { program: /usr/bin/env }, \
+                 run: { for: 1s }, expect: { always: [no_panic] } }";
+    anyhow::ensure!(
+        catalogue.prepare(&Source::new("probe.yaml", probe)).is_ok(),
+        "`--python native` needs x86-64 Linux, and permission to use ptrace: use `--python wasi`"
+    );
+    Ok(())
 }
 
 impl Judge<'_> {

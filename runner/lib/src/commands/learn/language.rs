@@ -1,4 +1,4 @@
-//! The languages of solutions, and the commands that build them for WASI.
+//! The languages of solutions, and the commands that build them.
 
 use std::process::Command;
 
@@ -11,6 +11,15 @@ pub(super) enum Language {
     Rust,
     Go,
     Python,
+}
+
+/// How solutions in Python run. Those in other languages are always built for WASI.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
+pub(super) enum Python {
+    /// As a Linux program, with the installed Python. This is not a security sandbox
+    Native,
+    /// With the WASI build of CPython that SIM_PYTHON points to
+    Wasi,
 }
 
 impl Language {
@@ -38,7 +47,7 @@ impl Language {
     }
 
     /// The command that builds a solution in its folder, and the program that it leaves there.
-    pub(super) fn build(self) -> (Command, &'static str) {
+    pub(super) fn build(self, python: Python) -> (Command, &'static str) {
         let (line, program) = match self {
             Self::Rust => (
                 "cargo build --quiet --release --target wasm32-wasip1 --target-dir target",
@@ -49,6 +58,7 @@ impl Language {
                 "go build -trimpath -buildvcs=false -o target/solution.wasm .",
                 "target/solution.wasm",
             ),
+            Self::Python if python == Python::Native => ("python3 -B bundle.py", "target/solution"),
             Self::Python if cfg!(windows) => ("python -B build.py", "target/solution.wasm"),
             Self::Python => ("python3 -B build.py", "target/solution.wasm"),
         };
@@ -59,10 +69,11 @@ impl Language {
     }
 
     /// The tools that its build needs.
-    pub(super) const fn needs(self) -> &'static str {
+    pub(super) const fn needs(self, python: Python) -> &'static str {
         match self {
             Self::Rust => "Rust 1.90 or later, and `rustup target add wasm32-wasip1`",
             Self::Go => "Go 1.22 or later",
+            Self::Python if matches!(python, Python::Native) => "Python 3.8 or later",
             Self::Python => {
                 "Python 3 (preferably 3.11), and SIM_PYTHON set to a WASI build of CPython"
             }

@@ -79,7 +79,7 @@ impl<'a> Lesson<'a> {
         let language = language.or_else(|| exercise.languages().next()).unwrap_or(Language::Rust);
         let skeleton = exercise.skeleton(language)?;
         found.unwrap_or_else(|| Progress::new(exercise)).write(&folder)?;
-        let workshop = Workshop::open(exercise, folder, language)?;
+        let workshop = Workshop::open(exercise, folder, language, judge.python)?;
         workshop.supply(course::TEXT, exercise.text())?;
         workshop.supply(".gitignore", "/target/\n/results/\n")?;
         workshop.supply(&language.solution(), &skeleton)?;

@@ -56,7 +56,7 @@ pub(super) fn mark(
     args: &Learn,
     color: Color,
 ) -> anyhow::Result<u8> {
-    let (mut out, mut scratch) = (Out::new(color), Scratch::new()?);
+    let (mut out, mut scratch) = (Out::new(color), Scratch::new(judge.python)?);
     let format = args.format.unwrap_or(Format::Json);
     if format == Format::Csv {
         let seeds = if args.seeds.is_some() { ",seeds" } else { "" };

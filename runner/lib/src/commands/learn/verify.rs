@@ -20,7 +20,7 @@ pub(super) fn verify(
     args: &Learn,
     color: Color,
 ) -> anyhow::Result<u8> {
-    let (scratch, out) = (Scratch::new()?, Out::new(color));
+    let (scratch, out) = (Scratch::new(judge.python)?, Out::new(color));
     let folder = args.shrink.then(tempfile::tempdir).transpose()?;
     let reference = folder.as_ref().map(|folder| folder.path().join("reference"));
     let mut check = Check { judge, scratch, reference, out, solutions: 0, wrong: 0 };

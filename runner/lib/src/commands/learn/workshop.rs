@@ -9,7 +9,7 @@ use anyhow::{Context as _, bail};
 use tempfile::TempDir;
 
 use super::course::Exercise;
-use super::language::Language;
+use super::language::{Language, Python};
 use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_text::words::listed;
@@ -17,6 +17,7 @@ use sim_text::words::listed;
 pub(super) struct Workshop {
     pub(super) folder: PathBuf,
     pub(super) language: Language,
+    python: Python,
 }
 
 /// The file of a program, or the compiler's errors.
@@ -28,8 +29,9 @@ impl Workshop {
         exercise: &Exercise,
         folder: PathBuf,
         language: Language,
+        python: Python,
     ) -> anyhow::Result<Self> {
-        let workshop = Self { folder, language };
+        let workshop = Self { folder, language, python };
         for (path, text) in exercise.library(language) {
             workshop.supply(&path, &text)?;
         }
@@ -49,11 +51,14 @@ impl Workshop {
     /// # Errors
     /// If the tools of the language cannot be started.
     pub(super) fn build(&self) -> anyhow::Result<Built> {
-        let (mut command, program) = self.language.build();
+        let (mut command, program) = self.language.build(self.python);
         let folder = absolute(&self.folder.join("."));
         let output = command.current_dir(&folder).output().with_context(|| {
             let tool = command.get_program().display();
-            format!("cannot start `{tool}`; the solution needs {}", self.language.needs())
+            format!(
+                "cannot start `{tool}`; the solution needs {}",
+                self.language.needs(self.python)
+            )
         })?;
         let errors = String::from_utf8_lossy(&output.stderr).trim_end().to_owned();
         Ok(if output.status.success() { Ok(folder.join(program)) } else { Err(errors) })
@@ -80,13 +85,14 @@ pub(super) fn language_in(
 /// Temporary workshops, in which many solutions share one build of their library.
 pub(super) struct Scratch {
     folder: TempDir,
+    python: Python,
     workshops: BTreeMap<Language, Workshop>,
 }
 
 impl Scratch {
-    pub(super) fn new() -> anyhow::Result<Self> {
+    pub(super) fn new(python: Python) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir().context("cannot create a temporary folder")?;
-        Ok(Self { folder, workshops: BTreeMap::new() })
+        Ok(Self { folder, python, workshops: BTreeMap::new() })
     }
 
     /// Builds a solution of an exercise, in place of the last one in its language.
@@ -106,10 +112,14 @@ impl Scratch {
         let workshop = match self.workshops.entry(language) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
-                let workshop =
-                    Workshop::open(exercise, self.folder.path().join(language.name()), language)?;
+                let workshop = Workshop::open(
+                    exercise,
+                    self.folder.path().join(language.name()),
+                    language,
+                    self.python,
+                )?;
                 if let Err(errors) = build(&workshop, exercise.reference(language)?.as_bytes())? {
-                    let (name, needs) = (&exercise.name, language.needs());
+                    let (name, needs) = (&exercise.name, language.needs(self.python));
                     bail!(
                         "the reference solution of {name} does not build; it needs \
                          {needs}:\n{errors}"
