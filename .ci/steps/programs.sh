@@ -97,12 +97,29 @@ check_linux_program() { # the scenario, the program, and the number of seeds
     expect_sim 0 "$(grep '^fingerprint' "$scratch/report")" "${sweep[@]}" --jobs 2
 }
 
-# Programs that run under ptrace, which not every machine allows.
-step_linux() {
-    needs_release_build
+# The replay of a saved failure names a file of the program that has changed.
+check_changed_file() {
+    local folder=$scratch/linux/changed
+    mkdir -p "$folder"
+    printf '#!/bin/sh\n. /app/library\n' >"$folder/node"
+    echo 'exit 1' >"$folder/library"
+    expect_sim 1 'exited with code 1' run maelstrom/echo --program "$folder/node" --set 'config.image=[library]' \
+        --seeds 1 --out "$folder"
+    echo 'exit 2' >"$folder/library"
+    # The line can be wrapped after the path.
+    expect_sim 1 'changed/library( has|$)' replay "$folder/maelstrom/echo/failures/no_panic-0.json"
+}
+
+# Not every machine allows ptrace.
+runs_linux_programs() {
     local probe
     probe=$("$sim" replay maelstrom/echo --seed 0 --program /bin/sh 2>&1 | tr -s '[:space:]' ' ') || true
-    if [[ $probe =~ "does not allow "|"can only run on x86-64" ]]; then
+    ! [[ $probe =~ "does not allow "|"can only run on x86-64" ]]
+}
+
+step_linux() {
+    needs_release_build
+    if ! runs_linux_programs; then
         skip "Linux programs: this machine is not x86-64 Linux, or does not allow ptrace"
         return
     fi
@@ -118,6 +135,13 @@ step_linux() {
         failures=("$out/linux/$bug"/maelstrom/unique-ids/failures/*.json)
         expect_sim 1 unique_ids replay "${failures[0]}"
     done
+    # Only a power cut loses the writes that were not synced.
+    local kills='faults=[{ kill: n0, at: 1s, until: 1100ms }, { kill: "n1,n2", at: 2s, until: 2100ms }]'
+    expect_sim 0 '^PASSED' run maelstrom/calm/unique-ids --program "$ids" --set 'config.args=[no-fsync]' \
+        --set "$kills" --seeds 2 --out "$out/linux"
+    expect_sim 1 '^FAILED: unique_ids' run maelstrom/calm/unique-ids --program "$ids" --set 'config.args=[no-fsync]' \
+        --set "${kills//kill/crash}" --seeds 2 --out "$out/linux"
+    check_changed_file
     expect_sim 0 'fsync\(3, ' replay maelstrom/unique-ids --seed 0 --program "$ids" --set config.strace=true --all
     check_linux_program broadcast $examples/python/broadcast.py "$(is_nightly && echo 20 || echo 1)"
     if has_go; then
@@ -171,10 +195,18 @@ step_learn() {
     # The known mistakes are written in Rust, so that language takes longest, and the others run beside it.
     (
         if has_go; then verify_exercises go go 1; else skip "the exercises in Go: Go cannot be installed"; fi
-        if has_python; then
+        if runs_linux_programs; then
             verify_exercises python py 1
         else
-            skip "the exercises in Python: CPython for WASI cannot be installed"
+            skip "the exercises in Python as Linux programs: this machine cannot run those"
+        fi
+        local only=()
+        is_nightly || only=(same-id)
+        if has_python; then
+            # `--mark` runs Python in this way, and so do machines without ptrace.
+            show "$sim" learn "${only[@]}" --verify --in python --python wasi --seeds 1
+        else
+            skip "the exercises in Python for WASI: CPython for WASI cannot be installed"
         fi
     ) >"$scratch/learn.log" 2>&1 &
     local others=$!

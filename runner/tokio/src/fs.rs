@@ -2,9 +2,10 @@
 //!
 //! A crash keeps what was synced, and of the rest any part: see [`sim_core::files`]. `File::sync_all` makes the contents
 //! of a file durable, and the same call on a directory the names of all files.
+//! [`set_sync_covers_names`] selects the more forgiving behaviour of ext4 instead.
 //!
 //! At its first start a node has an empty disk, with the directories `/` and `/tmp`. Relative paths begin at `/`. There
-//! are no links, owners or permissions.
+//! are no symbolic links, owners or permissions.
 
 mod blocking;
 mod directory;
@@ -16,49 +17,25 @@ mod options;
 use std::io;
 use std::path::{Component, Path, PathBuf};
 
-use sim_core::files::Call;
+use sim_os::{FileSystem, Ino};
 
 pub use self::blocking::BlockingFile;
 pub use self::directory::{
     DirBuilder, DirEntry, ReadDir, create_dir, create_dir_all, read_dir, remove_dir, remove_dir_all,
 };
-pub(crate) use self::disk::Disk;
+pub(crate) use self::disk::mount;
+use self::disk::{at, on_disk, text};
 pub use self::file::File;
 pub use self::metadata::{
     FileType, Metadata, metadata, set_permissions, symlink_metadata, try_exists,
 };
 pub use self::options::OpenOptions;
-use crate::kernel::{Kernel, with};
+use crate::kernel::with;
 
-impl Kernel {
-    /// Changes the files now, and the disk in its own time.
-    fn call(&self, call: Call) {
-        self.disk.borrow_mut().apply(&call, self.answers.date());
-        self.machine.write(call);
-    }
-}
-
-/// The path of a file as the disk names it.
-fn name(path: &Path) -> io::Result<String> {
-    let mut parts = Vec::new();
-    for part in path.components() {
-        match part {
-            Component::Normal(part) => {
-                parts.push(part.to_str().ok_or(io::ErrorKind::InvalidInput)?)
-            }
-            Component::ParentDir => drop(parts.pop()),
-            Component::RootDir | Component::CurDir | Component::Prefix(_) => {}
-        }
-    }
-    Ok(parts.join("/"))
-}
-
-fn failed(kind: io::ErrorKind, name: &str, what: &str) -> io::Error {
-    io::Error::new(kind, format!("/{name} on the disk of this node {what}"))
-}
-
-fn not_found(name: &str) -> io::Error {
-    failed(io::ErrorKind::NotFound, name, "does not exist")
+/// Sets whether syncing a file also makes its name durable, as on ext4, until this node restarts. By default it does
+/// not: POSIX only guarantees that after a sync of the directory. The real tokio has no such function.
+pub fn set_sync_covers_names(covers: bool) {
+    with(|kernel| kernel.files(|machine| machine.fs().set_sync_covers_names(covers)));
 }
 
 /// The contents of a file.
@@ -67,11 +44,9 @@ fn not_found(name: &str) -> io::Error {
 /// `NotFound`, or `IsADirectory`.
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn read(path: impl AsRef<Path>) -> io::Result<Vec<u8>> {
-    let file = name(path.as_ref())?;
-    with(|kernel| {
-        let disk = kernel.disk.borrow();
-        disk.check_file(&file)?;
-        Ok(disk.read(&file).unwrap_or_default().to_vec())
+    at(path.as_ref(), |machine, path| {
+        let ino = machine.fs().resolve(Ino::ROOT, path, true)?;
+        machine.fs().read(ino, 0, usize::MAX)
     })
 }
 
@@ -103,39 +78,15 @@ pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u6
     Ok(contents.len() as u64)
 }
 
-/// Renames a file or an empty directory, and replaces one of the new name.
+/// Renames a file or directory, and replaces one of the new name.
 ///
 /// # Errors
-/// `NotFound`, or `Unsupported` for a directory that has files: a crash could leave some of them behind, which no real
-/// file system does.
+/// `NotFound`, `IsADirectory`, `NotADirectory` or `DirectoryNotEmpty`, as on Linux.
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<()> {
-    let (from, to) = (name(from.as_ref())?, name(to.as_ref())?);
-    with(|kernel| {
-        let disk = kernel.disk.borrow();
-        disk.check_parent(&to)?;
-        let is_directory = disk.is_directory(&from);
-        if is_directory {
-            if !disk.is_empty(&from) {
-                let what = "is not empty, and the simulation can only rename empty directories";
-                return Err(failed(io::ErrorKind::Unsupported, &from, what));
-            }
-            if disk.is_directory(&to) && !disk.is_empty(&to) {
-                return Err(failed(io::ErrorKind::DirectoryNotEmpty, &to, "has files"));
-            }
-        } else {
-            disk.check_file(&from)?;
-            if disk.is_directory(&to) {
-                return Err(failed(io::ErrorKind::IsADirectory, &to, "is a directory"));
-            }
-        }
-        drop(disk);
-        if from != to {
-            let end = if is_directory { "/" } else { "" };
-            kernel.call(Call::Rename { from: from + end, to: to + end });
-        }
-        Ok(())
-    })
+    let (from, to) = (text(from.as_ref())?, text(to.as_ref())?);
+    let rename = |fs: &mut FileSystem| fs.rename((Ino::ROOT, from), (Ino::ROOT, to), true);
+    on_disk(format_args!("renaming {from:?} to {to:?}"), |machine| rename(machine.fs()))
 }
 
 /// Removes a file. An open file can still be used.
@@ -144,12 +95,7 @@ pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<
 /// `NotFound`, or `IsADirectory`.
 #[expect(clippy::unused_async, reason = "as in tokio")]
 pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
-    let file = name(path.as_ref())?;
-    with(|kernel| {
-        kernel.disk.borrow().check_file(&file)?;
-        kernel.call(Call::Remove { file });
-        Ok(())
-    })
+    at(path.as_ref(), |machine, path| machine.fs().remove_file(Ino::ROOT, path))
 }
 
 /// The path from the root, without `.` and `..`.
@@ -158,26 +104,45 @@ pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
 /// `NotFound`.
 pub async fn canonicalize(path: impl AsRef<Path>) -> io::Result<PathBuf> {
     metadata(path.as_ref()).await?;
-    Ok(Path::new("/").join(name(path.as_ref())?))
+    // Without symbolic links, the path can be simplified without looking at the files.
+    let mut whole = PathBuf::from("/");
+    for component in path.as_ref().components() {
+        match component {
+            Component::Normal(name) => whole.push(name),
+            Component::ParentDir => drop(whole.pop()),
+            Component::RootDir | Component::CurDir | Component::Prefix(_) => {}
+        }
+    }
+    Ok(whole)
 }
 
-macro_rules! links {
-    ($($name:ident($($argument:ident),+) -> $returns:ty;)+) => {
-        $(
-            /// Refuses: a simulated disk has no links.
-            ///
-            /// # Errors
-            /// Always.
-            pub async fn $name($($argument: impl AsRef<Path>),+) -> io::Result<$returns> {
-                $(let _ = $argument.as_ref();)+
-                let text = "the simulated disk does not support links";
-                Err(io::Error::new(io::ErrorKind::Unsupported, text))
-            }
-        )+
-    };
+/// Gives a file another name.
+///
+/// # Errors
+/// `NotFound`, `AlreadyExists`, or `PermissionDenied` for a directory.
+pub async fn hard_link(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::Result<()> {
+    let ino = at(original.as_ref(), |machine, path| machine.fs().resolve(Ino::ROOT, path, false))?;
+    at(link.as_ref(), |machine, path| machine.fs().link(ino, Ino::ROOT, path))
 }
-links!(
-    hard_link(original, link) -> ();
-    symlink(original, link) -> ();
-    read_link(path) -> PathBuf;
-);
+
+/// Refuses: a simulated disk has no symbolic links.
+///
+/// # Errors
+/// Always.
+pub async fn symlink(original: impl AsRef<Path>, link: impl AsRef<Path>) -> io::Result<()> {
+    let (original, link) = (original.as_ref(), link.as_ref());
+    let text =
+        format!("cannot link {link:?} to {original:?}: the simulated disk has no symbolic links");
+    Err(io::Error::new(io::ErrorKind::Unsupported, text))
+}
+
+/// The target of a symbolic link.
+///
+/// # Errors
+/// Always `NotFound` or `InvalidInput`, because a simulated disk has no symbolic links.
+pub async fn read_link(path: impl AsRef<Path>) -> io::Result<PathBuf> {
+    at(path.as_ref(), |machine, path| {
+        let ino = machine.fs().resolve(Ino::ROOT, path, false)?;
+        machine.fs().link_target(ino).map(PathBuf::from)
+    })
+}

@@ -1,27 +1,27 @@
-//! The operating system of a node, as its service sees it: it owns timers, sockets and files.
+//! The operating system of a node, as its service sees it: timers, and the sockets and files of [`sim_os`].
 //!
 //! The types of tokio can be sent between threads, and the node's handle cannot. So a socket or a sleep is a number here,
 //! and every call finds the kernel of the node that runs through a variable of the thread.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
-use std::future::{Future, poll_fn};
+use std::future::Future;
 #[cfg(unix)]
 use std::os::fd::RawFd;
 use std::pin::Pin;
 use std::rc::Rc;
-use std::task::{Context, Poll, Waker};
+use std::task::{Context, Poll};
 
 use pin_project_lite::pin_project;
-use sim_core::files::{Call, Files};
+use sim_core::files::Call;
 use sim_core::hash::content;
 use sim_core::process::{DiskFailed, Node, Program};
 use sim_core::rng::Key;
 use sim_core::{NodeId, Time};
+use sim_os::net::Network;
 use slab::Slab;
 
-use crate::fs::Disk;
-use crate::net::{Network, Packet, TcpStream};
+use crate::net::{Driver, Packet, TcpStream, interrupts};
 use crate::system::Answers;
 
 thread_local! {
@@ -98,11 +98,12 @@ pub(crate) struct Kernel {
     pub(crate) machine: Box<dyn Machine>,
     pub(crate) sleeps: RefCell<Slab<Waiting<()>>>,
     pub(crate) syncs: RefCell<Slab<Waiting<Result<(), DiskFailed>>>>,
-    pub(crate) network: RefCell<Network>,
+    pub(crate) driver: Driver,
     /// Streams that a library has as sockets of the standard library: see `TcpStream::into_std`.
     #[cfg(unix)]
     pub(crate) lent: RefCell<BTreeMap<RawFd, TcpStream>>,
-    pub(crate) disk: RefCell<Disk>,
+    /// Its files. The rest of that machine, such as pipes, is not used.
+    pub(crate) files: RefCell<sim_os::Machine>,
     pub(crate) answers: Answers,
     /// How many tasks were spawned.
     pub(crate) spawned: Cell<u64>,
@@ -122,16 +123,18 @@ impl Kernel {
         BOOTED.set(number);
         let salt = node.choose(u64::MAX);
         let nodes = 1 + node.peers().len() as u32;
+        let disk: Vec<Call> = node.recover().records().collect();
+        let answers = Answers::new(content(&(salt, "answers")), (node.now(), node.wall()));
         Rc::new(Self {
             number,
             machine: Box::new(node.clone()),
             sleeps: RefCell::default(),
             syncs: RefCell::default(),
-            network: RefCell::new(Network::new(node.me(), nodes, hosts, salt)),
+            driver: Driver::new(Network::new(node.me(), nodes, hosts, salt)),
             #[cfg(unix)]
             lent: RefCell::default(),
-            disk: RefCell::new(Disk::new(Files::from(node.recover()))),
-            answers: Answers::new(content(&(salt, "answers")), (node.now(), node.wall())),
+            files: RefCell::new(crate::fs::mount(&disk, answers.first_date())),
+            answers,
             spawned: Cell::new(0),
             task: Cell::new(None),
             salt,
@@ -207,47 +210,6 @@ pub fn first_branch(branches: usize) -> usize {
     try_with(|kernel| kernel.choose(branches as u64) as usize).unwrap_or(0)
 }
 
-/// Hands packets and the timers of connections to the kernel, as interrupts would.
-async fn interrupts<A>(node: Node<A>, kernel: Rc<Kernel>)
-where
-    A: Program<Message = Packet, Record = Call>,
-{
-    let mut packet = node.receive();
-    let mut armed: Option<(Time, Waiting<()>)> = None;
-    let mut has_yielded = false;
-    poll_fn(move |cx| {
-        loop {
-            if let Poll::Ready((from, arrived)) = Pin::new(&mut packet).poll(cx) {
-                packet = node.receive();
-                kernel.network.borrow_mut().on_packet(&*kernel.machine, from, arrived);
-                continue;
-            }
-            let mut network = kernel.network.borrow_mut();
-            if network.deliver_to_itself(&*kernel.machine) {
-                continue;
-            }
-            has_yielded = !has_yielded && network.has_news();
-            if has_yielded {
-                cx.waker().wake_by_ref();
-                return Poll::Pending;
-            }
-            let timer = network.timer(cx.waker());
-            if armed.as_ref().map(|(end, _)| *end) != timer {
-                armed = timer.map(|end| (end, kernel.machine.sleep_until(end)));
-            }
-            let Some((end, sleep)) = &mut armed else { return Poll::Pending };
-            if Pin::new(sleep).poll(cx).is_pending() {
-                return Poll::Pending;
-            }
-            // A replayed schedule may let a timer fire early.
-            let now = kernel.now().max(*end);
-            armed = None;
-            network.on_timer(&*kernel.machine, now);
-        }
-    })
-    .await
-}
-
 pin_project! {
     /// A future that finds its kernel whenever it runs, and also when a crash drops it.
     pub(crate) struct Within<F> {
@@ -294,21 +256,5 @@ impl Drop for Entered {
     fn drop(&mut self) {
         // The kernel that is left may be dropped here, and its program reads clocks.
         drop(CURRENT.replace(self.0.take()));
-    }
-}
-
-/// The tasks that wait for one event.
-#[derive(Default)]
-pub(crate) struct Wakers(Vec<Waker>);
-
-impl Wakers {
-    pub(crate) fn add(&mut self, waker: &Waker) {
-        if !self.0.iter().any(|known| known.will_wake(waker)) {
-            self.0.push(waker.clone());
-        }
-    }
-
-    pub(crate) fn wake(&mut self) {
-        self.0.drain(..).for_each(Waker::wake);
     }
 }

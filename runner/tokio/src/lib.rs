@@ -74,6 +74,7 @@
 #![forbid(unsafe_code)]
 
 pub mod clients;
+mod error;
 pub mod fs;
 pub mod hosts;
 pub mod io;

@@ -4,10 +4,7 @@
 //! stream is what TCP makes of the simulated network: loss and reordering cost time and never bytes, a partition looks
 //! like silence, a restarted node answers old streams with a reset, and a reader that does not read stops the writer.
 
-mod connection;
-mod network;
-mod packet;
-mod ports;
+mod driver;
 mod resolve;
 mod socket;
 mod stream;
@@ -15,9 +12,39 @@ mod udp;
 #[cfg(unix)]
 pub mod unix;
 
-pub(crate) use self::network::Network;
-pub use self::packet::Packet;
-pub use self::resolve::{ToSocketAddrs, address, lookup_host};
+/// ```
+/// use sim_core::process::{Node, Program};
+/// use sim_core::protocol::{Kind, Medium};
+/// use sim_tokio::Packet;
+/// # use sim_core::files::Call;
+/// # use sim_core::protocol::Never;
+///
+/// struct Shop;
+///
+/// impl Program for Shop {
+///     type Message = Packet;
+///     // …
+/// #   type Config = ();
+/// #   type Request = Never;
+/// #   type Reply = Never;
+/// #   type Record = Call;
+/// #   type State = ();
+/// #   const DISK: Medium<Call> = Medium::FILES;
+/// #   async fn run(node: Node<Self>) {}
+///
+///     // For `Subject::MESSAGES = Packet::KINDS`: traps and counters know these kinds.
+///     fn kind(packet: &Packet) -> Kind {
+///         packet.kind()
+///     }
+/// }
+/// ```
+#[doc(inline)]
+pub use sim_os::net::Packet;
+#[doc(inline)]
+pub use sim_os::net::address;
+
+pub(crate) use self::driver::{Driver, interrupts};
+pub use self::resolve::{ToSocketAddrs, lookup_host};
 pub use self::socket::{TcpListener, TcpSocket};
 pub use self::stream::TcpStream;
 pub use self::udp::UdpSocket;

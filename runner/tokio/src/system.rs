@@ -60,9 +60,9 @@ impl Answers {
         }
     }
 
-    /// The present of the wall clock.
+    /// The wall clock, for the times of files. This does not count as a reading by the program.
     pub(crate) fn date(&self) -> SystemTime {
-        SystemTime::UNIX_EPOCH + self.clock(Clock::Wall)
+        SystemTime::UNIX_EPOCH + self.time(Clock::Wall)
     }
 
     /// The time at which the process began.
@@ -76,6 +76,10 @@ impl Answers {
         if readings > PATIENCE {
             self.waited.set(self.waited.get() + STEP);
         }
+        self.time(clock)
+    }
+
+    fn time(&self, clock: Clock) -> Duration {
         let (monotonic, wall) = self.now.get();
         let (began, since) = match clock {
             Clock::Monotonic => (UPTIME, monotonic),
@@ -111,9 +115,8 @@ impl System for Nodes {
     fn addresses(&self, host: &str) -> Option<Vec<Ipv4Addr>> {
         try_with(|kernel| {
             // A program that resolves a name has no call to the network under way.
-            let network = kernel.network.try_borrow();
-            let found = network.ok().and_then(|network| network.resolve(host, 0).ok());
-            let addresses = found.into_iter().flatten().map(|address| address.ip());
+            let network = kernel.driver.network.try_borrow();
+            let addresses = network.ok().and_then(|network| network.lookup(host)).into_iter();
             let v4 = |address| match address {
                 IpAddr::V4(address) => Some(address),
                 IpAddr::V6(_) => None,

@@ -417,3 +417,36 @@ fn a_crash_keeps_the_files_that_were_synced() {
     assert_eq!(log(&run, 0), ["600 hello false"]);
     assert_recorded("files/crash", [run.fingerprint()]);
 }
+
+/// Notes the contents of the file `a`, which the first process writes with `O_SYNC` and the second appends to without.
+fn writes_with_o_sync(node: Node<Test>) -> Running {
+    Box::pin(async move {
+        let found = fs::read_to_string("a").await.unwrap_or_default();
+        note(&node, &found);
+        let flags = if found.is_empty() { libc::O_SYNC } else { 0 };
+        let mut options = fs::OpenOptions::new();
+        let file = options.append(true).create(true).custom_flags(flags).open("a").await;
+        let mut file = file.expect("it can be made");
+        file.write_all(b"x").await.expect("it is open");
+        file.flush().await.expect("the disk is well");
+        std::future::pending().await
+    })
+}
+
+#[test]
+fn o_sync_makes_a_write_durable_and_a_kill_loses_nothing() {
+    let ext4 = |node: Node<Test>| -> Running {
+        fs::set_sync_covers_names(true);
+        writes_with_o_sync(node)
+    };
+    let found = |program: fn(Node<Test>) -> Running, kind: FaultKind| {
+        let mut world = world(1_000);
+        let fault = |start| Fault { at: at(start), until: Some(at(start + 1)), kind: kind.clone() };
+        world.faults.extend([100, 200].map(fault));
+        log(&play(1, world, program, idle), 0)
+    };
+    let crash = FaultKind::Crash { seats: vec![Seat(0)], mid_step: false };
+    assert_eq!(found(ext4, crash.clone()), ["201 x"]);
+    assert_eq!(found(writes_with_o_sync, crash), ["201 "], "the name was never synced");
+    assert_eq!(found(writes_with_o_sync, FaultKind::kill(Seat(0))), ["201 xx"]);
+}

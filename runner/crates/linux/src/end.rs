@@ -71,14 +71,21 @@ impl From<sim_os::Error> for Abort {
             sim_os::Error::Limit(limit) => return limit.into(),
         };
         Self::Errno(match errno {
+            Errno::AddrInUse => libc::EADDRINUSE,
+            Errno::AddrNotAvail => libc::EADDRNOTAVAIL,
             Errno::Again => libc::EAGAIN,
             Errno::BadF => libc::EBADF,
             Errno::Busy => libc::EBUSY,
+            Errno::ConnRefused => libc::ECONNREFUSED,
+            Errno::ConnReset => libc::ECONNRESET,
             Errno::Exist => libc::EEXIST,
+            Errno::FBig => libc::EFBIG,
+            Errno::HostUnreach => libc::EHOSTUNREACH,
             Errno::Inval => libc::EINVAL,
             Errno::Io => libc::EIO,
             Errno::IsDir => libc::EISDIR,
             Errno::Loop => libc::ELOOP,
+            Errno::MsgSize => libc::EMSGSIZE,
             Errno::NameTooLong => libc::ENAMETOOLONG,
             Errno::NoEnt => libc::ENOENT,
             Errno::NotConn => libc::ENOTCONN,
@@ -89,6 +96,7 @@ impl From<sim_os::Error> for Abort {
             Errno::Pipe => libc::EPIPE,
             Errno::RoFs => libc::EROFS,
             Errno::SPipe => libc::ESPIPE,
+            Errno::TimedOut => libc::ETIMEDOUT,
             Errno::XDev => libc::EXDEV,
         })
     }

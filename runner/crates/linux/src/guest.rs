@@ -8,7 +8,7 @@ use nix::errno::Errno;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
-use sim_core::files::Files;
+use sim_core::files::Call;
 use sim_os::{Descriptors, FileSystem, Ino, Machine, Settings};
 
 use crate::address_space::AddressSpace;
@@ -71,16 +71,19 @@ pub(crate) struct Process {
 }
 
 impl Guest {
-    /// Loads a program on a machine whose disk has these files. It has not run yet.
+    /// Loads a program on a machine with this disk. It has not run yet.
     pub fn start(
         executable: &Executable,
         options: Options,
-        files: &Files,
+        disk: &[Call],
         mut random: ChaCha8Rng,
     ) -> Result<Self, End> {
         let image = Arc::new(executable.image(&options.image).map_err(End::Unsupported)?);
-        let settings =
-            Settings { sync_covers_names: !options.strict_fsync, stores_directories: true };
+        let settings = Settings {
+            sync_covers_names: !options.strict_fsync,
+            stores_directories: true,
+            is_limited: true,
+        };
         let scheduler = Scheduler::new(random.next_u64());
         let mut machine = Machine::new(FileSystem::new(image.clone(), settings), random);
         let process = Process {
@@ -106,7 +109,7 @@ impl Guest {
             current: PID,
             last_tid: PID,
         };
-        guest.boot(executable, files).map_err(|abort| match abort {
+        guest.boot(executable, disk).map_err(|abort| match abort {
             Abort::End(end) => end,
             Abort::Errno(errno) => End::Unsupported(format!(
                 "it cannot be started ({}); check that its interpreter or dynamic loader is \
@@ -121,10 +124,10 @@ impl Guest {
         Ok(guest)
     }
 
-    fn boot(&mut self, executable: &Executable, files: &Files) -> Reply<()> {
+    fn boot(&mut self, executable: &Executable, disk: &[Call]) -> Reply<()> {
         let fs = self.machine.fs();
         image::install_builtins(fs, &self.options.hostname)?;
-        fs.mount(files)?;
+        fs.mount(disk)?;
         self.process.directory = fs.resolve(Ino::ROOT, image::HOME, true)?;
         fs.retain(self.process.directory);
         let arguments = [executable.command(), &self.options.arguments].concat();

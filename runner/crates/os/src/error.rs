@@ -18,14 +18,21 @@ pub enum Error {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(missing_docs, reason = "POSIX defines them")]
 pub enum Errno {
+    AddrInUse,
+    AddrNotAvail,
     Again,
     BadF,
     Busy,
+    ConnRefused,
+    ConnReset,
     Exist,
+    FBig,
+    HostUnreach,
     Inval,
     Io,
     IsDir,
     Loop,
+    MsgSize,
     NameTooLong,
     NoEnt,
     NotConn,
@@ -36,6 +43,7 @@ pub enum Errno {
     Pipe,
     RoFs,
     SPipe,
+    TimedOut,
     XDev,
 }
 

@@ -12,9 +12,9 @@ mod store;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use sim_core::files::Call;
+use sim_core::files::{Call, Contents};
 
-pub use self::image::{Builtin, Device, Image, ImageEntry};
+pub use self::image::{Builtin, Device, EmptyImage, Image, ImageEntry};
 use self::store::Quota;
 use crate::journal::Journal;
 use crate::{Errno, Flags, Limit, Result, START_DATE};
@@ -92,7 +92,7 @@ pub struct OpenOptions {
     pub no_follow: bool,
 }
 
-/// What survives a crash.
+/// What survives a crash, and how much the program may use.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
     /// Syncing a file also makes its name durable. Common file systems of Linux do this (Pillai et
@@ -100,13 +100,16 @@ pub struct Settings {
     pub sync_covers_names: bool,
     /// Directories are stored on the disk. Otherwise only those that contain a file survive.
     pub stores_directories: bool,
+    /// The [`Limit`]s apply. They protect `sim` from programs, but cannot protect it from a service
+    /// that is linked into it.
+    pub is_limited: bool,
 }
 
 /// The files of a machine.
 pub struct FileSystem {
     inodes: BTreeMap<Ino, Inode>,
     last_ino: u64,
-    /// The keys of all directories that exist.
+    /// The keys of all directories that have a name.
     keys: BTreeSet<String>,
     image: Arc<dyn Image>,
     settings: Settings,
@@ -131,7 +134,7 @@ struct Inode {
 }
 
 enum Body {
-    File(Vec<u8>),
+    File(Contents),
     ImageFile { path: String, length: u64 },
     Directory(Directory),
     Symlink(String),
@@ -158,7 +161,7 @@ impl FileSystem {
             image,
             settings,
             quota: Quota::default(),
-            journal: Journal { date: START_DATE, ..Journal::default() },
+            journal: Journal::new(settings.is_limited),
         };
         let root = Directory {
             entries: BTreeMap::new(),
@@ -171,13 +174,23 @@ impl FileSystem {
         fs
     }
 
+    /// Changes [`Settings::sync_covers_names`].
+    pub const fn set_sync_covers_names(&mut self, covers: bool) {
+        self.settings.sync_covers_names = covers;
+    }
+
+    /// Sets the wall clock, in nanoseconds since 1970. Changes are stamped with it.
+    pub const fn set_date(&mut self, date: u64) {
+        self.journal.date = date;
+    }
+
     /// The metadata of a file or directory.
     #[must_use]
     pub fn metadata(&self, ino: Ino) -> Metadata {
         let inode = &self.inodes[&ino];
         let names = inode.links.len() as u64;
         let (kind, length, links) = match &inode.body {
-            Body::File(bytes) => (Kind::File, bytes.len() as u64, names),
+            Body::File(contents) => (Kind::File, contents.len() as u64, names),
             Body::ImageFile { length, .. } => (Kind::File, *length, names),
             // One link tells programs such as `find` that subdirectories are not counted.
             Body::Directory(_) => (Kind::Directory, 4_096, names.max((ino == Ino::ROOT).into())),
@@ -231,39 +244,43 @@ impl FileSystem {
     /// Reads at most this many bytes from an offset.
     pub fn read(&mut self, ino: Ino, offset: u64, most: usize) -> Result<Vec<u8>> {
         let length = self.metadata(ino).length.saturating_sub(offset).min(most as u64);
-        let bytes = match &self.inodes[&ino].body {
-            Body::Directory(_) => return Err(Errno::IsDir.into()),
-            _ if length == 0 => Vec::new(),
-            Body::File(bytes) => bytes[index(offset)..index(offset + length)].to_vec(),
-            Body::ImageFile { path, .. } => self.image.read(path, offset, index(length))?,
-            Body::Symlink(_) | Body::Device(_) => return Err(Errno::Inval.into()),
-        };
+        if self.directory(ino).is_ok() {
+            return Err(Errno::IsDir.into());
+        }
+        // First, because a sparse file can be larger than the host's memory.
         self.journal.usage.add(Limit::ReadBytes, length)?;
-        Ok(bytes)
+        match &self.inodes[&ino].body {
+            _ if length == 0 => Ok(Vec::new()),
+            Body::File(contents) => Ok(contents.read(index(offset), index(length))),
+            Body::ImageFile { path, .. } => self.image.read(path, offset, index(length)),
+            _ => Err(Errno::Inval.into()),
+        }
     }
 
     pub(crate) fn write(&mut self, ino: Ino, offset: u64, bytes: &[u8]) -> Result<()> {
-        let length = self.contents(ino)?.len() as u64;
+        self.contents(ino)?;
         if bytes.is_empty() {
             return Ok(());
         }
-        self.resize(ino, length.max(offset.saturating_add(bytes.len() as u64)))?;
-        let at = index(offset);
-        self.contents(ino)?[at..at + bytes.len()].copy_from_slice(bytes);
+        let at = checked_length(offset.saturating_add(bytes.len() as u64))? - bytes.len();
+        self.change(ino, |contents| contents.write(at, bytes))?;
         self.store_change(ino, |file| Call::Write { file, at, bytes: bytes.to_vec() })
     }
 
-    /// Changes the length of a file. A longer file is filled with zeros.
+    /// Changes the length of a file. A longer file ends with a hole, which takes no space.
     pub fn truncate(&mut self, ino: Ino, length: u64) -> Result<()> {
-        self.resize(ino, length)?;
-        self.store_change(ino, |file| Call::Truncate { file, length: index(length) })
+        let length = checked_length(length)?;
+        self.change(ino, |contents| contents.set_len(length))?;
+        self.store_change(ino, |file| Call::Truncate { file, length })
     }
 
-    /// Checks the quota first, so that a file that is too large allocates nothing.
-    fn resize(&mut self, ino: Ino, length: u64) -> Result<()> {
-        let old = self.contents(ino)?.len() as u64;
-        self.quota.resize(old, length)?;
-        self.contents(ino)?.resize(index(length), 0);
+    fn change(&mut self, ino: Ino, change: impl FnOnce(&mut Contents)) -> Result<()> {
+        let contents = self.contents(ino)?;
+        let old = contents.allocated() as u64;
+        change(contents);
+        let new = contents.allocated() as u64;
+        self.quota.bytes = self.quota.bytes - old + new;
+        self.journal.usage.check(Limit::DiskBytes, self.quota.bytes)?;
         self.set_modified(ino, None)
     }
 
@@ -312,12 +329,9 @@ impl FileSystem {
         }
         if !inode.is_fixed {
             self.quota.entries -= 1;
-            if let Body::File(bytes) = &inode.body {
-                self.quota.bytes -= bytes.len() as u64;
+            if let Body::File(contents) = &inode.body {
+                self.quota.bytes -= contents.allocated() as u64;
             }
-        }
-        if let Body::Directory(directory) = &inode.body {
-            self.keys.remove(&directory.key);
         }
         self.inodes.remove(&ino);
     }
@@ -330,9 +344,9 @@ impl FileSystem {
         if self.is_writable(ino) { Ok(self.inode_mut(ino)) } else { Err(Errno::RoFs.into()) }
     }
 
-    fn contents(&mut self, ino: Ino) -> Result<&mut Vec<u8>> {
+    fn contents(&mut self, ino: Ino) -> Result<&mut Contents> {
         match &mut self.writable(ino)?.body {
-            Body::File(bytes) => Ok(bytes),
+            Body::File(contents) => Ok(contents),
             Body::Directory(_) => Err(Errno::IsDir.into()),
             _ => Err(Errno::Inval.into()),
         }
@@ -346,7 +360,13 @@ impl FileSystem {
     }
 }
 
-/// An offset into contents that are held in memory.
+/// Checks the length of a file against the most that ext4 allows, which is 2³² - 1 blocks.
+fn checked_length(length: u64) -> Result<usize> {
+    let fits = usize::try_from(length).ok().filter(|_| length <= 4_096 * u64::from(u32::MAX));
+    Ok(fits.ok_or(Errno::FBig)?)
+}
+
+/// An offset within a file.
 fn index(offset: u64) -> usize {
     usize::try_from(offset).expect("the offset is within the contents")
 }

@@ -2,6 +2,7 @@
 
 use sim_core::files::Call;
 
+use crate::START_DATE;
 use crate::limits::Usage;
 
 /// Something that a program did and that is visible outside its machine.
@@ -23,10 +24,15 @@ pub enum Effect {
 pub struct Ticket(pub u64);
 
 /// The effects of the current step, and the resources that they count against.
-#[derive(Default)]
 pub(crate) struct Journal {
     pub(crate) effects: Vec<Effect>,
     pub(crate) usage: Usage,
     /// The wall clock, in nanoseconds since 1970.
     pub(crate) date: u64,
+}
+
+impl Journal {
+    pub(crate) fn new(is_limited: bool) -> Self {
+        Self { effects: Vec::new(), usage: Usage::new(is_limited), date: START_DATE }
+    }
 }

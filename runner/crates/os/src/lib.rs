@@ -1,4 +1,4 @@
-//! The simulated operating system of one node: files, pipes, descriptors and readiness.
+//! The simulated operating system of one node: files, pipes, descriptors, readiness, TCP and UDP.
 //!
 //! A *front end* translates the system calls of a program into calls of a [`Machine`]. The machine
 //! knows nothing about programs, threads or faults, and it never blocks: an operation that would
@@ -14,6 +14,8 @@
 //! | open file description, with its position and flags | [`Handle`] | the machine |
 //! | file or directory | [`Ino`] | the machine's [`FileSystem`] |
 //!
+//! The sockets of a node are in a [`net::Network`], which does not block either.
+//!
 //! This crate is internal to `sim`, and its API can change in any release.
 
 #![forbid(unsafe_code)]
@@ -25,14 +27,15 @@ mod fs;
 mod journal;
 mod limits;
 mod machine;
+pub mod net;
 mod pipe;
 mod poll;
 
 pub use self::descriptors::Descriptors;
 pub use self::error::{Errno, Error, Result};
 pub use self::fs::{
-    Builtin, Device, DirEntry, FileSystem, Image, ImageEntry, Ino, Kind, Metadata, OpenOptions,
-    Settings,
+    Builtin, Device, DirEntry, EmptyImage, FileSystem, Image, ImageEntry, Ino, Kind, Metadata,
+    OpenOptions, Settings,
 };
 pub use self::journal::{Effect, Ticket};
 pub use self::limits::Limit;

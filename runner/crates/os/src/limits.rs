@@ -27,7 +27,7 @@ pub enum Limit {
     WrittenBytes,
     /// Waits for a time or for the disk per second.
     WakeUps,
-    /// The total length of all files.
+    /// The total length of all files, without their holes.
     DiskBytes,
     /// Bytes written to the disk that are not yet durable.
     UnsyncedBytes,
@@ -93,25 +93,34 @@ impl fmt::Display for Limit {
 }
 
 /// What has been used in the current second of simulated time.
-#[derive(Default)]
 pub(crate) struct Usage {
+    is_limited: bool,
     second: u64,
     used: [u64; Limit::WakeUps as usize + 1],
 }
 
 impl Usage {
+    pub(crate) fn new(is_limited: bool) -> Self {
+        Self { is_limited, second: 0, used: Default::default() }
+    }
+
+    /// Fails if a limit applies, and this amount exceeds it.
+    pub(crate) const fn check(&self, limit: Limit, amount: u64) -> Result<(), Limit> {
+        if self.is_limited { limit.check(amount) } else { Ok(()) }
+    }
+
     /// Counts towards a limit that applies to each second.
     pub(crate) const fn add(&mut self, limit: Limit, amount: u64) -> Result<(), Limit> {
-        let used = &mut self.used[limit as usize];
-        *used = used.saturating_add(amount);
-        limit.check(*used)
+        let used = self.used[limit as usize].saturating_add(amount);
+        self.used[limit as usize] = used;
+        self.check(limit, used)
     }
 
     /// Advances to this time of the node's monotonic clock.
     pub(crate) fn advance(&mut self, nanos: u64) {
         let second = nanos / 1_000_000_000;
         if second != self.second {
-            *self = Self { second, ..Self::default() };
+            *self = Self { second, ..Self::new(self.is_limited) };
         }
     }
 }

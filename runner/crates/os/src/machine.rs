@@ -136,7 +136,7 @@ impl Machine {
     /// Sets the node's clocks at the start of a step.
     pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.journal().usage.advance(monotonic.as_nanos());
-        self.journal().date = START_DATE.saturating_add(wall.as_nanos());
+        self.fs.set_date(START_DATE.saturating_add(wall.as_nanos()));
     }
 
     /// Appends a line to standard input.

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use sim_core::Time;
-use sim_core::files::Files;
+use sim_core::files::Call;
 use sim_os::{Builtin, Effect, FileSystem, Machine, Settings, Ticket};
 
 use crate::config::{Config, Fsync, Options};
@@ -81,20 +81,23 @@ impl Shared {
 }
 
 impl Guest {
-    /// Loads a program on a machine whose disk has these files. It has not run yet.
+    /// Loads a program on a machine with this disk. It has not run yet.
     pub(crate) fn start(
         program: &Wasm,
         config: &Config,
         options: &Options,
-        files: &Files,
+        disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Self, End> {
         // Storing directories would add writes to the runs of saved failures, and so change them.
-        let settings =
-            Settings { sync_covers_names: options.fsync == Fsync::Ext4, stores_directories: false };
+        let settings = Settings {
+            sync_covers_names: options.fsync == Fsync::Ext4,
+            stores_directories: false,
+            is_limited: true,
+        };
         let packed = &program.packed;
         let mut fs = FileSystem::new(packed.files.clone(), settings);
-        fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(files)).map_err(|error| {
+        fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(disk)).map_err(|error| {
             match error {
                 sim_os::Error::Limit(limit) => End::from(limit),
                 sim_os::Error::Errno(errno) => unreachable!("mounting cannot fail with {errno:?}"),

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
-use sim_core::files::Files;
+use sim_core::files::Call;
 use sim_linux::Guest;
 use sim_os::{Effect, Ticket};
 
@@ -34,7 +34,7 @@ impl Executable {
         name: &str,
         arguments: &[String],
         options: &Options,
-        files: &Files,
+        disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Box<dyn Running>, End> {
         let options = sim_linux::Options {
@@ -45,7 +45,7 @@ impl Executable {
             strict_fsync: options.fsync == Fsync::Posix,
             trace_calls: options.strace,
         };
-        let guest = Guest::start(&self.0, options, files, random)?;
+        let guest = Guest::start(&self.0, options, disk, random)?;
         Ok(Box::new(Process { guest, log: Log::default() }))
     }
 }

@@ -88,8 +88,8 @@ pub struct Node {
     setup: Setup,
     /// The state that the program last published.
     state: Option<State>,
-    /// The files that the last process left.
-    found: Files,
+    /// The files that the last process left, as the calls that create them.
+    found: Vec<Call>,
     /// When the timer wakes the program.
     wakes: Option<Time>,
 }
@@ -138,13 +138,13 @@ impl Protocol for Node {
             process: Process::NotStarted,
             setup: Setup::default(),
             state: None,
-            found: Files::default(),
+            found: Vec::new(),
             wakes: None,
         }
     }
 
     fn restore(&mut self, found: Recovered<Call>) {
-        self.found = found.into();
+        self.found = found.records().collect();
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
@@ -155,12 +155,14 @@ impl Protocol for Node {
         let Some(program) = self.config.program.clone() else {
             let Config { workload, flaw, .. } = self.config;
             let mut reference = Reference::new(self.me, self.programs().count(), workload, flaw);
-            reference.start(cx, &self.found);
+            let mut files = Files::default();
+            self.found.drain(..).for_each(|call| files.apply(&call));
+            reference.start(cx, &files);
             self.process = Process::Reference(Box::new(reference));
             return;
         };
-        let files = std::mem::take(&mut self.found);
-        match program.start(self.name(), &self.config, &files, cx.entropy()) {
+        let disk = std::mem::take(&mut self.found);
+        match program.start(self.name(), &self.config, &disk, cx.entropy()) {
             Ok(running) => self.process = Process::Program(running),
             Err(end) => self.end(&end),
         }

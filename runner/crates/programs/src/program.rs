@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use serde::de::{Deserialize, Deserializer, Error};
-use sim_core::files::Files;
+use sim_core::files::Call;
 use sim_core::hash::content;
 use wasmi::{ExternType, FuncType, Module};
 
@@ -111,20 +111,20 @@ impl Program {
         Ok(Self { options, ..self })
     }
 
-    /// Starts it on the node of this name, whose disk has these files.
+    /// Starts it on the node of this name, which has this disk.
     pub(crate) fn start(
         &self,
         node: &str,
         config: &Config,
-        files: &Files,
+        disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Box<dyn Running>, End> {
         match &self.loaded.code {
             Code::Wasi(wasm) => {
-                Ok(Box::new(Guest::start(wasm, config, &self.options, files, random)?))
+                Ok(Box::new(Guest::start(wasm, config, &self.options, disk, random)?))
             }
             Code::Linux(executable) => {
-                executable.start(node, &config.args, &self.options, files, random)
+                executable.start(node, &config.args, &self.options, disk, random)
             }
         }
     }

@@ -130,3 +130,45 @@ pub(crate) async fn wrong_paths(notes: Notes) {
     let whole = fs::canonicalize(root.join("../wrong/./file")).await.expect("it is there");
     notes.add(whole.ends_with("wrong/file") && whole.is_absolute());
 }
+
+/// Cases in which a file system without inodes differs from Linux.
+pub(crate) async fn names(notes: Notes) {
+    let root = empty("names").await;
+    let at = |name: &str| root.join(name);
+    fs::write(at("log"), "old").await.expect("it can be made");
+    let mut reads = File::open(at("log")).await.expect("it is there");
+    // tokio reports the error of a write at the next flush.
+    notes.add(shown(reads.write_all(b"x").await.and(reads.flush().await)));
+    notes.add(shown(reads.set_len(0).await));
+    let mut appends = OpenOptions::new().append(true).open(at("log")).await.expect("it is there");
+    notes.add(shown(appends.read(&mut [0]).await));
+    fs::write(at("log.new"), "compacted").await.expect("it can be made");
+    fs::rename(at("log.new"), at("log")).await.expect("it is there");
+    notes.add(shown(appends.write_all(b" late").await.and(appends.flush().await)));
+    notes.add(shown(fs::read_to_string(at("log")).await));
+
+    notes.add(shown(fs::create_dir_all(at("log/below")).await));
+    notes.add(shown(fs::create_dir_all(at("log")).await));
+    fs::create_dir(at("old")).await.expect("it is new");
+    notes.add(shown(fs::hard_link(at("log"), at("old/link")).await));
+    notes.add(shown(fs::rename(at("old"), at("new")).await));
+    notes.add(shown(fs::rename(at("log"), at("new")).await));
+    notes.add(shown(fs::rename(at("new"), at("new/within")).await));
+    fs::write(at("log"), "changed").await.expect("it is there");
+    notes.add(shown(fs::read_to_string(at("new/link")).await));
+    notes.add(shown(fs::read_link(at("new/link")).await));
+    notes.add(shown(fs::metadata(at("missing/../log")).await.map(drop)));
+    notes.add(shown(File::open("").await.map(drop)));
+}
+
+pub(crate) async fn holes(notes: Notes) {
+    let path = empty("holes").await.join("file");
+    let mut file = File::create_new(&path).await.expect("it is new");
+    notes.add(shown(file.set_len(1 << 30).await));
+    notes.add(shown(file.seek(SeekFrom::End(0)).await));
+    file.write_all(b"x").await.expect("it is open");
+    notes.add(shown(file.sync_all().await));
+    notes.add(shown(file.seek(SeekFrom::End(-2)).await));
+    notes.add(shown(file.read_u16().await));
+    fs::remove_file(&path).await.expect("it is there");
+}

@@ -55,7 +55,7 @@ macro_rules! programs {
     };
 }
 programs! {
-    files: directories, open_files_outlive_their_names, options, places, wrong_paths;
+    files: directories, open_files_outlive_their_names, options, places, wrong_paths, names, holes;
     select: every_form, conditions_and_else, loses_nothing;
     tasks: join_sets, ends_and_aborts, local_sets;
     tcp: addresses, ends, errors_of_broken_connections, listeners_that_go, readiness, reads_without_waiting;

@@ -1,22 +1,18 @@
 //! Files for code that blocks.
 
-use std::io;
+use std::io::{self, Read as _};
 use std::path::Path;
 
-use sim_core::files::Call;
+use sim_os::{FileSystem, Flags, Ino, OpenOptions};
 
-use super::name;
-use crate::kernel::{Handle, with};
+use super::disk::Open;
 
 /// A file for code that blocks, such as the storage of an embedded database.
 ///
 /// A call returns at once, and no time passes for the program. But after [`sync`](Self::sync) its node stands still until
 /// the disk has finished, so its replies and messages leave later. A crash may fall between any two calls.
 #[derive(Debug)]
-pub struct BlockingFile {
-    handle: Handle,
-    file: String,
-}
+pub struct BlockingFile(Open);
 
 impl BlockingFile {
     /// Opens a file, and creates it if it does not exist. Then its name is durable too.
@@ -24,32 +20,31 @@ impl BlockingFile {
     /// # Errors
     /// `NotFound` if its directory does not exist, `IsADirectory`, or `InvalidInput` if the path is not UTF-8.
     pub fn open(path: impl AsRef<Path>) -> io::Result<Self> {
-        let file = name(path.as_ref())?;
-        with(|kernel| {
-            let found = kernel.disk.borrow().check_file(&file);
-            if let Err(error) = found {
-                if error.kind() != io::ErrorKind::NotFound {
-                    return Err(error);
-                }
-                kernel.disk.borrow().check_parent(&file)?;
-                kernel.call(Call::Write { file: file.clone(), at: 0, bytes: Vec::new() });
-                kernel.machine.write(Call::SyncDirectory);
-                kernel.machine.flush();
+        let flags = Flags { read: true, write: true, ..Flags::default() };
+        let open = |create| {
+            Open::new(path.as_ref(), OpenOptions { flags, create, ..OpenOptions::default() })
+        };
+        match open(None) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                let file = Self(open(Some(0o644))?);
+                file.flush(|fs, _| fs.sync(Ino::ROOT));
+                Ok(file)
             }
-            Ok(Self { handle: Handle::new(kernel, 0), file })
-        })
+            found => found.map(Self),
+        }
     }
 
-    fn look<T>(&self, look: impl FnOnce(&[u8]) -> T) -> T {
-        self.handle
-            .with(|kernel, _| look(kernel.disk.borrow().read(&self.file).unwrap_or_default()))
+    /// Requests a sync, and stops the node until the disk has finished it.
+    fn flush(&self, sync: fn(&mut FileSystem, Ino) -> sim_os::Result<()>) {
+        self.0.inode(sync).expect("only a limit can make that fail");
+        self.0.owner.with(|kernel, _| kernel.machine.flush());
     }
 
     /// Its length in bytes.
     #[must_use]
     #[expect(clippy::len_without_is_empty, reason = "as the metadata of the standard library")]
     pub fn len(&self) -> u64 {
-        self.look(|bytes| bytes.len() as u64)
+        self.0.inode(|fs, ino| fs.metadata(ino).length)
     }
 
     /// Reads the bytes at an offset.
@@ -57,38 +52,32 @@ impl BlockingFile {
     /// # Errors
     /// `UnexpectedEof` if there are fewer.
     pub fn read_exact_at(&self, into: &mut [u8], at: u64) -> io::Result<()> {
-        self.look(|bytes| {
-            let from = usize::try_from(at).ok().and_then(|at| bytes.get(at..)?.get(..into.len()));
-            into.copy_from_slice(from.ok_or(io::ErrorKind::UnexpectedEof)?);
-            Ok(())
-        })
+        self.0
+            .call(|machine, file| machine.read_at(file, at, into.len()))?
+            .as_slice()
+            .read_exact(into)
     }
 
     /// Writes bytes at an offset.
     ///
     /// # Panics
-    /// If the offset is too large for memory.
+    /// If the file would be longer than 16 TiB.
     pub fn write_all_at(&self, bytes: &[u8], at: u64) {
-        let at = usize::try_from(at).expect("the file is in memory");
-        let write = Call::Write { file: self.file.clone(), at, bytes: bytes.into() };
-        self.handle.with(|kernel, _| kernel.call(write));
+        self.0.call(|machine, file| machine.write_at(file, at, bytes)).expect(TOO_LONG);
     }
 
     /// Cuts the file, or extends it with zeros.
     ///
     /// # Panics
-    /// If it is too long for memory.
+    /// If the file would be longer than 16 TiB.
     pub fn set_len(&self, length: u64) {
-        let length = usize::try_from(length).expect("the file is in memory");
-        let truncate = Call::Truncate { file: self.file.clone(), length };
-        self.handle.with(|kernel, _| kernel.call(truncate));
+        self.0.call(|machine, file| machine.truncate(file, length)).expect(TOO_LONG);
     }
 
     /// Makes the contents durable. If the disk refuses, the process ends.
     pub fn sync(&self) {
-        self.handle.with(|kernel, _| {
-            kernel.machine.write(Call::Sync { file: self.file.clone() });
-            kernel.machine.flush();
-        });
+        self.flush(FileSystem::sync);
     }
 }
+
+const TOO_LONG: &str = "the file is within the maximum length";

@@ -5,29 +5,17 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::task::{Context, Poll};
 
-use sim_core::files::Call;
+use sim_os::{Errno, Error, FileSystem, Ino, Kind};
 
-use super::{FileType, Metadata, failed, metadata, name, not_found};
-use crate::kernel::{Kernel, with};
+use super::disk::at;
+use super::{FileType, Metadata, metadata};
 
 /// Creates a directory. Its name is durable once a directory was synced.
 ///
 /// # Errors
 /// `AlreadyExists`, or `NotFound` if the one above does not exist.
 pub async fn create_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    let path = name(path.as_ref())?;
-    with(|kernel| create(kernel, &path))
-}
-
-fn create(kernel: &Kernel, path: &str) -> io::Result<()> {
-    let disk = kernel.disk.borrow();
-    if disk.read(path).is_some() || disk.is_directory(path) {
-        return Err(failed(io::ErrorKind::AlreadyExists, path, "exists already"));
-    }
-    disk.check_parent(path)?;
-    drop(disk);
-    kernel.call(Call::Write { file: format!("{path}/"), at: 0, bytes: Vec::new() });
-    Ok(())
+    at(path.as_ref(), |machine, path| machine.fs().create_directory(Ino::ROOT, path, 0o755))
 }
 
 /// Creates a directory, and those above it that do not exist.
@@ -35,13 +23,17 @@ fn create(kernel: &Kernel, path: &str) -> io::Result<()> {
 /// # Errors
 /// `AlreadyExists` if it is a file, `NotADirectory` if one above it is.
 pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
-    let path = name(path.as_ref())?;
-    let above = path.match_indices('/').map(|(end, _)| &path[..end]);
-    with(|kernel| {
-        above.chain([path.as_str()]).try_for_each(|path| {
-            let is_there = kernel.disk.borrow().is_directory(path);
-            if is_there { Ok(()) } else { create(kernel, path) }
-        })
+    at(path.as_ref(), |machine, path| {
+        let fs = machine.fs();
+        let above = path.match_indices('/').map(|(end, _)| &path[..end]);
+        for directory in above.chain([path]).filter(|directory| !directory.is_empty()) {
+            match fs.create_directory(Ino::ROOT, directory, 0o755) {
+                Err(Error::Errno(Errno::Exist)) => {}
+                result => result?,
+            }
+        }
+        let ino = if path.is_empty() { Ino::ROOT } else { fs.resolve(Ino::ROOT, path, true)? };
+        if fs.metadata(ino).kind == Kind::Directory { Ok(()) } else { Err(Errno::Exist.into()) }
     })
 }
 
@@ -50,15 +42,7 @@ pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
 /// # Errors
 /// `NotFound`, `NotADirectory` or `DirectoryNotEmpty`.
 pub async fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    let path = name(path.as_ref())?;
-    with(|kernel| {
-        check(kernel, &path)?;
-        if !kernel.disk.borrow().is_empty(&path) {
-            return Err(failed(io::ErrorKind::DirectoryNotEmpty, &path, "has files"));
-        }
-        kernel.call(Call::Remove { file: path + "/" });
-        Ok(())
-    })
+    at(path.as_ref(), |machine, path| machine.fs().remove_directory(Ino::ROOT, path))
 }
 
 /// Removes a directory with everything in it.
@@ -66,43 +50,23 @@ pub async fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
 /// # Errors
 /// `NotFound` or `NotADirectory`.
 pub async fn remove_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
-    let path = name(path.as_ref())?;
-    with(|kernel| {
-        check(kernel, &path)?;
-        remove(kernel, &path);
-        Ok(())
-    })
+    at(path.as_ref(), |machine, path| remove_tree(machine.fs(), Ino::ROOT, path))
 }
 
-fn remove(kernel: &Kernel, directory: &str) {
-    let disk = kernel.disk.borrow();
-    let entries = disk.entries(directory).into_iter();
-    let entries: Vec<_> =
-        entries.map(|(name, is_directory)| (below(directory, name), is_directory)).collect();
-    drop(disk);
-    for (path, is_directory) in entries {
-        if is_directory {
-            remove(kernel, &path);
-        } else {
-            kernel.call(Call::Remove { file: path });
+fn remove_tree(fs: &mut FileSystem, base: Ino, path: &str) -> sim_os::Result<()> {
+    let directory = fs.resolve(base, path, false)?;
+    for entry in entries(fs, directory)? {
+        match entry.kind {
+            Kind::Directory => remove_tree(fs, directory, &entry.name)?,
+            _ => fs.remove_file(directory, &entry.name)?,
         }
     }
-    kernel.call(Call::Remove { file: format!("{directory}/") });
+    fs.remove_directory(base, path)
 }
 
-fn below(directory: &str, name: &str) -> String {
-    if directory.is_empty() { name.to_owned() } else { format!("{directory}/{name}") }
-}
-
-fn check(kernel: &Kernel, path: &str) -> io::Result<()> {
-    let disk = kernel.disk.borrow();
-    if disk.is_directory(path) {
-        Ok(())
-    } else if disk.read(path).is_some() {
-        Err(failed(io::ErrorKind::NotADirectory, path, "is a file"))
-    } else {
-        Err(not_found(path))
-    }
+/// The entries of a directory, without `.` and `..`.
+fn entries(fs: &mut FileSystem, directory: Ino) -> sim_os::Result<Vec<sim_os::DirEntry>> {
+    Ok(fs.list(directory)?.split_off(2))
 }
 
 /// Creates directories.
@@ -144,17 +108,16 @@ impl DirBuilder {
 /// # Errors
 /// `NotFound` or `NotADirectory`.
 pub async fn read_dir(path: impl AsRef<Path>) -> io::Result<ReadDir> {
-    let directory = name(path.as_ref())?;
-    with(|kernel| {
-        check(kernel, &directory)?;
-        let disk = kernel.disk.borrow();
-        let entry = |(name, is_directory): (&str, bool)| DirEntry {
-            name: name.to_owned(),
-            path: path.as_ref().join(name),
-            kind: FileType { is_directory },
-        };
-        Ok(ReadDir(disk.entries(&directory).into_iter().map(entry).collect()))
-    })
+    let found = at(path.as_ref(), |machine, path| {
+        let directory = machine.fs().resolve(Ino::ROOT, path, true)?;
+        entries(machine.fs(), directory)
+    })?;
+    let entry = |sim_os::DirEntry { name, kind, .. }| DirEntry {
+        path: path.as_ref().join(&name),
+        name,
+        kind: FileType { is_directory: kind == Kind::Directory },
+    };
+    Ok(ReadDir(found.into_iter().map(entry).collect()))
 }
 
 /// The entries of a directory.

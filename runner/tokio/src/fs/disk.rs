@@ -1,165 +1,117 @@
-//! The disk of a node as its process sees it: names, contents, and the files that it has open.
-//!
-//! The directory `data` is the empty file `data/`, so a crash keeps or loses it as it does with the name of a file.
+//! Connects the file system of [`sim_os`] to the node's disk.
 
-use std::cell::RefCell;
-use std::collections::BTreeSet;
-use std::io;
-use std::rc::Rc;
+use std::path::Path;
+use std::sync::Arc;
 use std::time::SystemTime;
+use std::{fmt, io};
 
-use sim_core::files::{Call, Files};
-use slab::Slab;
+use rand_chacha::ChaCha8Rng;
+use rand_chacha::rand_core::SeedableRng as _;
+use sim_core::files::Call;
+use sim_os::{Builtin, Effect, EmptyImage, Errno, FileSystem, Ino, Machine, OpenOptions, Settings};
 
-use super::{failed, not_found};
+use crate::error::io_error;
+use crate::kernel::{Handle, Kernel, with};
 
-pub(crate) struct Disk {
-    /// The files as the calls so far have made them.
-    files: Files,
-    /// The directories, without the root.
-    directories: BTreeSet<String>,
-    /// When each file was written last, if this process did.
-    pub(super) written: std::collections::BTreeMap<String, SystemTime>,
-    pub(super) open: Slab<Open>,
+/// A machine with the files of this disk, all of which were modified at this date.
+pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
+    let settings =
+        Settings { sync_covers_names: false, stores_directories: true, is_limited: false };
+    let mut fs = FileSystem::new(Arc::new(EmptyImage), settings);
+    fs.set_date(nanos(date));
+    let mounted = fs.install("tmp", Builtin::Directory).and_then(|()| fs.mount(disk));
+    mounted.expect("only a limit can make mounting fail");
+    // A service has no random device, so these bytes are never read.
+    Machine::new(fs, ChaCha8Rng::seed_from_u64(0))
 }
 
-/// An open file. Handles that were cloned share it.
+/// A date in nanoseconds since 1970. Like a real file system, it clamps dates that it cannot store.
+pub(super) fn nanos(date: SystemTime) -> u64 {
+    let since = date.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    u64::try_from(since.as_nanos()).unwrap_or(u64::MAX)
+}
+
+impl Kernel {
+    /// Calls the file system, and passes the changes that result to the disk.
+    pub(super) fn files<T>(&self, operation: impl FnOnce(&mut Machine) -> T) -> T {
+        let mut machine = self.files.borrow_mut();
+        machine.fs().set_date(nanos(self.answers.date()));
+        let result = operation(&mut machine);
+        for effect in machine.take_effects() {
+            match effect {
+                Effect::Disk(call) => self.machine.write(call),
+                other => unreachable!("a service only uses the files of its machine: {other:?}"),
+            }
+        }
+        result
+    }
+}
+
+/// A path as the file system takes it.
+pub(super) fn text(path: &Path) -> io::Result<&str> {
+    path.to_str().ok_or_else(|| io::ErrorKind::InvalidInput.into())
+}
+
+/// Applies an operation to a path.
+pub(super) fn at<T>(
+    path: &Path,
+    operation: impl FnOnce(&mut Machine, &str) -> sim_os::Result<T>,
+) -> io::Result<T> {
+    let path = text(path)?;
+    on_disk(format_args!("{path:?}"), |machine| operation(machine, path))
+}
+
+/// Applies an operation. An error describes it, and points out that it is not about the real disk.
+pub(super) fn on_disk<T>(
+    what: fmt::Arguments<'_>,
+    operation: impl FnOnce(&mut Machine) -> sim_os::Result<T>,
+) -> io::Result<T> {
+    with(|kernel| kernel.files(operation)).map_err(|error| {
+        let error = io_error(error);
+        io::Error::new(error.kind(), format!("{what} on the disk of this node: {error}"))
+    })
+}
+
+/// A reference to an open file or directory.
+#[derive(Debug)]
 pub(super) struct Open {
-    pub(super) file: Link,
-    /// The place of the next read or write.
-    pub(super) at: u64,
-    pub(super) handles: usize,
+    pub(super) owner: Handle,
+    file: sim_os::Handle,
+    ino: Ino,
 }
 
-/// The way to the contents of an open file.
-#[derive(Clone)]
-pub(super) enum Link {
-    Name(String),
-    /// It was removed or replaced. It lives on without a name, for those who have it open.
-    Nameless(Rc<RefCell<Vec<u8>>>),
+impl Open {
+    pub(super) fn new(path: &Path, options: OpenOptions) -> io::Result<Self> {
+        let owner = with(|kernel| Handle::new(kernel, 0));
+        at(path, |machine, path| {
+            let file = machine.open(Ino::ROOT, path, options)?;
+            Ok(Self { owner, file, ino: machine.ino(file).ok_or(Errno::Inval)? })
+        })
+    }
+
+    /// Applies an operation to the open file, which has its own position and flags.
+    pub(super) fn call<T>(
+        &self,
+        operation: impl FnOnce(&mut Machine, sim_os::Handle) -> sim_os::Result<T>,
+    ) -> io::Result<T> {
+        self.owner.with(|kernel, _| kernel.files(|it| operation(it, self.file))).map_err(io_error)
+    }
+
+    /// Applies an operation to its inode.
+    pub(super) fn inode<T>(&self, operation: impl FnOnce(&mut FileSystem, Ino) -> T) -> T {
+        self.owner.with(|kernel, _| kernel.files(|machine| operation(machine.fs(), self.ino)))
+    }
 }
 
-impl Disk {
-    pub(crate) fn new(files: Files) -> Self {
-        let mut directories = BTreeSet::from(["tmp".to_owned()]);
-        for (name, _) in files.iter() {
-            // Also those that a crash has lost, and not the files in them.
-            directories.extend(name.match_indices('/').map(|(end, _)| name[..end].to_owned()));
-        }
-        Self { files, directories, written: Default::default(), open: Slab::new() }
+impl Clone for Open {
+    fn clone(&self) -> Self {
+        self.owner.with(|kernel, _| kernel.files.borrow_mut().retain(self.file));
+        Self { ..*self }
     }
+}
 
-    pub(super) fn apply(&mut self, call: &Call, now: SystemTime) {
-        match call {
-            Call::Write { file, .. } | Call::Truncate { file, .. } => {
-                if let Some(directory) = file.strip_suffix('/') {
-                    self.directories.insert(directory.to_owned());
-                }
-                self.written.insert(file.clone(), now);
-            }
-            Call::Rename { from, to } => {
-                self.unlink(to);
-                for (_, open) in &mut self.open {
-                    if let Link::Name(name) = &mut open.file
-                        && name == from
-                    {
-                        name.clone_from(to);
-                    }
-                }
-                if let (Some(from), Some(to)) = (from.strip_suffix('/'), to.strip_suffix('/')) {
-                    self.directories.remove(from);
-                    self.directories.insert(to.to_owned());
-                }
-                if let Some(written) = self.written.remove(from) {
-                    self.written.insert(to.clone(), written);
-                }
-            }
-            Call::Remove { file } => {
-                self.unlink(file);
-                if let Some(directory) = file.strip_suffix('/') {
-                    self.directories.remove(directory);
-                }
-                self.written.remove(file);
-            }
-            Call::Sync { .. } | Call::SyncDirectory => {}
-        }
-        self.files.apply(call);
-    }
-
-    /// A file loses its name. Its contents stay for those who have it open.
-    fn unlink(&mut self, file: &str) {
-        let mut kept = None;
-        for (_, open) in &mut self.open {
-            if matches!(&open.file, Link::Name(name) if name == file) {
-                let contents = kept.get_or_insert_with(|| {
-                    let contents = self.files.read(file).unwrap_or_default();
-                    Rc::new(RefCell::new(contents.to_vec()))
-                });
-                open.file = Link::Nameless(Rc::clone(contents));
-            }
-        }
-    }
-
-    pub(super) fn read(&self, file: &str) -> Option<&[u8]> {
-        self.files.read(file)
-    }
-
-    pub(super) fn is_directory(&self, path: &str) -> bool {
-        path.is_empty() || self.directories.contains(path)
-    }
-
-    /// The names of the files and directories in a directory, and whether each is a directory.
-    pub(super) fn entries(&self, directory: &str) -> BTreeSet<(&str, bool)> {
-        let files = self.files.iter().map(|(name, _)| (name, false));
-        let directories = self.directories.iter().map(|name| (name.as_str(), true));
-        let mut entries = BTreeSet::new();
-        for (path, is_directory) in files.chain(directories) {
-            let rest = match directory {
-                "" => Some(path),
-                _ => path.strip_prefix(directory).and_then(|rest| rest.strip_prefix('/')),
-            };
-            if let Some(name) = rest.filter(|rest| !rest.is_empty() && !rest.contains('/')) {
-                entries.insert((name, is_directory));
-            }
-        }
-        entries
-    }
-
-    pub(super) fn is_empty(&self, directory: &str) -> bool {
-        self.entries(directory).is_empty()
-    }
-
-    /// # Errors
-    /// If it is no file.
-    pub(super) fn check_file(&self, path: &str) -> io::Result<()> {
-        if self.is_directory(path) {
-            return Err(failed(io::ErrorKind::IsADirectory, path, "is a directory"));
-        }
-        self.files.read(path).map(drop).ok_or_else(|| not_found(path))
-    }
-
-    /// # Errors
-    /// If the directory in which something shall be created does not exist.
-    pub(super) fn check_parent(&self, path: &str) -> io::Result<()> {
-        let Some((parent, _)) = path.rsplit_once('/') else { return Ok(()) };
-        if self.is_directory(parent) {
-            return Ok(());
-        }
-        if self.files.read(parent).is_some() {
-            return Err(failed(io::ErrorKind::NotADirectory, parent, "is a file"));
-        }
-        Err(not_found(parent))
-    }
-
-    pub(super) fn add(&mut self, file: String) -> usize {
-        self.open.insert(Open { file: Link::Name(file), at: 0, handles: 1 })
-    }
-
-    /// Calls with the contents of an open file.
-    pub(super) fn look<T>(&self, slot: usize, look: impl FnOnce(&[u8]) -> T) -> T {
-        match &self.open[slot].file {
-            Link::Name(name) => look(self.files.read(name).unwrap_or_default()),
-            Link::Nameless(contents) => look(&contents.borrow()),
-        }
+impl Drop for Open {
+    fn drop(&mut self) {
+        self.owner.release(|kernel, _| kernel.files.borrow_mut().release(self.file));
     }
 }

@@ -3,24 +3,30 @@
 use std::io;
 use std::path::Path;
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::SystemTime;
 
-use sim_core::files::Call;
+use sim_os::{FileSystem, Seek};
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf, SeekFrom};
 
-use super::disk::{Disk, Link};
+use super::disk::{Open, nanos};
 use super::{Metadata, OpenOptions, set_permissions};
-use crate::kernel::{Handle, with};
+use crate::error::io_error;
+use crate::kernel::Handle;
 
 /// An open file.
 #[derive(Debug)]
 pub struct File {
-    pub(super) handle: Handle,
-    pub(super) options: OpenOptions,
+    open: Open,
+    /// The sync of the last write to a file with `O_SYNC`. As in tokio, the next write or flush waits for it.
+    syncing: Option<Syncing>,
 }
 
 impl File {
+    pub(super) const fn new(open: Open) -> Self {
+        Self { open, syncing: None }
+    }
+
     /// Opens a file to read it. A directory can be opened to sync it.
     ///
     /// # Errors
@@ -51,16 +57,13 @@ impl File {
         OpenOptions::new()
     }
 
-    fn disk<T>(&self, act: impl FnOnce(&mut Disk, usize) -> T) -> T {
-        self.handle.with(|kernel, slot| act(&mut kernel.disk.borrow_mut(), slot))
-    }
-
-    /// Changes the file: by a call to the disk if it has a name, and in memory if it has none.
-    fn change(&self, call: impl FnOnce(String) -> Call, otherwise: impl FnOnce(&mut Vec<u8>)) {
-        match self.disk(|disk, slot| disk.open[slot].file.clone()) {
-            Link::Name(file) => with(|kernel| kernel.call(call(file))),
-            Link::Nameless(contents) => otherwise(&mut contents.borrow_mut()),
-        }
+    fn start_sync(&self) -> io::Result<Syncing> {
+        self.open.inode(FileSystem::sync).map_err(io_error)?;
+        // The wait is boxed and not `Send`, so the kernel keeps it, as it keeps sleeps.
+        Ok(self.open.owner.with(|kernel, _| {
+            let done = kernel.machine.sync();
+            Syncing(Handle::new(kernel, kernel.syncs.borrow_mut().insert(done)))
+        }))
     }
 
     /// Makes the contents durable; those of a directory are the names of all files.
@@ -68,19 +71,7 @@ impl File {
     /// # Errors
     /// If the disk refuses. Earlier writes may be lost, and a second call does not bring them back.
     pub async fn sync_all(&self) -> io::Result<()> {
-        let call = self.disk(|disk, slot| match &disk.open[slot].file {
-            Link::Name(path) if disk.is_directory(path) => Some(Call::SyncDirectory),
-            Link::Name(file) => Some(Call::Sync { file: file.clone() }),
-            Link::Nameless(_) => None,
-        });
-        // The wait is boxed and not `Send`, so the kernel keeps it, as it keeps sleeps.
-        let handle = with(|kernel| {
-            call.into_iter().for_each(|call| kernel.machine.write(call));
-            let done = kernel.machine.sync();
-            Handle::new(kernel, kernel.syncs.borrow_mut().insert(done))
-        });
-        let waits = Syncing(handle);
-        waits.await
+        self.start_sync()?.await
     }
 
     /// As [`sync_all`](Self::sync_all).
@@ -94,13 +85,10 @@ impl File {
     /// Cuts the file, or extends it with zeros.
     ///
     /// # Errors
-    /// `PermissionDenied` if it is not open to write, `FileTooLarge` if it is too long for memory.
+    /// `InvalidInput` if it is not open for writing, or `FileTooLarge` beyond 16 TiB.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn set_len(&self, length: u64) -> io::Result<()> {
-        self.options.check_write()?;
-        let length = usize::try_from(length).map_err(|_| io::ErrorKind::FileTooLarge)?;
-        self.change(|file| Call::Truncate { file, length }, |contents| contents.resize(length, 0));
-        Ok(())
+        self.open.call(|machine, file| machine.truncate(file, length))
     }
 
     /// Kind and length of the file.
@@ -109,13 +97,7 @@ impl File {
     /// None.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn metadata(&self) -> io::Result<Metadata> {
-        Ok(self.handle.with(|kernel, slot| {
-            let disk = kernel.disk.borrow();
-            match &disk.open[slot].file {
-                Link::Name(path) => Metadata::of(kernel, &disk, path),
-                Link::Nameless(contents) => Metadata::of_nameless(kernel, contents.borrow().len()),
-            }
-        }))
+        Ok(self.open.inode(|fs, ino| Metadata::of(fs, ino)))
     }
 
     /// A second handle of the same open file: both read and write at one place.
@@ -124,8 +106,7 @@ impl File {
     /// None.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn try_clone(&self) -> io::Result<Self> {
-        self.disk(|disk, slot| disk.open[slot].handles += 1);
-        Ok(Self { handle: self.handle, options: self.options.clone() })
+        Ok(Self::new(self.open.clone()))
     }
 
     /// Refuses: a file of the standard library is on the real disk.
@@ -171,12 +152,7 @@ impl File {
     /// None.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn set_modified(&self, time: SystemTime) -> io::Result<()> {
-        self.disk(|disk, slot| {
-            if let Link::Name(file) = disk.open[slot].file.clone() {
-                disk.written.insert(file, time);
-            }
-        });
-        Ok(())
+        self.open.inode(|fs, ino| fs.set_modified(ino, Some(nanos(time)))).map_err(io_error)
     }
 
     /// The largest read or write: any.
@@ -189,6 +165,7 @@ impl File {
     pub const fn set_max_buf_size(&mut self, _: usize) {}
 }
 
+#[derive(Debug)]
 struct Syncing(Handle);
 
 impl Future for Syncing {
@@ -213,85 +190,52 @@ impl AsyncRead for File {
         _: &mut Context<'_>,
         into: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        self.options.check_read()?;
-        self.disk(|disk, slot| {
-            let at = disk.open[slot].at;
-            let length = disk.look(slot, |bytes| {
-                let rest = usize::try_from(at).ok().and_then(|at| bytes.get(at..));
-                let rest = rest.unwrap_or_default();
-                let rest = &rest[..rest.len().min(into.remaining())];
-                into.put_slice(rest);
-                rest.len() as u64
-            });
-            disk.open[slot].at += length;
-        });
+        let bytes = self.open.call(|machine, file| machine.read(file, into.remaining()))?;
+        into.put_slice(&bytes);
         Poll::Ready(Ok(()))
     }
 }
 
 impl AsyncWrite for File {
     fn poll_write(
-        self: Pin<&mut Self>,
-        _: &mut Context<'_>,
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        self.options.check_write()?;
-        let at = self.disk(|disk, slot| {
-            if self.options.append {
-                disk.open[slot].at = disk.look(slot, |contents| contents.len() as u64);
-            }
-            disk.open[slot].at
-        });
-        let at = usize::try_from(at).map_err(|_| io::ErrorKind::FileTooLarge)?;
-        self.change(
-            |file| Call::Write { file, at, bytes: bytes.into() },
-            |contents| {
-                let end = at + bytes.len();
-                contents.resize(contents.len().max(end), 0);
-                contents[at..end].copy_from_slice(bytes);
-            },
-        );
-        self.disk(|disk, slot| disk.open[slot].at += bytes.len() as u64);
-        Poll::Ready(Ok(bytes.len()))
+        ready!(self.as_mut().poll_flush(cx))?;
+        let (length, flags) = self
+            .open
+            .call(|machine, file| Ok((machine.write(file, bytes)?, machine.flags(file))))?;
+        if flags.synchronous {
+            self.syncing = Some(self.start_sync()?);
+        }
+        Poll::Ready(Ok(length))
     }
 
-    fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(Ok(()))
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        let Some(syncing) = &mut self.syncing else { return Poll::Ready(Ok(())) };
+        let result = ready!(Pin::new(syncing).poll(cx));
+        self.syncing = None;
+        Poll::Ready(result)
     }
 
-    fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(Ok(()))
+    fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.poll_flush(cx)
     }
 }
 
 impl AsyncSeek for File {
     fn start_seek(self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
-        self.disk(|disk, slot| {
-            let at = match to {
-                SeekFrom::Start(at) => Some(at),
-                SeekFrom::Current(by) => disk.open[slot].at.checked_add_signed(by),
-                SeekFrom::End(by) => {
-                    disk.look(slot, |bytes| bytes.len() as u64).checked_add_signed(by)
-                }
-            };
-            disk.open[slot].at = at.ok_or(io::ErrorKind::InvalidInput)?;
-            Ok(())
-        })
+        let (from, distance) = match to {
+            // An offset that does not fit becomes negative, which is invalid too.
+            SeekFrom::Start(offset) => (Seek::Start, offset.cast_signed()),
+            SeekFrom::Current(distance) => (Seek::Current, distance),
+            SeekFrom::End(distance) => (Seek::End, distance),
+        };
+        self.open.call(|machine, file| machine.seek(file, from, distance)).map(drop)
     }
 
     fn poll_complete(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<u64>> {
-        Poll::Ready(Ok(self.disk(|disk, slot| disk.open[slot].at)))
-    }
-}
-
-impl Drop for File {
-    fn drop(&mut self) {
-        self.handle.release(|kernel, slot| {
-            let open = &mut kernel.disk.borrow_mut().open;
-            open[slot].handles -= 1;
-            if open[slot].handles == 0 {
-                open.remove(slot);
-            }
-        });
+        Poll::Ready(self.open.call(|machine, file| machine.seek(file, Seek::Current, 0)))
     }
 }

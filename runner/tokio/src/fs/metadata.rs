@@ -2,11 +2,11 @@
 
 use std::io;
 use std::path::Path;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
-use super::disk::Disk;
-use super::{name, not_found};
-use crate::kernel::{Kernel, with};
+use sim_os::{FileSystem, Ino, Kind};
+
+use super::disk::at;
 
 /// Kind, length and time of a file or directory.
 #[derive(Clone, Debug)]
@@ -16,14 +16,10 @@ pub struct Metadata {
 }
 
 impl Metadata {
-    pub(super) fn of(kernel: &Kernel, disk: &Disk, path: &str) -> Self {
-        let length = disk.read(path).map(|bytes| bytes.len() as u64);
-        let written = disk.written.get(path).copied();
-        Self { length, written: written.unwrap_or_else(|| kernel.answers.first_date()) }
-    }
-
-    pub(super) fn of_nameless(kernel: &Kernel, length: usize) -> Self {
-        Self { length: Some(length as u64), written: kernel.answers.first_date() }
+    pub(super) fn of(fs: &FileSystem, ino: Ino) -> Self {
+        let sim_os::Metadata { kind, length, modified, .. } = fs.metadata(ino);
+        let written = SystemTime::UNIX_EPOCH + Duration::from_nanos(modified);
+        Self { length: (kind != Kind::Directory).then_some(length), written }
     }
 
     /// Its length in bytes.
@@ -120,17 +116,13 @@ impl FileType {
 /// # Errors
 /// `NotFound`.
 pub async fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
-    let path = name(path.as_ref())?;
-    with(|kernel| {
-        let disk = kernel.disk.borrow();
-        if disk.read(&path).is_none() && !disk.is_directory(&path) {
-            return Err(not_found(&path));
-        }
-        Ok(Metadata::of(kernel, &disk, &path))
+    at(path.as_ref(), |machine, path| {
+        let ino = machine.fs().resolve(Ino::ROOT, path, true)?;
+        Ok(Metadata::of(machine.fs(), ino))
     })
 }
 
-/// As [`metadata`]: there are no links.
+/// As [`metadata`]: there are no symbolic links.
 ///
 /// # Errors
 /// `NotFound`.

@@ -3,10 +3,10 @@
 use std::io;
 use std::path::Path;
 
-use sim_core::files::Call;
+use sim_os::Flags;
 
-use super::{File, failed, name, not_found};
-use crate::kernel::{Handle, with};
+use super::File;
+use super::disk::Open;
 
 /// How a file is opened.
 #[derive(Clone, Default, Debug)]
@@ -14,10 +14,11 @@ use crate::kernel::{Handle, with};
 pub struct OpenOptions {
     read: bool,
     write: bool,
-    pub(super) append: bool,
+    append: bool,
     truncate: bool,
     create: bool,
     create_new: bool,
+    synchronous: bool,
 }
 
 impl OpenOptions {
@@ -31,6 +32,7 @@ impl OpenOptions {
             truncate: false,
             create: false,
             create_new: false,
+            synchronous: false,
         }
     }
 
@@ -41,8 +43,6 @@ impl OpenOptions {
     /// not UTF-8 or the options contradict each other.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn open(&self, path: impl AsRef<Path>) -> io::Result<File> {
-        let file = name(path.as_ref())?;
-        let writes = self.write || self.append;
         let creates = self.create || self.create_new;
         let is_wrong = match (self.write, self.append) {
             (true, false) => false,
@@ -52,33 +52,15 @@ impl OpenOptions {
         if is_wrong {
             return Err(io::ErrorKind::InvalidInput.into());
         }
-        with(|kernel| {
-            let disk = kernel.disk.borrow();
-            let (length, is_directory) =
-                (disk.read(&file).map(<[u8]>::len), disk.is_directory(&file));
-            if length.is_none() && !is_directory {
-                disk.check_parent(&file)?;
-            }
-            drop(disk);
-            match length {
-                _ if self.create_new && (length.is_some() || is_directory) => {
-                    return Err(failed(io::ErrorKind::AlreadyExists, &file, "exists already"));
-                }
-                _ if is_directory && writes => {
-                    return Err(failed(io::ErrorKind::IsADirectory, &file, "is a directory"));
-                }
-                Some(1..) if self.truncate => {
-                    kernel.call(Call::Truncate { file: file.clone(), length: 0 });
-                }
-                None if creates => {
-                    kernel.call(Call::Write { file: file.clone(), at: 0, bytes: Vec::new() });
-                }
-                None if !is_directory => return Err(not_found(&file)),
-                _ => {}
-            }
-            let slot = kernel.disk.borrow_mut().add(file);
-            Ok(File { handle: Handle::new(kernel, slot), options: self.clone() })
-        })
+        let Self { read, write, append, synchronous, .. } = *self;
+        let options = sim_os::OpenOptions {
+            flags: Flags { read, write: write || append, append, nonblocking: false, synchronous },
+            create: creates.then_some(0o644),
+            exclusive: self.create_new,
+            truncate: self.truncate,
+            ..sim_os::OpenOptions::default()
+        };
+        Open::new(path.as_ref(), options).map(File::new)
     }
 
     /// Has no effect: there are no permissions.
@@ -87,18 +69,11 @@ impl OpenOptions {
         self
     }
 
-    /// Has no effect.
+    /// With `O_SYNC` or `O_DSYNC`, a write is durable once it has been flushed. Other flags have no effect.
     #[cfg(unix)]
-    pub const fn custom_flags(&mut self, _: i32) -> &mut Self {
+    pub const fn custom_flags(&mut self, flags: i32) -> &mut Self {
+        self.synchronous = flags & (libc::O_SYNC | libc::O_DSYNC) != 0;
         self
-    }
-
-    pub(super) fn check_read(&self) -> io::Result<()> {
-        if self.read { Ok(()) } else { Err(io::ErrorKind::PermissionDenied.into()) }
-    }
-
-    pub(super) fn check_write(&self) -> io::Result<()> {
-        if self.write || self.append { Ok(()) } else { Err(io::ErrorKind::PermissionDenied.into()) }
     }
 }
 

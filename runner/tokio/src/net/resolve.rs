@@ -5,64 +5,35 @@ use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
 
 use sim_core::NodeId;
+use sim_os::net::{Network, Peer, address};
 
-use super::network::Network;
-use super::ports::{LOOPBACK, shown};
 use crate::kernel::with;
 
-/// The address of a node: `10.0.0.1` for the first one, `10.0.0.2` for the second.
-#[must_use]
-pub const fn address(node: NodeId) -> IpAddr {
-    let [_, high, middle, low] = (node.0 + 1).to_be_bytes();
-    IpAddr::V4(Ipv4Addr::new(10, high, middle, low))
+/// The peer at an address.
+pub(super) fn route(network: &Network, to: SocketAddr) -> io::Result<Peer> {
+    network.route(to).map_err(|_| {
+        let last = address(NodeId(network.nodes() - 1));
+        let text = format!("{to} is not a simulated node: the nodes are 10.0.0.1 to {last}");
+        io::Error::new(io::ErrorKind::HostUnreachable, text)
+    })
 }
 
-impl Network {
-    /// The node and the port at an address. The node itself is [`LOOPBACK`] at `127.0.0.1`.
-    pub(super) fn find(&self, to: SocketAddr) -> io::Result<(NodeId, u16)> {
-        let node = match to.ip().to_canonical() {
-            ip if ip.is_loopback() || ip.is_unspecified() => return Ok((LOOPBACK, to.port())),
-            IpAddr::V4(ip) if ip.octets()[0] == 10 => {
-                let [_, high, middle, low] = ip.octets();
-                u32::from_be_bytes([0, high, middle, low]).checked_sub(1)
-            }
-            _ => None,
-        };
-        if let Some(node) = node.filter(|node| *node < self.nodes) {
-            return Ok((NodeId(node), to.port()));
-        }
-        let last = address(NodeId(self.nodes - 1));
-        let text = format!("{to} is not a simulated node: the nodes are 10.0.0.1 to {last}");
-        Err(io::Error::new(io::ErrorKind::HostUnreachable, text))
-    }
+/// Checks that an address belongs to the node that runs.
+pub(super) fn check_local(at: SocketAddr) -> io::Result<()> {
+    with(|kernel| {
+        kernel.driver.network.borrow().check_local(at).map_err(|_| {
+            let own = address(kernel.machine.me());
+            let text = format!("{at} is not local: this node's address is {own}");
+            io::Error::new(io::ErrorKind::AddrNotAvailable, text)
+        })
+    })
+}
 
-    /// Checks the address of a socket of this node.
-    pub(super) fn check_local(&self, at: SocketAddr) -> io::Result<()> {
-        match self.find(at) {
-            Ok((node, _)) if node == self.me || node == LOOPBACK => Ok(()),
-            _ => {
-                let text =
-                    format!("{at} is not local: this node's address is {}", address(self.me));
-                Err(io::Error::new(io::ErrorKind::AddrNotAvailable, text))
-            }
-        }
-    }
-
-    pub(crate) fn resolve(&self, host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
-        if let Ok(ip) = host.trim_matches(['[', ']']).parse() {
-            return Ok(vec![SocketAddr::new(ip, port)]);
-        }
-        let named = self.hosts.iter().position(|name| name == host);
-        let node = named.map(|place| NodeId(place as u32));
-        match node.or_else(|| (host == "localhost").then_some(LOOPBACK)) {
-            Some(node) => Ok(vec![SocketAddr::new(shown(node), port)]),
-            None => {
-                let hosts = self.hosts.join(", ");
-                let text = format!("unknown host {host:?}: the nodes are {hosts}");
-                Err(io::Error::new(io::ErrorKind::NotFound, text))
-            }
-        }
-    }
+fn lookup(network: &Network, host: &str) -> io::Result<IpAddr> {
+    network.lookup(host).ok_or_else(|| {
+        let text = format!("unknown host {host:?}: the nodes are {}", network.hosts().join(", "));
+        io::Error::new(io::ErrorKind::NotFound, text)
+    })
 }
 
 /// Something that names socket addresses: an address, or a host and a port.
@@ -119,7 +90,8 @@ impl ToSocketAddrs for String {
 
 impl ToSocketAddrs for (&str, u16) {
     fn resolve(&self) -> io::Result<Vec<SocketAddr>> {
-        with(|kernel| kernel.network.borrow().resolve(self.0, self.1))
+        let ip = with(|kernel| lookup(&kernel.driver.network.borrow(), self.0))?;
+        Ok(vec![SocketAddr::new(ip, self.1)])
     }
 }
 

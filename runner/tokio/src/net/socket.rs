@@ -4,12 +4,14 @@ use std::future::poll_fn;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::OnceLock;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use super::ports::Place;
-use super::resolve::ToSocketAddrs;
+use sim_os::net::Binding;
+
+use super::resolve::{ToSocketAddrs, check_local};
 use super::stream::TcpStream;
+use crate::error::io_error;
 use crate::kernel::{Handle, with};
 
 /// How many connections wait for `accept`, unless a program says otherwise: as in tokio.
@@ -19,7 +21,7 @@ const BACKLOG: u32 = 1_024;
 #[derive(Debug)]
 pub struct TcpListener {
     handle: Handle,
-    place: Place,
+    binding: Binding,
     at: SocketAddr,
 }
 
@@ -34,12 +36,12 @@ impl TcpListener {
     }
 
     fn listen(at: SocketAddr, backlog: u32) -> io::Result<Self> {
+        check_local(at)?;
         with(|kernel| {
-            let mut network = kernel.network.borrow_mut();
-            network.check_local(at)?;
-            let place = network.listen(at, backlog.max(1) as usize)?;
-            let at = SocketAddr::new(at.ip(), place.port);
-            Ok(Self { handle: Handle::new(kernel, 0), place, at })
+            let binding = kernel.net(|network| network.listen(at, backlog.max(1) as usize));
+            let binding = binding.map_err(io_error)?;
+            let at = SocketAddr::new(at.ip(), binding.port());
+            Ok(Self { handle: Handle::new(kernel, 0), binding, at })
         })
     }
 
@@ -89,11 +91,8 @@ impl TcpListener {
 
     /// Polls for a connection.
     pub fn poll_accept(&self, cx: &mut Context<'_>) -> Poll<io::Result<(TcpStream, SocketAddr)>> {
-        let accepted = self.handle.with(|kernel, _| {
-            let slot = kernel.network.borrow_mut().accept(self.place, cx);
-            slot.map(|slot| TcpStream { handle: Handle::new(kernel, slot) })
-        });
-        accepted.map(|stream| stream.peer_addr().map(|peer| (stream, peer)))
+        let stream = ready!(TcpStream::accept(self.handle, self.binding, cx))?;
+        Poll::Ready(stream.peer_addr().map(|peer| (stream, peer)))
     }
 
     /// The address on which it listens.
@@ -107,9 +106,7 @@ impl TcpListener {
 
 impl Drop for TcpListener {
     fn drop(&mut self) {
-        self.handle.release(|kernel, _| {
-            kernel.network.borrow_mut().stop_listening(&*kernel.machine, self.place);
-        });
+        self.handle.release(|kernel, _| kernel.net(|network| network.close_listener(self.binding)));
     }
 }
 
@@ -148,7 +145,7 @@ impl TcpSocket {
     /// # Errors
     /// `AddrNotAvailable` if it is no address of this node, `InvalidInput` if it has one.
     pub fn bind(&self, at: SocketAddr) -> io::Result<()> {
-        with(|kernel| kernel.network.borrow().check_local(at))?;
+        check_local(at)?;
         self.at.set(at).map_err(|_| io::ErrorKind::InvalidInput.into())
     }
 

@@ -12,20 +12,21 @@ use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use bytes::BufMut;
-use sim_core::NodeId;
+use sim_os::net::{self, Binding, Connection, Network, Peer, Stream};
 #[cfg(unix)]
 use socket2::{Domain, Socket, Type};
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
 
-use super::connection::{Connection, Wire};
-use super::ports::{LOOPBACK, shown};
-use super::resolve::ToSocketAddrs;
-use crate::kernel::{Handle, Kernel, with};
+use super::driver::{Direction, wait_unless};
+use super::resolve::{ToSocketAddrs, route};
+use crate::error::io_error;
+use crate::kernel::{Handle, with};
 
 /// A TCP stream between two nodes.
 #[derive(Debug)]
 pub struct TcpStream {
-    pub(super) handle: Handle,
+    handle: Handle,
+    id: Stream,
 }
 
 impl TcpStream {
@@ -46,25 +47,45 @@ impl TcpStream {
     }
 
     pub(super) async fn connect_from(port: u16, to: SocketAddr) -> io::Result<Self> {
-        Self::open(port, with(|kernel| kernel.network.borrow().find(to))?).await
+        Self::open(port, with(|kernel| route(&kernel.driver.network.borrow(), to))?).await
     }
 
-    pub(super) async fn open(port: u16, to: (NodeId, u16)) -> io::Result<Self> {
+    pub(super) async fn open(port: u16, to: Peer) -> io::Result<Self> {
         let stream = with(|kernel| {
-            let slot = kernel.network.borrow_mut().connect(&*kernel.machine, to, port)?;
-            io::Result::Ok(Self { handle: Handle::new(kernel, slot) })
+            let id = kernel.net(|network| network.connect(port, to));
+            id.map(|id| Self { handle: Handle::new(kernel, 0), id }).map_err(io_error)
         })?;
         stream.writable().await?;
         stream.take_error()?.map_or(Ok(stream), Err)
     }
 
-    fn call<T>(&self, act: impl FnOnce(&mut Connection, &mut Wire<'_>) -> T) -> T {
-        self.handle
-            .with(|kernel, slot| kernel.network.borrow_mut().call(&*kernel.machine, slot, act))
+    /// Polls a listener for a connection.
+    pub(super) fn accept(
+        handle: Handle,
+        listener: Binding,
+        cx: &Context<'_>,
+    ) -> Poll<io::Result<Self>> {
+        let awaited = (net::Socket::Listener(listener), Direction::Read);
+        let id = handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| it.accept(listener)));
+        id.map_ok(|id| Self { handle, id })
     }
 
-    fn look<T>(&self, look: impl FnOnce(&Kernel, &Connection) -> T) -> T {
-        self.handle.with(|kernel, slot| look(kernel, kernel.network.borrow().connection(slot)))
+    fn call<T>(&self, operation: impl FnOnce(&mut Network, Stream) -> T) -> T {
+        self.handle.with(|kernel, _| kernel.net(|network| operation(network, self.id)))
+    }
+
+    fn poll<T>(
+        &self,
+        cx: &Context<'_>,
+        direction: Direction,
+        operation: impl FnOnce(&mut Network, Stream) -> sim_os::Result<T>,
+    ) -> Poll<io::Result<T>> {
+        let awaited = (net::Socket::Stream(self.id), direction);
+        self.handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| operation(it, self.id)))
+    }
+
+    fn is(&self, condition: fn(&Connection) -> bool) -> bool {
+        self.call(|network, id| condition(network.connection(id)))
     }
 
     /// The address of this end.
@@ -72,10 +93,7 @@ impl TcpStream {
     /// # Errors
     /// None.
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
-        Ok(self.look(|kernel, it| {
-            let me = if it.route.peer == LOOPBACK { LOOPBACK } else { kernel.machine.me() };
-            SocketAddr::new(shown(me), it.route.local)
-        }))
+        Ok(self.call(|network, id| network.local_address(id)))
     }
 
     /// The address of the other end.
@@ -83,7 +101,7 @@ impl TcpStream {
     /// # Errors
     /// None.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
-        Ok(self.look(|_, it| SocketAddr::new(shown(it.route.peer), it.route.remote)))
+        Ok(self.call(|network, id| network.peer_address(id)))
     }
 
     /// Takes the error that ended the connection, if one did and the program has not read it.
@@ -91,7 +109,7 @@ impl TcpStream {
     /// # Errors
     /// None.
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
-        Ok(self.call(|connection, _| connection.take_error().map(Into::into)))
+        Ok(self.call(Network::take_error).map(io_error))
     }
 
     /// Waits until there is something to read, the end or an error.
@@ -118,12 +136,12 @@ impl TcpStream {
         poll_fn(|cx| {
             let mut ready = Ready::EMPTY;
             if interest.is_readable() && self.poll_read_ready(cx)?.is_ready() {
-                let is_closed = self.look(|_, it| it.is_read_closed());
+                let is_closed = self.is(Connection::is_read_closed);
                 ready |= Ready::READABLE;
                 ready |= if is_closed { Ready::READ_CLOSED } else { Ready::EMPTY };
             }
             if interest.is_writable() && self.poll_write_ready(cx)?.is_ready() {
-                let is_closed = self.look(|_, it| it.is_write_closed());
+                let is_closed = self.is(Connection::is_write_closed);
                 ready |= Ready::WRITABLE;
                 ready |= if is_closed { Ready::WRITE_CLOSED } else { Ready::EMPTY };
             }
@@ -134,12 +152,14 @@ impl TcpStream {
 
     /// Polls for something to read.
     pub fn poll_read_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.call(|connection, _| connection.poll_end(cx)).map(Ok)
+        self.poll(cx, Direction::Read, |network, id| wait_unless(network.connection(id).can_read()))
     }
 
     /// Polls for room to write.
     pub fn poll_write_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.call(|connection, _| connection.poll_room(cx)).map(Ok)
+        self.poll(cx, Direction::Write, |network, id| {
+            wait_unless(network.connection(id).can_write())
+        })
     }
 
     /// Reads what is there.
@@ -210,20 +230,26 @@ impl TcpStream {
         into: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<usize>> {
         let before = into.filled().len();
-        ready!(self.call(|connection, _| connection.peek(cx, into)))?;
+        ready!(self.poll(cx, Direction::Read, |network, id| network.peek(
+            id,
+            into.remaining(),
+            |bytes| into.put_slice(bytes)
+        )))?;
         Poll::Ready(Ok(into.filled().len() - before))
     }
 
     fn read(&self, cx: &mut Context<'_>, into: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        self.call(|connection, wire| connection.read(wire, cx, into))
+        self.poll(cx, Direction::Read, |network, id| {
+            network.read(id, into.remaining(), |bytes| into.put_slice(bytes))
+        })
     }
 
     fn write(&self, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        self.call(|connection, wire| connection.write(wire, cx, bytes))
+        self.poll(cx, Direction::Write, |network, id| network.write(id, bytes))
     }
 
     fn end(&self) {
-        self.call(Connection::end);
+        self.call(Network::shut_down);
     }
 
     /// Whether small writes are sent at once: always.
@@ -247,7 +273,7 @@ impl TcpStream {
     /// # Errors
     /// None.
     pub fn linger(&self) -> io::Result<Option<Duration>> {
-        Ok(self.look(|_, it| it.resets_on_close).then_some(Duration::ZERO))
+        Ok(self.is(Connection::resets_on_close).then_some(Duration::ZERO))
     }
 
     /// With zero, closing the stream throws away the bytes that are not sent, and resets the connection. No other time has
@@ -256,7 +282,7 @@ impl TcpStream {
     /// # Errors
     /// None.
     pub fn set_linger(&self, time: Option<Duration>) -> io::Result<()> {
-        self.call(|connection, _| connection.resets_on_close = time == Some(Duration::ZERO));
+        self.call(|network, id| network.set_resets_on_close(id, time == Some(Duration::ZERO)));
         Ok(())
     }
 
@@ -352,9 +378,7 @@ pub(super) fn at_once<T>(polled: Poll<io::Result<T>>) -> io::Result<T> {
 
 impl Drop for TcpStream {
     fn drop(&mut self) {
-        self.handle.release(|kernel, slot| {
-            kernel.network.borrow_mut().call(&*kernel.machine, slot, Connection::close);
-        });
+        self.handle.release(|kernel, _| kernel.net(|network| network.close(self.id)));
     }
 }
 
@@ -446,9 +470,7 @@ impl OwnedWriteHalf {
 impl Drop for OwnedWriteHalf {
     fn drop(&mut self) {
         if let Some(stream) = &self.0 {
-            stream.handle.release(|kernel, slot| {
-                kernel.network.borrow_mut().call(&*kernel.machine, slot, Connection::end);
-            });
+            stream.handle.release(|kernel, _| kernel.net(|network| network.shut_down(stream.id)));
         }
     }
 }

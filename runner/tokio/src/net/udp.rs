@@ -6,23 +6,20 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::task::{Context, Poll, Waker};
 
 use bytes::BufMut;
-use sim_core::NodeId;
+use sim_os::net::{Binding, LONGEST_DATAGRAM, Network, Peer, Socket};
 use tokio::io::{Interest, ReadBuf, Ready};
 
-use super::network::Mailbox;
-use super::ports::{Place, shown};
-use super::resolve::ToSocketAddrs;
+use super::driver::{Direction, wait_unless};
+use super::resolve::{ToSocketAddrs, check_local, route};
 use super::stream::{at_once, try_into};
+use crate::error::io_error;
 use crate::kernel::{Handle, with};
-
-/// The most bytes of a datagram.
-const MOST: usize = 65_507;
 
 /// A socket to which datagrams are sent.
 #[derive(Debug)]
 pub struct UdpSocket {
     handle: Handle,
-    place: Place,
+    binding: Binding,
     at: SocketAddr,
 }
 
@@ -41,12 +38,11 @@ impl UdpSocket {
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn bind<A: ToSocketAddrs>(at: A) -> io::Result<Self> {
         let at = at.first()?;
+        check_local(at)?;
         with(|kernel| {
-            let mut network = kernel.network.borrow_mut();
-            network.check_local(at)?;
-            let place = network.open_mailbox(at)?;
-            let at = SocketAddr::new(at.ip(), place.port);
-            Ok(Self { handle: Handle::new(kernel, 0), place, at })
+            let binding = kernel.net(|network| network.open_udp(at)).map_err(io_error)?;
+            let at = SocketAddr::new(at.ip(), binding.port());
+            Ok(Self { handle: Handle::new(kernel, 0), binding, at })
         })
     }
 
@@ -61,8 +57,17 @@ impl UdpSocket {
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 
-    fn mailbox<T>(&self, act: impl FnOnce(&mut Mailbox) -> T) -> T {
-        self.handle.with(|kernel, _| act(kernel.network.borrow_mut().mailboxes.at(self.place)))
+    fn call<T>(&self, operation: impl FnOnce(&mut Network, Binding) -> T) -> T {
+        self.handle.with(|kernel, _| kernel.net(|network| operation(network, self.binding)))
+    }
+
+    fn poll_read<T>(
+        &self,
+        cx: &Context<'_>,
+        operation: impl FnOnce(&mut Network, Binding) -> sim_os::Result<T>,
+    ) -> Poll<io::Result<T>> {
+        let awaited = (Socket::Datagram(self.binding), Direction::Read);
+        self.handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| operation(it, self.binding)))
     }
 
     /// Chooses the address for [`send`](Self::send), from which alone it receives then.
@@ -72,8 +77,8 @@ impl UdpSocket {
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn connect<A: ToSocketAddrs>(&self, to: A) -> io::Result<()> {
         let to = to.first()?;
-        let peer = with(|kernel| kernel.network.borrow().find(to))?;
-        self.mailbox(|mailbox| mailbox.peer = Some(peer));
+        let peer = self.call(|network, _| route(network, to))?;
+        self.call(|network, socket| network.connect_udp(socket, peer));
         Ok(())
     }
 
@@ -90,12 +95,11 @@ impl UdpSocket {
     /// # Errors
     /// `NotConnected`.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
-        let (node, port) = self.peer()?;
-        Ok(SocketAddr::new(shown(node), port))
+        self.peer().map(Peer::address)
     }
 
-    fn peer(&self) -> io::Result<(NodeId, u16)> {
-        self.mailbox(|mailbox| mailbox.peer).ok_or_else(|| io::ErrorKind::NotConnected.into())
+    fn peer(&self) -> io::Result<Peer> {
+        self.call(|network, socket| network.udp_peer(socket)).map_err(io_error)
     }
 
     /// Sends a datagram.
@@ -129,23 +133,19 @@ impl UdpSocket {
     /// # Errors
     /// As [`send_to`](Self::send_to).
     pub fn try_send_to(&self, bytes: &[u8], to: SocketAddr) -> io::Result<usize> {
-        self.deliver(bytes, self.handle.with(|kernel, _| kernel.network.borrow().find(to))?)
+        self.deliver(bytes, self.call(|network, _| route(network, to))?)
     }
 
-    fn deliver(&self, bytes: &[u8], to: (NodeId, u16)) -> io::Result<usize> {
-        if bytes.len() > MOST {
-            let text =
-                format!("a datagram is limited to {MOST} bytes, but this one has {}", bytes.len());
+    fn deliver(&self, bytes: &[u8], to: Peer) -> io::Result<usize> {
+        let length = bytes.len();
+        if length > LONGEST_DATAGRAM {
+            let text = format!(
+                "a datagram is limited to {LONGEST_DATAGRAM} bytes, but this one has {length}"
+            );
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
-        if self.mailbox(|mailbox| std::mem::take(&mut mailbox.is_refused)) {
-            return Err(io::ErrorKind::ConnectionRefused.into());
-        }
-        self.handle.with(|kernel, _| {
-            let mut network = kernel.network.borrow_mut();
-            network.send_datagram(&*kernel.machine, self.place.port, to, bytes);
-        });
-        Ok(bytes.len())
+        self.call(|network, socket| network.send(socket, to, bytes)).map_err(io_error)?;
+        Ok(length)
     }
 
     /// Polls for a datagram. With `Then::Keep` it stays there.
@@ -155,20 +155,10 @@ impl UdpSocket {
         into: &mut ReadBuf<'_>,
         then: Then,
     ) -> Poll<io::Result<SocketAddr>> {
-        self.mailbox(|mailbox| {
-            if std::mem::take(&mut mailbox.is_refused) {
-                return Poll::Ready(Err(io::ErrorKind::ConnectionRefused.into()));
-            }
-            let Some((node, port, bytes)) = mailbox.arrived.front() else {
-                mailbox.readers.add(cx.waker());
-                return Poll::Pending;
-            };
-            let from = SocketAddr::new(shown(*node), *port);
+        let receive = if then == Then::Keep { Network::peek_datagram } else { Network::receive };
+        self.poll_read(cx, receive).map_ok(|(sender, bytes)| {
             into.put_slice(&bytes[..bytes.len().min(into.remaining())]);
-            if then == Then::Drop {
-                mailbox.arrived.pop_front();
-            }
-            Poll::Ready(Ok(from))
+            sender.address()
         })
     }
 
@@ -353,13 +343,7 @@ impl UdpSocket {
 
     /// Polls for something to receive.
     pub fn poll_recv_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        self.mailbox(|mailbox| {
-            if mailbox.is_refused || !mailbox.arrived.is_empty() {
-                return Poll::Ready(Ok(()));
-            }
-            mailbox.readers.add(cx.waker());
-            Poll::Pending
-        })
+        self.poll_read(cx, |network, socket| wait_unless(network.can_receive(socket)))
     }
 
     /// Waits until there is something to receive.
@@ -385,7 +369,7 @@ impl UdpSocket {
     /// None.
     pub async fn ready(&self, interest: Interest) -> io::Result<Ready> {
         if interest.is_writable() {
-            let has_arrived = self.mailbox(|mailbox| !mailbox.arrived.is_empty());
+            let has_arrived = self.call(|network, socket| network.can_receive(socket));
             let is_readable = interest.is_readable() && has_arrived;
             let readable = if is_readable { Ready::READABLE } else { Ready::EMPTY };
             return Ok(Ready::WRITABLE | readable);
@@ -399,8 +383,7 @@ impl UdpSocket {
     /// # Errors
     /// None.
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
-        let is_refused = self.mailbox(|mailbox| std::mem::take(&mut mailbox.is_refused));
-        Ok(is_refused.then(|| io::ErrorKind::ConnectionRefused.into()))
+        Ok(self.call(Network::take_udp_error).err().map(io_error))
     }
 
     /// Refuses: a datagram goes to one node.
@@ -446,8 +429,6 @@ options!(
 
 impl Drop for UdpSocket {
     fn drop(&mut self) {
-        self.handle.release(|kernel, _| {
-            kernel.network.borrow_mut().mailboxes.close(self.place);
-        });
+        self.handle.release(|kernel, _| kernel.net(|network| network.close_udp(self.binding)));
     }
 }

@@ -5,14 +5,15 @@ use std::future::poll_fn;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 
 use bytes::BufMut;
+use sim_os::net::Binding;
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
 
-use super::ports::{PATHS, Place};
 use super::stream::TcpStream;
 pub use super::stream::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, WriteHalf};
+use crate::error::io_error;
 use crate::kernel::{Handle, with};
 
 /// The path of a Unix socket, if it has one.
@@ -72,8 +73,8 @@ impl UnixStream {
     /// `NotFound` if there is none.
     pub async fn connect<P: AsRef<Path>>(path: P) -> io::Result<Self> {
         let path = name(path.as_ref())?;
-        let port = with(|kernel| kernel.network.borrow().paths.get(path).copied());
-        TcpStream::open(0, (PATHS, port.ok_or(io::ErrorKind::NotFound)?)).await.map(Self)
+        let peer = with(|kernel| kernel.net(|network| network.route_to_path(path)));
+        TcpStream::open(0, peer.map_err(io_error)?).await.map(Self)
     }
 
     /// The address of this end: it has no path.
@@ -191,7 +192,7 @@ impl AsyncWrite for UnixStream {
 /// A socket that accepts connections at a path. No file appears there, and it is free again after a crash.
 pub struct UnixListener {
     handle: Handle,
-    place: Place,
+    binding: Binding,
     path: PathBuf,
 }
 
@@ -203,8 +204,9 @@ impl UnixListener {
     pub fn bind<P: AsRef<Path>>(path: P) -> io::Result<Self> {
         let path = path.as_ref();
         with(|kernel| {
-            let place = kernel.network.borrow_mut().listen_at(name(path)?)?;
-            Ok(Self { handle: Handle::new(kernel, 0), place, path: path.into() })
+            let name = name(path)?;
+            let binding = kernel.net(|network| network.listen_at_path(name)).map_err(io_error)?;
+            Ok(Self { handle: Handle::new(kernel, 0), binding, path: path.into() })
         })
     }
 
@@ -218,11 +220,8 @@ impl UnixListener {
 
     /// Polls for a connection.
     pub fn poll_accept(&self, cx: &mut Context<'_>) -> Poll<io::Result<(UnixStream, SocketAddr)>> {
-        let accepted = self.handle.with(|kernel, _| {
-            let slot = kernel.network.borrow_mut().accept(self.place, cx);
-            slot.map(|slot| TcpStream { handle: Handle::new(kernel, slot) })
-        });
-        Poll::Ready(Ok((UnixStream(ready!(accepted)), SocketAddr(None))))
+        let accepted = TcpStream::accept(self.handle, self.binding, cx);
+        accepted.map_ok(|stream| (UnixStream(stream), SocketAddr(None)))
     }
 
     /// The path at which it listens.
@@ -242,10 +241,6 @@ impl fmt::Debug for UnixListener {
 
 impl Drop for UnixListener {
     fn drop(&mut self) {
-        self.handle.release(|kernel, _| {
-            let mut network = kernel.network.borrow_mut();
-            network.paths.retain(|_, port| *port != self.place.port);
-            network.stop_listening(&*kernel.machine, self.place);
-        });
+        self.handle.release(|kernel, _| kernel.net(|network| network.close_listener(self.binding)));
     }
 }

@@ -111,7 +111,7 @@ fn a_damaged_executable_is_refused_or_fails() {
         fs::write(&program.path, &damaged).unwrap();
         let random = rand_chacha::rand_core::SeedableRng::seed_from_u64(0);
         let guest = Executable::new(&program.path, &damaged).ok().and_then(|executable| {
-            sim_linux::Guest::start(&executable, with(&[]), &Default::default(), random).ok()
+            sim_linux::Guest::start(&executable, with(&[]), &[], random).ok()
         });
         refused += u32::from(guest.is_none());
     }

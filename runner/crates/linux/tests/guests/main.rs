@@ -15,7 +15,6 @@ use std::process::Command;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
 use sim_core::Time;
-use sim_core::files::Files;
 use sim_linux::{End, Executable, Guest, Options};
 use sim_os::Effect;
 use tempfile::TempDir;
@@ -42,7 +41,7 @@ impl Program {
         let contents = std::fs::read(&self.path).expect("it was compiled");
         let executable = Executable::new(&self.path, &contents).expect("it can run");
         let random = ChaCha8Rng::seed_from_u64(seed);
-        Guest::start(&executable, options, &Files::default(), random).expect("it starts")
+        Guest::start(&executable, options, &[], random).expect("it starts")
     }
 
     /// Runs it on a disk that never fails, and returns its output and its end.

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use sim_core::files::Contents;
+
 use super::{Body, Directory, FileSystem, Ino};
-use crate::Result;
+use crate::{Errno, Result};
 
 /// A read-only tree of files, which all runs share. Paths have no leading slash, and the root is
 /// the empty path. They never lead through a symbolic link.
@@ -16,6 +18,24 @@ pub trait Image: Send + Sync {
 
     /// Reads a range of a file, which is within the length of its entry.
     fn read(&self, path: &str, offset: u64, length: usize) -> Result<Vec<u8>>;
+}
+
+/// An image without files.
+#[derive(Clone, Copy, Debug)]
+pub struct EmptyImage;
+
+impl Image for EmptyImage {
+    fn entry(&self, _: &str) -> Option<ImageEntry> {
+        None
+    }
+
+    fn list(&self, _: &str) -> Vec<String> {
+        Vec::new()
+    }
+
+    fn read(&self, _: &str, _: u64, _: usize) -> Result<Vec<u8>> {
+        Err(Errno::NoEnt.into())
+    }
 }
 
 /// An entry of an [`Image`].
@@ -91,7 +111,11 @@ impl FileSystem {
             self.free_if_unused(old);
         }
         let (body, permissions) = match builtin {
-            Builtin::File(bytes) => (Body::File(bytes), 0o444),
+            Builtin::File(bytes) => {
+                let mut contents = Contents::default();
+                contents.write(0, &bytes);
+                (Body::File(contents), 0o444)
+            }
             Builtin::Directory => (self.subdirectory(parent, name, true)?, 0o755),
             Builtin::Symlink(target) => (Body::Symlink(target), 0o777),
             Builtin::Device(device) => (Body::Device(device), 0o666),

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use sim_core::files::Contents;
+
 use super::paths::Place;
 use super::{Body, Directory, FileSystem, Ino, Kind, OpenOptions};
 use crate::{Errno, Limit, Result};
@@ -13,7 +15,7 @@ impl FileSystem {
         match (place.ino, options.create) {
             (_, Some(_)) if place.wants_directory => return Err(Errno::IsDir.into()),
             (None, Some(permissions)) => {
-                return self.create(&place, Body::File(Vec::new()), permissions);
+                return self.create(&place, Body::File(Contents::default()), permissions);
             }
             (Some(_), _) if is_exclusive => return Err(Errno::Exist.into()),
             _ => {}
@@ -113,6 +115,9 @@ impl FileSystem {
         self.detach(from.parent, &from.name);
         self.detach(to.parent, &to.name);
         self.attach(to.parent, &to.name, ino);
+        to.ino.into_iter().for_each(|old| self.release_key(old));
+        self.renew_key(ino, to.parent, &to.name)?;
+        self.store_if_emptied(from.parent)?;
         self.set_modified(from.parent, None)?;
         self.set_modified(to.parent, None)?;
         self.store_names(ino)?;
@@ -128,7 +133,7 @@ impl FileSystem {
 
     fn create(&mut self, place: &Place, body: Body, permissions: u32) -> Result<Ino> {
         self.check_parent(place)?;
-        Limit::Files.check(self.quota.entries + 1)?;
+        self.journal.usage.check(Limit::Files, self.quota.entries + 1)?;
         let ino = self.add_inode(body, permissions, false);
         self.attach(place.parent, &place.name, ino);
         self.set_modified(place.parent, None)?;
@@ -141,6 +146,8 @@ impl FileSystem {
             return Err(Errno::RoFs.into());
         }
         self.detach(place.parent, &place.name);
+        self.release_key(ino);
+        self.store_if_emptied(place.parent)?;
         self.set_modified(place.parent, None)?;
         self.store_names(ino)?;
         self.free_if_unused(ino);

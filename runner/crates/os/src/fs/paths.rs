@@ -47,7 +47,7 @@ impl FileSystem {
     }
 
     /// The entries of a directory: `.`, `..`, and then the others in order of name.
-    pub(crate) fn list(&mut self, ino: Ino) -> Result<Vec<DirEntry>> {
+    pub fn list(&mut self, ino: Ino) -> Result<Vec<DirEntry>> {
         self.load_children(ino)?;
         let dots = [(".", ino), ("..", self.parent(ino))];
         let entries = self.directory(ino)?.entries.iter().map(|(name, ino)| (name.as_str(), *ino));

@@ -4,7 +4,8 @@
 //! and hard links are therefore encoded in the names, such that `link` and the `rename` of a
 //! directory are each one atomic rename there too.
 //!
-//! - A directory has a *key*, which is its path when it is created and never changes: `logs/`.
+//! - A directory has a *key*, which is its path when it is created: `logs/`. The key cannot change
+//!   while the directory has entries.
 //! - A file is stored under the key of its directory and its name: `logs/1`.
 //! - A file with several names is stored under all of them at once: `logs/1 // latest`.
 //! - A directory is an empty file named after its key. After a rename, its new place precedes the
@@ -14,7 +15,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::files::{Call, Files};
+use sim_core::files::{Call, Contents};
 
 use super::{Body, Directory, FileSystem, Ino};
 use crate::{Effect, Limit, Result};
@@ -27,7 +28,7 @@ const COST_OF_A_CHANGE: u64 = 64;
 /// The totals that the limits on a disk apply to.
 #[derive(Default)]
 pub(super) struct Quota {
-    /// The length of all files.
+    /// The length of all files, without their holes.
     pub(super) bytes: u64,
     /// The number of files and directories.
     pub(super) entries: u64,
@@ -35,15 +36,6 @@ pub(super) struct Quota {
     /// that has been removed stay in the cache, and so in the total.
     unsynced: u64,
     unsynced_names: u64,
-}
-
-impl Quota {
-    pub(super) fn resize(&mut self, old: u64, new: u64) -> Result<()> {
-        let bytes = (self.bytes - old).saturating_add(new);
-        Limit::DiskBytes.check(bytes)?;
-        self.bytes = bytes;
-        Ok(())
-    }
 }
 
 /// Writing to the disk.
@@ -79,7 +71,8 @@ impl FileSystem {
         Ok(())
     }
 
-    pub(crate) fn sync(&mut self, ino: Ino) -> Result<()> {
+    /// Asks the disk to sync a file or directory, which takes effect at the next barrier.
+    pub fn sync(&mut self, ino: Ino) -> Result<()> {
         let is_directory = self.directory(ino).is_ok();
         if !is_directory && let Some(file) = self.inodes[&ino].stored_as.clone() {
             self.emit(Call::Sync { file })?;
@@ -103,7 +96,7 @@ impl FileSystem {
         let cost = size.map_or(0, |size| COST_OF_A_CHANGE + size as u64);
         self.quota.unsynced += cost;
         self.journal.usage.add(Limit::WrittenBytes, cost)?;
-        Limit::UnsyncedBytes.check(self.quota.unsynced)?;
+        self.journal.usage.check(Limit::UnsyncedBytes, self.quota.unsynced)?;
         self.journal.effects.push(Effect::Disk(call));
         Ok(cost)
     }
@@ -122,6 +115,34 @@ impl FileSystem {
             Body::Directory(Directory { key, .. }) => Some(format!("{places}/{SEPARATOR}{key}")),
             _ => Some(places),
         }
+    }
+
+    /// Stores a directory that has just lost an entry, if that was its last. A crash can lose a
+    /// directory but keep its files, and from then on only those files show that it exists.
+    pub(super) fn store_if_emptied(&mut self, directory: Ino) -> Result<()> {
+        if self.directory(directory)?.entries.is_empty() {
+            self.store_names(directory)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Frees the key of a directory that is empty and has lost its name.
+    pub(super) fn release_key(&mut self, ino: Ino) {
+        if let Body::Directory(directory) = &self.inodes[&ino].body {
+            self.keys.remove(&directory.key);
+        }
+    }
+
+    /// Gives a directory the key of its new place, if it is empty. That keeps the names on the disk,
+    /// which traces show, the same as the paths.
+    pub(super) fn renew_key(&mut self, ino: Ino, parent: Ino, name: &str) -> Result<()> {
+        if self.directory(ino).is_ok_and(|directory| directory.entries.is_empty()) {
+            self.release_key(ino);
+            self.inode_mut(ino).body = self.subdirectory(parent, name, true)?;
+            self.keys.insert(self.directory(ino)?.key.clone());
+        }
+        Ok(())
     }
 
     /// The key for a new directory. If a directory that was moved away still has the obvious key, a
@@ -144,13 +165,14 @@ struct Directories<'a> {
 
 /// Reading from the disk.
 impl FileSystem {
-    /// Adds the files that a process finds on its disk. Call it once, after installing built-in entries.
+    /// Adds the files that a process finds on its disk, given the calls that the engine has recovered.
+    /// Call it once, after installing built-in entries.
     ///
     /// A crash keeps any subset of the unsynced changes to names, so two files can claim the same
     /// place. One of them gets it, and the disk is corrected, as `fsck` would do.
-    pub fn mount(&mut self, files: &Files) -> Result<()> {
+    pub fn mount(&mut self, disk: &[Call]) -> Result<()> {
         let (markers, regular): (Vec<_>, Vec<_>) =
-            files.iter().partition(|(name, _)| name.ends_with('/'));
+            files(disk).into_iter().partition(|(name, _)| name.ends_with('/'));
         let moves = markers.iter().filter_map(|(name, _)| name.split_once(SEPARATOR));
         let moved = moves.map(|(place, key)| (key, place)).collect();
         let mut directories = Directories { moved, ..Directories::default() };
@@ -165,9 +187,9 @@ impl FileSystem {
             }
         }
         let mut recovered = Vec::new();
-        for (name, bytes) in regular {
-            let ino = self.add_inode(Body::File(bytes.to_vec()), 0o644, false);
-            self.quota.bytes += bytes.len() as u64;
+        for (name, contents) in regular {
+            self.quota.bytes += contents.allocated() as u64;
+            let ino = self.add_inode(Body::File(contents), 0o644, false);
             self.inode_mut(ino).stored_as = Some(name.into());
             for (key, entry) in name.split(SEPARATOR).map(split) {
                 if let Some(parent) = self.recover_directory(key, &mut directories)
@@ -183,7 +205,9 @@ impl FileSystem {
         }
         // Files without a place go first, because another file may be about to take their name.
         recovered.sort_by_key(|ino| !self.inodes[ino].links.is_empty());
-        for ino in recovered.into_iter().chain(directories.found.into_values().flatten()) {
+        let directories = directories.found.into_values().flatten();
+        recovered.extend(directories.filter(|ino| self.inodes[ino].stored_as.is_some()));
+        for ino in recovered {
             self.store_names(ino)?;
             self.free_if_unused(ino);
         }
@@ -215,6 +239,19 @@ impl FileSystem {
         all.found.insert(key, Some(ino));
         Some(ino)
     }
+}
+
+/// The files that recovered calls describe, by name.
+fn files(disk: &[Call]) -> BTreeMap<&str, Contents> {
+    let mut files: BTreeMap<&str, Contents> = BTreeMap::new();
+    for call in disk {
+        match call {
+            Call::Write { file, at, bytes } => files.entry(file).or_default().write(*at, bytes),
+            Call::Truncate { file, length } => files.entry(file).or_default().set_len(*length),
+            _ => unreachable!("the engine recovers files as writes and lengths"),
+        }
+    }
+    files
 }
 
 /// Splits a place into the key of its directory and its name.

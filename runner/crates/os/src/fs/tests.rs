@@ -7,27 +7,17 @@ use sim_core::rng::Key;
 use super::*;
 use crate::Effect;
 
-struct Empty;
-
-impl Image for Empty {
-    fn entry(&self, _: &str) -> Option<ImageEntry> {
-        None
-    }
-
-    fn list(&self, _: &str) -> Vec<String> {
-        Vec::new()
-    }
-
-    fn read(&self, _: &str, _: u64, _: usize) -> Result<Vec<u8>> {
-        Err(Errno::NoEnt.into())
-    }
-}
-
-const EXT4: Settings = Settings { sync_covers_names: true, stores_directories: true };
+const EXT4: Settings =
+    Settings { sync_covers_names: true, stores_directories: true, is_limited: true };
 
 fn mounted(files: &Files, settings: Settings) -> FileSystem {
-    let mut fs = FileSystem::new(Arc::new(Empty), settings);
-    fs.mount(files).unwrap();
+    let write = |(file, bytes): (&str, &[u8])| Call::Write {
+        file: file.into(),
+        at: 0,
+        bytes: bytes.into(),
+    };
+    let mut fs = FileSystem::new(Arc::new(EmptyImage), settings);
+    fs.mount(&files.iter().map(write).collect::<Vec<_>>()).unwrap();
     fs
 }
 
@@ -112,6 +102,34 @@ fn a_write_to_a_replaced_file_does_not_reach_its_successor() {
     assert_eq!(tree(&mut fs, Ino::ROOT), ["log=new x1"]);
     fs.release(old);
     assert_eq!((fs.quota.bytes, fs.quota.entries), (3, 1));
+}
+
+#[test]
+fn a_hole_takes_no_space_before_or_after_a_restart() {
+    let mut fs = mounted(&Files::default(), EXT4);
+    let file = put(&mut fs, "a", "1").unwrap();
+    fs.truncate(file, 1 << 30).unwrap();
+    fs.write(file, 1 << 29, b"2").unwrap();
+    let mut restarted = FileSystem::new(Arc::new(EmptyImage), EXT4);
+    restarted.mount(&calls(&mut fs)).unwrap();
+    for mut fs in [fs, restarted] {
+        let file = fs.resolve(Ino::ROOT, "a", true).unwrap();
+        assert_eq!((fs.metadata(file).length, fs.quota.bytes), (1 << 30, 2 * 4_096));
+        assert_eq!(fs.read(file, (1 << 29) - 1, 3).unwrap(), b"\x002\0");
+        assert_eq!(fs.truncate(file, 1 << 44), Err(Errno::FBig.into()));
+        assert_eq!(fs.read(file, 0, usize::MAX), Err(Limit::ReadBytes.into()));
+    }
+}
+
+#[test]
+fn a_directory_that_a_crash_lost_is_stored_when_its_last_file_goes() {
+    let mut files = Files::default();
+    files.apply(&Call::Write { file: "d/a".into(), at: 0, bytes: Vec::new() });
+    let mut fs = mounted(&files, EXT4);
+    assert_eq!(calls(&mut fs), []);
+    fs.remove_file(Ino::ROOT, "d/a").unwrap();
+    rename(&mut fs, "d", "e").unwrap();
+    assert_eq!(described(&mut fs), ["d/ at 0: 0 bytes", "remove d/a", "rename d/ to e/"]);
 }
 
 /// Applies a random operation, which may well fail.

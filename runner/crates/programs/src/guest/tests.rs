@@ -52,7 +52,7 @@ fn started(main: &str) -> impl Iterator<Item = (Box<dyn Running>, Option<End>)> 
     RUNTIMES.iter().map(move |runtime| {
         let config = Config { runtime: *runtime, ..Config::default() };
         let random = ChaCha8Rng::seed_from_u64(1);
-        let mut guest = program.start("n0", &config, &Files::default(), random).expect("it starts");
+        let mut guest = program.start("n0", &config, &[], random).expect("it starts");
         let end = guest.run();
         (guest, end)
     })

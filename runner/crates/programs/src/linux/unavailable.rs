@@ -1,7 +1,7 @@
 //! Takes the place of `linux.rs` on platforms that cannot run Linux programs.
 
 use rand_chacha::ChaCha8Rng;
-use sim_core::files::Files;
+use sim_core::files::Call;
 
 use crate::config::Options;
 use crate::running::{End, Running};
@@ -28,7 +28,7 @@ impl Executable {
         _: &str,
         _: &[String],
         _: &Options,
-        _: &Files,
+        _: &[Call],
         _: ChaCha8Rng,
     ) -> Result<Box<dyn Running>, End> {
         match *self {}

@@ -15,14 +15,21 @@ pub(crate) const NOTSUP: Errno = 58;
 pub(crate) const fn number(errno: sim_os::Errno) -> Errno {
     use sim_os::Errno::*;
     match errno {
+        AddrInUse => 3,
+        AddrNotAvail => 4,
         Again => 6,
         BadF => 8,
         Busy => 10,
+        ConnRefused => 14,
+        ConnReset => 15,
         Exist => 20,
+        FBig => 22,
+        HostUnreach => 23,
         Inval => 28,
         Io => 29,
         IsDir => 31,
         Loop => 32,
+        MsgSize => 35,
         NameTooLong => 37,
         NoEnt => 44,
         NotConn => 53,
@@ -33,6 +40,7 @@ pub(crate) const fn number(errno: sim_os::Errno) -> Errno {
         Pipe => 64,
         RoFs => 69,
         SPipe => 70,
+        TimedOut => 73,
         XDev => 75,
     }
 }

@@ -172,18 +172,24 @@ fn writes_that_are_not_durable_are_limited() {
 
 #[test]
 fn disk_space_is_limited_over_all_files() {
-    let resize = |file: u32, size: u64| {
-        format!("(drop (call $resize (i32.const {file}) (i64.const {size})))")
+    let fill = |file: u32, mebibytes| {
+        let slowly = "(call $sleep (i64.const 20000000))";
+        let write = write(file, MIB, MIB);
+        repeat(mebibytes, &format!("{write} (drop (call $sync (i32.const {file}))) {slowly}"))
     };
-    let two_files =
-        |second| format!("{} (call $open (i32.const 101)) {}", resize(4, MIB), resize(5, second));
-    passes(&two_files(63 * MIB));
-    exceeds(&two_files(63 * MIB + 1), "64 MiB of disk space");
-    exceeds(&resize(4, 1 << 40), "64 MiB of disk space");
+    let full = format!("{} (call $open (i32.const 101)) {}", fill(4, 1), fill(5, 63));
     let removes = "(drop (call $unlink (i32.const 3) (i32.const 101) (i32.const 1)))";
-    let grows = |before: &str| format!("{} {before} {}", two_files(63 * MIB), resize(4, 64 * MIB));
+    let grows = |before: &str| format!("{full} {before} {}", write(4, MIB, 1));
     exceeds(&grows(removes), "64 MiB of disk space");
     passes(&grows(&format!("{removes} (drop (call $close (i32.const 5)))")));
+}
+
+#[test]
+fn a_hole_takes_no_disk_space() {
+    passes(&format!(
+        "(drop (call $resize (i32.const 4) (i64.const {}))) (call $reread)",
+        1_u64 << 40
+    ));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Programs, written as WebAssembly text, as the nodes of whole scenarios.
 
+mod files;
 mod limits;
 mod linux;
 mod messages;

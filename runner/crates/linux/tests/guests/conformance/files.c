@@ -106,6 +106,14 @@ int main(void) {
     SHOW((fstatfs(fd, &volume), volume.f_bavail > 0));
     SHOW((close(syscall(SYS_open, "a", O_WRONLY | O_TRUNC)), fstat(fd, &s), s.st_size));
 
+    // A sparse file that is larger than the simulated disk.
+    int sparse = open("sparse", O_RDWR | O_CREAT, 0600);
+    SHOW(ftruncate(sparse, 1 << 30));
+    SHOW(pwrite(sparse, "ab", 2, (1 << 29) - 1));
+    READ(pread(sparse, buffer, 6, (1 << 29) - 3));
+    SHOW((ftruncate(sparse, 1 << 29), ftruncate(sparse, 1 << 30), lseek(sparse, 0, SEEK_END)));
+    READ(pread(sparse, buffer, 6, (1 << 29) - 3));
+
     READ(read(open("/dev/zero", O_RDONLY), buffer, 4));
     SHOW(read(open("/dev/urandom", O_RDONLY), buffer, 4));
     int null = open("/dev/null", O_RDWR | O_CREAT | O_TRUNC, 0666);

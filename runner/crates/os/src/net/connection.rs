@@ -1,31 +1,28 @@
 //! One end of a TCP connection.
 //!
-//! As RFC 9293 has it, without congestion control: numbered bytes, cumulative acknowledgements, a window, and
-//! repetition after a timeout that follows the measured round trips (RFC 6298). Acknowledgements wait a little for data
-//! to travel with (RFC 1122, 4.2.3.2).
+//! It follows RFC 9293, without congestion control: sequence numbers, cumulative acknowledgements, a
+//! window, and retransmission after a timeout that follows the measured round trips (RFC 6298).
+//! Acknowledgements are delayed in the hope of travelling with data (RFC 1122, 4.2.3.2).
 
 use std::collections::{BTreeMap, VecDeque};
-use std::io;
-use std::task::{Context, Poll, ready};
 
 use sim_core::rng::Key;
 use sim_core::{Duration, NodeId, Time};
-use tokio::io::ReadBuf;
 
 use super::packet::{Bytes, Form, Packet};
-use super::ports::{LOOPBACK, PATHS, Place};
-use crate::kernel::{Machine, Wakers};
+use super::{Binding, Event, Socket, Stream, Wire};
+use crate::{Errno, Result};
 
-/// The most bytes of a packet. A network card takes as many at once, and cuts them itself.
+/// The most bytes of a packet. A network card with segmentation offload takes this many at once.
 const SEGMENT: usize = 16 << 10;
-/// How many bytes wait at the sender, and how many at the receiver.
+/// The size of the send buffer and of the receive buffer.
 const BUFFER: usize = 64 << 10;
 
-/// One read in so many returns a part of the bytes that have arrived.
+/// One read in this many returns only a part of the bytes that have arrived.
 const PARTS: u64 = 8;
 
 const MILLISECOND: u64 = 1_000_000;
-/// As Linux has them.
+/// The values of Linux.
 const FIRST_TIMEOUT: u64 = 1_000 * MILLISECOND;
 const LEAST_TIMEOUT: u64 = 200 * MILLISECOND;
 const MOST_TIMEOUT: u64 = 120_000 * MILLISECOND;
@@ -41,45 +38,27 @@ pub(super) struct Route {
     pub(super) remote: u16,
 }
 
-/// The way out of the node.
-pub(super) struct Wire<'a> {
-    pub(super) machine: &'a dyn Machine,
-    /// Packets from the node to itself, which use no network, each with its sender: the node, or its loopback address.
-    pub(super) loopback: &'a mut VecDeque<(NodeId, Packet)>,
-}
-
-impl Wire<'_> {
-    pub(super) fn send(&mut self, to: NodeId, packet: Packet) {
-        if [self.machine.me(), LOOPBACK, PATHS].contains(&to) {
-            self.loopback.push_back((to, packet));
-        } else {
-            self.machine.send(to, packet);
-        }
-    }
-}
-
-pub(super) struct Connection {
+/// One end of a connection.
+pub struct Connection {
+    stream: Stream,
     pub(super) route: Route,
     pub(super) number: u32,
-    /// Whether the other end has answered.
+    /// The handshake is complete.
     pub(super) is_open: bool,
     /// The listener that will accept it.
-    pub(super) accepted_at: Option<Place>,
-    /// Whether it has broken, so that neither end hears of the other.
+    pub(super) accepted_at: Option<Binding>,
+    /// It has been reset or has timed out.
     pub(super) is_broken: bool,
-    /// Why it has broken, until the program has read that.
-    error: Option<io::ErrorKind>,
-    /// Whether the program has closed it. Its bytes are still sent.
+    /// Why it is broken, until the program has seen that.
+    pub(super) error: Option<Errno>,
+    /// The program has closed it. Its remaining bytes are still sent.
     is_closed: bool,
-    /// Whether closing it throws away what is not sent.
     pub(super) resets_on_close: bool,
     outgoing: Outgoing,
     incoming: Incoming,
-    pub(super) readers: Wakers,
-    pub(super) writers: Wakers,
 }
 
-/// Something that takes up places in the stream: its bytes, or one place for its begin or its end.
+/// A segment. Its bytes take one sequence number each, and so do the start and the end of a stream.
 struct Part {
     at: u64,
     form: Form,
@@ -96,11 +75,11 @@ impl Part {
 struct Outgoing {
     /// Not acknowledged yet.
     sent: VecDeque<Part>,
-    /// For which the receiver had no room yet.
+    /// Waiting for room at the receiver.
     unsent: VecDeque<Part>,
-    /// The place after the last part that was sent.
+    /// The sequence number after the last part that was sent.
     next: u64,
-    /// The place up to which the receiver has room.
+    /// The sequence number up to which the receiver has room.
     limit: u64,
     /// How many bytes are in `sent` and `unsent`.
     buffered: usize,
@@ -108,7 +87,7 @@ struct Outgoing {
     has_ended: bool,
     /// The smoothed time of a round trip and its variation.
     round_trip: Option<(u64, u64)>,
-    /// A place whose acknowledgement measures a round trip, and when the bytes before it were sent.
+    /// A sequence number whose acknowledgement measures a round trip, and when the bytes before it were sent.
     measured: Option<(u64, Time)>,
     timeout: u64,
     attempts: u32,
@@ -117,7 +96,7 @@ struct Outgoing {
 
 #[derive(Default)]
 struct Incoming {
-    /// The place of the next part.
+    /// The sequence number of the next part.
     next: u64,
     /// The parts behind a gap.
     early: BTreeMap<u64, Part>,
@@ -126,7 +105,7 @@ struct Incoming {
     read: usize,
     unread: usize,
     has_ended: bool,
-    /// The room of which the other end was told, as a place.
+    /// The end of the window that was last advertised.
     told: u64,
     /// How many parts are not acknowledged.
     owed: u32,
@@ -140,9 +119,10 @@ impl Incoming {
 }
 
 impl Connection {
-    fn new(route: Route, number: u32) -> Self {
+    fn new(stream: Stream, route: Route, number: u32) -> Self {
         let outgoing = Outgoing { timeout: FIRST_TIMEOUT, ..Outgoing::default() };
         Self {
+            stream,
             route,
             number,
             is_open: false,
@@ -153,20 +133,24 @@ impl Connection {
             resets_on_close: false,
             outgoing,
             incoming: Incoming::default(),
-            readers: Wakers::default(),
-            writers: Wakers::default(),
         }
     }
 
-    pub(super) fn connect(wire: &mut Wire<'_>, route: Route, number: u32) -> Self {
-        let mut this = Self::new(route, number);
+    pub(super) fn connect(wire: &mut Wire, stream: Stream, route: Route, number: u32) -> Self {
+        let mut this = Self::new(stream, route, number);
         this.write_part(wire, Form::Syn, None);
         this
     }
 
     /// Answers a `Syn`.
-    pub(super) fn accept(wire: &mut Wire<'_>, at: Place, route: Route, syn: &Packet) -> Self {
-        let mut this = Self::new(route, syn.connection);
+    pub(super) fn accept(
+        wire: &mut Wire,
+        stream: Stream,
+        route: Route,
+        at: Binding,
+        syn: &Packet,
+    ) -> Self {
+        let mut this = Self::new(stream, route, syn.connection);
         this.accepted_at = Some(at);
         this.incoming.next = 1;
         this.outgoing.limit = syn.expects + u64::from(syn.window);
@@ -174,12 +158,12 @@ impl Connection {
         this
     }
 
-    /// When it wants to send something again.
+    /// The time of the next retransmission.
     pub(super) fn repeats_at(&self) -> Option<Time> {
         self.outgoing.repeat_at
     }
 
-    /// When it wants to acknowledge, if no data has done so before.
+    /// The time of the delayed acknowledgement.
     pub(super) fn acknowledges_at(&self) -> Option<Time> {
         self.incoming.acknowledge_at
     }
@@ -190,21 +174,21 @@ impl Connection {
         self.is_closed && (self.is_broken || is_sent)
     }
 
-    /// It breaks. As on Linux, a reset after the end of the other side is a broken pipe.
-    pub(super) fn fail(&mut self, error: io::ErrorKind) {
+    /// Breaks the connection. As on Linux, a reset after the peer's `Fin` is a broken pipe.
+    pub(super) fn fail(&mut self, wire: &mut Wire, error: Errno) {
         self.is_broken = true;
         self.error = Some(match error {
-            io::ErrorKind::ConnectionReset if self.incoming.has_ended => io::ErrorKind::BrokenPipe,
+            Errno::ConnReset if self.incoming.has_ended => Errno::Pipe,
             error => error,
         });
-        // The program never got to know of one that still waits for its listener.
+        // No program will close a connection that has not reached its listener.
         self.is_closed |= self.accepted_at.is_some();
         let has_ended = self.outgoing.has_ended;
         self.outgoing = Outgoing { has_ended, ..Outgoing::default() };
         self.incoming.early.clear();
         self.incoming.acknowledge_at = None;
-        self.readers.wake();
-        self.writers.wake();
+        wire.report(Event::Readable(Socket::Stream(self.stream)));
+        wire.report(Event::Writable(Socket::Stream(self.stream)));
     }
 }
 
@@ -212,25 +196,23 @@ impl Connection {
 impl Connection {
     pub(super) fn read(
         &mut self,
-        wire: &mut Wire<'_>,
-        cx: &mut Context<'_>,
-        into: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<()>> {
-        if into.remaining() == 0 {
-            return Poll::Ready(Ok(()));
+        wire: &mut Wire,
+        most: usize,
+        mut sink: impl FnMut(&[u8]),
+    ) -> Result<()> {
+        if most == 0 {
+            return Ok(());
         }
-        ready!(self.poll_end(cx));
         if self.incoming.unread == 0 {
-            let error = self.error.take_if(|_| !self.incoming.has_ended);
-            return Poll::Ready(error.map_or(Ok(()), |error| Err(error.into())));
+            return self.read_nothing();
         }
-        let mut left = self.part(self.incoming.unread).min(into.remaining());
+        let mut left = self.part(self.incoming.unread).min(most);
         while left > 0
             && let Some(first) = self.incoming.ready.front()
         {
             let bytes = &first.as_deref().unwrap_or_default()[self.incoming.read..];
             let length = bytes.len().min(left);
-            into.put_slice(&bytes[..length]);
+            sink(&bytes[..length]);
             left -= length;
             self.incoming.unread -= length;
             if length == bytes.len() {
@@ -240,16 +222,16 @@ impl Connection {
                 self.incoming.read += length;
             }
         }
-        // The other end waits for room, and hears of it when it is worth a packet.
+        // The peer may be waiting for room. It gets an update once that is worth a packet.
         let known = self.incoming.told.saturating_sub(self.incoming.next);
         if !self.is_broken && known < SEGMENT as u64 && self.incoming.room() >= BUFFER / 2 {
             self.acknowledge(wire);
         }
-        Poll::Ready(Ok(()))
+        Ok(())
     }
 
-    /// How many of the bytes that have arrived a read returns. TCP keeps no bounds between writes (RFC 9293, 3.9.1), and
-    /// they may arrive in any parts. The place in the stream decides, so a run that shrinks reads the same parts.
+    /// How many of the bytes that have arrived a read returns. TCP does not preserve the boundaries of
+    /// writes (RFC 9293, 3.9.1). The position in the stream decides, so shrinking keeps the same reads.
     fn part(&self, arrived: usize) -> usize {
         let place = self.incoming.next - arrived as u64;
         let end = u64::from(self.number) << 16 | u64::from(self.route.local);
@@ -257,87 +239,80 @@ impl Connection {
         if draw.below(PARTS) == 0 { 1 + draw.below(arrived as u64) as usize } else { arrived }
     }
 
-    /// Copies what could be read, and leaves it there.
-    pub(super) fn peek(
-        &mut self,
-        cx: &mut Context<'_>,
-        into: &mut ReadBuf<'_>,
-    ) -> Poll<io::Result<()>> {
-        ready!(self.poll_end(cx));
+    pub(super) fn peek(&mut self, mut most: usize, mut sink: impl FnMut(&[u8])) -> Result<()> {
         if self.incoming.unread == 0 {
-            let error = self.error.take_if(|_| !self.incoming.has_ended);
-            return Poll::Ready(error.map_or(Ok(()), |error| Err(error.into())));
+            return self.read_nothing();
         }
         let mut skip = self.incoming.read;
         for bytes in self.incoming.ready.iter().flatten() {
-            let bytes = &bytes[skip..];
-            into.put_slice(&bytes[..bytes.len().min(into.remaining())]);
-            skip = 0;
+            let length = most.min(bytes.len() - skip);
+            sink(&bytes[skip..][..length]);
+            (most, skip) = (most - length, 0);
         }
-        Poll::Ready(Ok(()))
+        Ok(())
     }
 
-    /// Ready when a read would not wait: for bytes, the end or an error.
-    pub(super) fn poll_end(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        if self.incoming.unread > 0 || self.is_read_closed() {
-            return Poll::Ready(());
+    /// The result of a read that finds no bytes.
+    fn read_nothing(&mut self) -> Result<()> {
+        if !self.is_read_closed() {
+            return Err(Errno::Again.into());
         }
-        self.readers.add(cx.waker());
-        Poll::Pending
+        self.error.take_if(|_| !self.incoming.has_ended).map_or(Ok(()), |error| Err(error.into()))
     }
 
-    /// Ready when a write would not wait: for room or an error.
-    pub(super) fn poll_room(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        if self.is_write_closed() || (self.is_open && self.outgoing.buffered < BUFFER) {
-            return Poll::Ready(());
-        }
-        self.writers.add(cx.waker());
-        Poll::Pending
+    /// Whether a read would not wait, because there are bytes, the end or an error.
+    #[must_use]
+    pub const fn can_read(&self) -> bool {
+        self.incoming.unread > 0 || self.is_read_closed()
+    }
+
+    /// Whether a write would not wait, because there is room or an error.
+    #[must_use]
+    pub const fn can_write(&self) -> bool {
+        self.is_write_closed() || (self.is_open && self.outgoing.buffered < BUFFER)
     }
 
     /// Whether the other end will send no more.
-    pub(super) const fn is_read_closed(&self) -> bool {
+    #[must_use]
+    pub const fn is_read_closed(&self) -> bool {
         self.incoming.has_ended || self.is_broken
     }
 
     /// Whether this end can send no more.
-    pub(super) const fn is_write_closed(&self) -> bool {
+    #[must_use]
+    pub const fn is_write_closed(&self) -> bool {
         self.outgoing.has_ended || self.is_broken
     }
 
-    pub(super) const fn take_error(&mut self) -> Option<io::ErrorKind> {
-        self.error.take()
+    /// Whether closing it discards its unsent bytes and resets it.
+    #[must_use]
+    pub const fn resets_on_close(&self) -> bool {
+        self.resets_on_close
     }
 
-    pub(super) fn write(
-        &mut self,
-        wire: &mut Wire<'_>,
-        cx: &mut Context<'_>,
-        bytes: &[u8],
-    ) -> Poll<io::Result<usize>> {
-        ready!(self.poll_room(cx));
+    pub(super) fn write(&mut self, wire: &mut Wire, bytes: &[u8]) -> Result<usize> {
+        if !self.can_write() {
+            return Err(Errno::Again.into());
+        }
         if self.is_write_closed() {
-            let error = self.error.take().unwrap_or(io::ErrorKind::BrokenPipe);
-            return Poll::Ready(Err(error.into()));
+            return Err(self.error.take().unwrap_or(Errno::Pipe).into());
         }
         let length = bytes.len().min(SEGMENT);
         if length > 0 {
             self.outgoing.buffered += length;
             self.write_part(wire, Form::Data, Some(bytes[..length].into()));
         }
-        Poll::Ready(Ok(length))
+        Ok(length)
     }
 
-    /// Writes no more. The other end reads everything and then the end.
-    pub(super) fn end(&mut self, wire: &mut Wire<'_>) {
+    pub(super) fn end(&mut self, wire: &mut Wire) {
         if !self.is_write_closed() {
             self.outgoing.has_ended = true;
             self.write_part(wire, Form::Fin, None);
         }
     }
 
-    /// The program needs it no more. If it has not read everything, the other end gets a reset, as from Linux.
-    pub(super) fn close(&mut self, wire: &mut Wire<'_>) {
+    pub(super) fn close(&mut self, wire: &mut Wire) {
         self.is_closed = true;
         if self.is_open && self.incoming.unread == 0 && !self.resets_on_close {
             self.end(wire);
@@ -349,7 +324,7 @@ impl Connection {
 
 /// For the network.
 impl Connection {
-    pub(super) fn on_packet(&mut self, wire: &mut Wire<'_>, packet: Packet) {
+    pub(super) fn on_packet(&mut self, wire: &mut Wire, packet: Packet) {
         match packet.form {
             Form::Reset if self.outgoing.has_ended && self.incoming.has_ended => {
                 // Both ends are done, and the other one has forgotten it.
@@ -357,8 +332,8 @@ impl Connection {
                 self.outgoing.unsent.clear();
                 self.outgoing.repeat_at = None;
             }
-            Form::Reset if self.is_open => self.fail(io::ErrorKind::ConnectionReset),
-            Form::Reset => self.fail(io::ErrorKind::ConnectionRefused),
+            Form::Reset if self.is_open => self.fail(wire, Errno::ConnReset),
+            Form::Reset => self.fail(wire, Errno::ConnRefused),
             Form::Syn => self.repeat(wire),
             Form::Data if self.is_closed && packet.at >= self.incoming.next => self.reset(wire),
             _ => {
@@ -374,7 +349,7 @@ impl Connection {
         }
     }
 
-    pub(super) fn on_timer(&mut self, wire: &mut Wire<'_>, now: Time) {
+    pub(super) fn on_timer(&mut self, wire: &mut Wire, now: Time) {
         if self.incoming.acknowledge_at.is_some_and(|at| at <= now) {
             self.acknowledge(wire);
         }
@@ -384,7 +359,7 @@ impl Connection {
         self.outgoing.attempts += 1;
         let most = if self.is_open { ATTEMPTS } else { ATTEMPTS_TO_OPEN };
         if self.outgoing.attempts > most {
-            return self.fail(io::ErrorKind::TimedOut);
+            return self.fail(wire, Errno::TimedOut);
         }
         self.outgoing.timeout = (2 * self.outgoing.timeout).min(MOST_TIMEOUT);
         self.outgoing.measured = None;
@@ -392,8 +367,8 @@ impl Connection {
         self.outgoing.repeat_at = Some(now + Duration::from_nanos(self.outgoing.timeout));
     }
 
-    /// Sends the oldest part again that is not acknowledged, or asks whether there is room for the next.
-    fn repeat(&mut self, wire: &mut Wire<'_>) {
+    /// Retransmits the oldest unacknowledged part, or probes the window.
+    fn repeat(&mut self, wire: &mut Wire) {
         let (at, form, bytes) = match self.outgoing.sent.front() {
             Some(part) => (part.at, part.form, part.bytes.clone()),
             None => (self.outgoing.next, Form::Probe, None),
@@ -401,7 +376,7 @@ impl Connection {
         self.send(wire, form, at, bytes);
     }
 
-    fn on_acknowledgement(&mut self, wire: &mut Wire<'_>, packet: &Packet) {
+    fn on_acknowledgement(&mut self, wire: &mut Wire, packet: &Packet) {
         let outgoing = &mut self.outgoing;
         let limit = packet.expects + u64::from(packet.window);
         outgoing.limit = outgoing.limit.max(limit);
@@ -412,12 +387,11 @@ impl Connection {
             has_progressed = true;
         }
         if has_progressed {
-            let now = wire.machine.now();
+            let now = wire.now;
             self.is_open = true;
-            if let Some((place, sent)) =
+            if let Some((_, sent)) =
                 outgoing.measured.take_if(|(place, _)| *place <= packet.expects)
             {
-                let _ = place;
                 outgoing.measure(now.since(sent).as_nanos());
             }
             outgoing.timeout = outgoing.estimate();
@@ -425,22 +399,22 @@ impl Connection {
             outgoing.repeat_at =
                 (!outgoing.sent.is_empty()).then(|| now + Duration::from_nanos(outgoing.timeout));
             if outgoing.buffered < BUFFER {
-                self.writers.wake();
+                wire.report(Event::Writable(Socket::Stream(self.stream)));
             }
         } else if outgoing.sent.is_empty() {
-            // The other end has no room, and lives.
+            // The peer is alive, but has no room.
             outgoing.attempts = 0;
         }
         self.transmit(wire);
     }
 
-    fn on_part(&mut self, wire: &mut Wire<'_>, part: Part) {
+    fn on_part(&mut self, wire: &mut Wire, part: Part) {
         if part.at > self.incoming.next {
             self.incoming.early.insert(part.at, part);
             return;
         }
         if part.at < self.incoming.next {
-            // It came again: the acknowledgement was lost.
+            // A retransmission, so the acknowledgement was lost.
             return self.acknowledge(wire);
         }
         let is_data = part.form == Form::Data;
@@ -448,11 +422,11 @@ impl Connection {
         while let Some(next) = self.incoming.early.remove(&self.incoming.next) {
             self.take(next);
         }
-        self.readers.wake();
+        wire.report(Event::Readable(Socket::Stream(self.stream)));
         if !is_data || self.incoming.owed >= 2 {
             self.acknowledge(wire);
         } else if self.incoming.acknowledge_at.is_none() {
-            self.incoming.acknowledge_at = Some(wire.machine.now() + DELAYED_ACK);
+            self.incoming.acknowledge_at = Some(wire.now + DELAYED_ACK);
         }
     }
 
@@ -469,13 +443,13 @@ impl Connection {
         }
     }
 
-    fn write_part(&mut self, wire: &mut Wire<'_>, form: Form, bytes: Bytes) {
+    fn write_part(&mut self, wire: &mut Wire, form: Form, bytes: Bytes) {
         self.outgoing.unsent.push_back(Part { at: 0, form, bytes });
         self.transmit(wire);
     }
 
     /// Sends what the receiver has room for. The last part may be larger than the rest of the room.
-    fn transmit(&mut self, wire: &mut Wire<'_>) {
+    fn transmit(&mut self, wire: &mut Wire) {
         while let Some(mut part) = self.outgoing.unsent.pop_front() {
             let outgoing = &mut self.outgoing;
             if part.bytes.is_some() && outgoing.next >= outgoing.limit {
@@ -485,7 +459,7 @@ impl Connection {
             part.at = outgoing.next;
             outgoing.next = part.end();
             if outgoing.measured.is_none() {
-                outgoing.measured = Some((outgoing.next, wire.machine.now()));
+                outgoing.measured = Some((outgoing.next, wire.now));
             }
             let (at, form, bytes) = (part.at, part.form, part.bytes.clone());
             outgoing.sent.push_back(part);
@@ -494,27 +468,27 @@ impl Connection {
         let outgoing = &mut self.outgoing;
         let waits = !outgoing.sent.is_empty() || !outgoing.unsent.is_empty();
         if waits && outgoing.repeat_at.is_none() {
-            outgoing.repeat_at = Some(wire.machine.now() + Duration::from_nanos(outgoing.timeout));
+            outgoing.repeat_at = Some(wire.now + Duration::from_nanos(outgoing.timeout));
         }
     }
 
-    fn acknowledge(&mut self, wire: &mut Wire<'_>) {
+    fn acknowledge(&mut self, wire: &mut Wire) {
         self.send(wire, Form::Ack, self.outgoing.next, None);
     }
 
-    /// Closes it, and tells the other end by a reset.
-    pub(super) fn abandon(&mut self, wire: &mut Wire<'_>) {
+    /// Closes it with a reset.
+    pub(super) fn abandon(&mut self, wire: &mut Wire) {
         self.resets_on_close = true;
         self.close(wire);
     }
 
-    fn reset(&mut self, wire: &mut Wire<'_>) {
+    fn reset(&mut self, wire: &mut Wire) {
         self.send(wire, Form::Reset, self.outgoing.next, None);
-        self.fail(io::ErrorKind::ConnectionReset);
+        self.fail(wire, Errno::ConnReset);
     }
 
-    /// Every packet acknowledges.
-    fn send(&mut self, wire: &mut Wire<'_>, form: Form, at: u64, bytes: Bytes) {
+    /// Sends a packet, which also acknowledges everything that has arrived.
+    fn send(&mut self, wire: &mut Wire, form: Form, at: u64, bytes: Bytes) {
         let incoming = &mut self.incoming;
         let room = incoming.room();
         incoming.told = incoming.next + room as u64;

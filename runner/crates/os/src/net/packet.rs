@@ -6,34 +6,7 @@ use std::rc::Rc;
 
 use sim_core::protocol::Kind;
 
-/// A message between two nodes: a segment of TCP, or a datagram of UDP.
-///
-/// ```
-/// use sim_core::process::{Node, Program};
-/// use sim_core::protocol::{Kind, Medium};
-/// use sim_tokio::Packet;
-/// # use sim_core::files::Call;
-/// # use sim_core::protocol::Never;
-///
-/// struct Shop;
-///
-/// impl Program for Shop {
-///     type Message = Packet;
-///     // …
-/// #   type Config = ();
-/// #   type Request = Never;
-/// #   type Reply = Never;
-/// #   type Record = Call;
-/// #   type State = ();
-/// #   const DISK: Medium<Call> = Medium::FILES;
-/// #   async fn run(node: Node<Self>) {}
-///
-///     // For `Subject::MESSAGES = Packet::KINDS`: traps and counters know these kinds.
-///     fn kind(packet: &Packet) -> Kind {
-///         packet.kind()
-///     }
-/// }
-/// ```
+/// A message between two nodes: a TCP segment or a UDP datagram.
 #[derive(Clone)]
 pub struct Packet {
     pub(super) form: Form,
@@ -41,18 +14,18 @@ pub struct Packet {
     pub(super) from: u16,
     /// The port of the receiver.
     pub(super) to: u16,
-    /// The connection, as its opener numbered it: tells it from an earlier one between the same ports.
+    /// The number that the connecting side chose, which distinguishes connections between the same ports.
     pub(super) connection: u32,
-    /// The place of the first byte in the stream.
+    /// The sequence number of the first byte.
     pub(super) at: u64,
-    /// The place of the next byte that the sender expects.
+    /// The sequence number that the sender expects next.
     pub(super) expects: u64,
-    /// How many bytes it has room for.
+    /// The number of bytes that the sender has room for.
     pub(super) window: u32,
     pub(super) bytes: Bytes,
 }
 
-/// The payload; none where there cannot be one.
+/// The payload, if this form of packet has one.
 pub(super) type Bytes = Option<Rc<[u8]>>;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -67,7 +40,7 @@ pub(super) enum Form {
     Fin,
     Reset,
     Datagram,
-    /// No socket took a datagram, as ICMP reports it.
+    /// ICMP's report that no socket received a datagram.
     Unreachable,
 }
 
@@ -88,7 +61,7 @@ impl Packet {
         self.bytes.as_deref().unwrap_or_default()
     }
 
-    /// The port to which it goes.
+    /// The port of the receiver.
     #[must_use]
     pub const fn port(&self) -> u16 {
         self.to

@@ -1,0 +1,91 @@
+//! The addresses and names of nodes.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use sim_core::NodeId;
+
+use super::Network;
+use crate::{Errno, Result};
+
+/// The peer of a packet that a node sends to itself at `127.0.0.1`. No node has this number.
+pub(super) const LOOPBACK: NodeId = NodeId(u32::MAX);
+
+/// The peer of a packet of a Unix socket.
+pub(super) const PATHS: NodeId = NodeId(u32::MAX - 1);
+
+/// The address of a node: `10.0.0.1` for the first one, `10.0.0.2` for the second.
+#[must_use]
+pub const fn address(node: NodeId) -> IpAddr {
+    let [_, high, middle, low] = (node.0 + 1).to_be_bytes();
+    IpAddr::V4(Ipv4Addr::new(10, high, middle, low))
+}
+
+/// A socket that packets can be sent to, on this node or another.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Peer {
+    pub(super) node: NodeId,
+    pub(super) port: u16,
+}
+
+impl Peer {
+    /// Its address as a program sees it.
+    #[must_use]
+    pub const fn address(self) -> SocketAddr {
+        let is_loopback = self.node.0 == LOOPBACK.0;
+        let ip = if is_loopback { IpAddr::V4(Ipv4Addr::LOCALHOST) } else { address(self.node) };
+        SocketAddr::new(ip, self.port)
+    }
+}
+
+impl Network {
+    /// The number of nodes.
+    #[must_use]
+    pub const fn nodes(&self) -> u32 {
+        self.nodes
+    }
+
+    /// The host names of the nodes, in their order.
+    #[must_use]
+    pub fn hosts(&self) -> &[String] {
+        &self.hosts
+    }
+
+    /// The address of a host, given its name or its address as text.
+    #[must_use]
+    pub fn lookup(&self, host: &str) -> Option<IpAddr> {
+        if let Ok(ip) = host.trim_matches(['[', ']']).parse() {
+            return Some(ip);
+        }
+        match self.hosts.iter().position(|name| name == host) {
+            Some(index) => Some(address(NodeId(index as u32))),
+            None => (host == "localhost").then_some(Ipv4Addr::LOCALHOST.into()),
+        }
+    }
+
+    /// The peer at an address, or [`Errno::HostUnreach`] if no node has that address.
+    pub fn route(&self, to: SocketAddr) -> Result<Peer> {
+        let node = match to.ip().to_canonical() {
+            ip if ip.is_loopback() || ip.is_unspecified() => Some(LOOPBACK),
+            IpAddr::V4(ip) if ip.octets()[0] == 10 => {
+                let [_, high, middle, low] = ip.octets();
+                let index = u32::from_be_bytes([0, high, middle, low]).checked_sub(1);
+                index.filter(|index| *index < self.nodes).map(NodeId)
+            }
+            _ => None,
+        };
+        Ok(Peer { node: node.ok_or(Errno::HostUnreach)?, port: to.port() })
+    }
+
+    /// The Unix socket that listens at a path.
+    pub fn route_to_path(&self, path: &str) -> Result<Peer> {
+        Ok(Peer { node: PATHS, port: *self.paths.get(path).ok_or(Errno::NoEnt)? })
+    }
+
+    /// Checks that an address belongs to this node.
+    pub fn check_local(&self, at: SocketAddr) -> Result<()> {
+        match self.route(at) {
+            Ok(Peer { node, .. }) if node == self.wire.me || node == LOOPBACK => Ok(()),
+            _ => Err(Errno::AddrNotAvail.into()),
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! The ports of a node, each bound to one of its addresses or to all of them.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use sim_core::NodeId;
+
+use super::addresses::{LOOPBACK, PATHS};
+
+/// The packets that a socket receives, by the address to which they were sent.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Scope {
+    All,
+    /// Those of the node itself, to `127.0.0.1`.
+    Loopback,
+    /// Those to its own address.
+    Network,
+    /// Those of Unix sockets.
+    Paths,
+}
+
+/// A port, and the addresses of the node at which it is open.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Binding {
+    port: u16,
+    scope: Scope,
+}
+
+impl Binding {
+    /// The port.
+    #[must_use]
+    pub const fn port(self) -> u16 {
+        self.port
+    }
+
+    pub(super) fn of(address: SocketAddr) -> Self {
+        let scope = match address.ip().to_canonical() {
+            ip if ip.is_unspecified() => Scope::All,
+            ip if ip.is_loopback() => Scope::Loopback,
+            _ => Scope::Network,
+        };
+        Self { port: address.port(), scope }
+    }
+
+    /// The binding of a Unix socket.
+    pub(super) const fn of_path(number: u16) -> Self {
+        Self { port: number, scope: Scope::Paths }
+    }
+
+    /// Whether two sockets cannot have these bindings at the same time.
+    fn excludes(self, other: Self) -> bool {
+        let both = [self.scope, other.scope];
+        let meets =
+            both[0] == both[1] || (both.contains(&Scope::All) && !both.contains(&Scope::Paths));
+        self.port == other.port && meets
+    }
+}
+
+/// The open ports of a kind.
+pub(super) struct Ports<T>(BTreeMap<Binding, T>);
+
+impl<T> Default for Ports<T> {
+    fn default() -> Self {
+        Self(BTreeMap::new())
+    }
+}
+
+impl<T> Ports<T> {
+    pub(super) fn open(&mut self, binding: Binding, socket: T) {
+        self.0.insert(binding, socket);
+    }
+
+    pub(super) fn close(&mut self, binding: Binding) -> Option<T> {
+        self.0.remove(&binding)
+    }
+
+    pub(super) fn get(&self, binding: Binding) -> &T {
+        self.0.get(&binding).expect("the port's socket is still open")
+    }
+
+    pub(super) fn at(&mut self, binding: Binding) -> &mut T {
+        self.0.get_mut(&binding).expect("the port's socket is still open")
+    }
+
+    pub(super) fn is_open(&self, binding: Binding) -> bool {
+        self.0.contains_key(&binding)
+    }
+
+    /// Whether another socket conflicts with this binding.
+    pub(super) fn is_taken(&self, binding: Binding) -> bool {
+        self.at_port(binding.port).any(|other| binding.excludes(other))
+    }
+
+    pub(super) fn has_port(&self, port: u16) -> bool {
+        self.at_port(port).next().is_some()
+    }
+
+    /// The binding that receives a packet from this sender to this port.
+    pub(super) fn receiving(&self, from: NodeId, port: u16) -> Option<Binding> {
+        let addressed = match from {
+            PATHS => Scope::Paths,
+            LOOPBACK => Scope::Loopback,
+            _ => Scope::Network,
+        };
+        let receives = |binding: &Binding| {
+            binding.scope == addressed || (binding.scope == Scope::All && addressed != Scope::Paths)
+        };
+        self.at_port(port).find(receives)
+    }
+
+    fn at_port(&self, port: u16) -> impl Iterator<Item = Binding> {
+        let (first, last) =
+            (Binding { port, scope: Scope::All }, Binding { port, scope: Scope::Paths });
+        self.0.range(first..=last).map(|(binding, _)| *binding)
+    }
+}

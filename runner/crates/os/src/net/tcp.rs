@@ -1,0 +1,205 @@
+//! Listeners and streams. Unix stream sockets are TCP connections of a node to itself.
+
+use std::collections::VecDeque;
+use std::net::SocketAddr;
+
+use sim_core::NodeId;
+use sim_core::hash::content;
+
+use super::addresses::LOOPBACK;
+use super::connection::Route;
+use super::packet::Form;
+use super::{Binding, Connection, Event, Network, Packet, Peer, Socket, Stream, Wire};
+use crate::{Errno, Result};
+
+/// The number of connections that can wait at a Unix socket.
+const PATH_BACKLOG: usize = 1_024;
+
+pub(super) struct Listener {
+    /// The most connections that can wait to be accepted.
+    backlog: usize,
+    ready: VecDeque<Stream>,
+}
+
+/// Listeners.
+impl Network {
+    /// Listens at a [local](Self::check_local) address. If its port is 0, a free one is chosen.
+    pub fn listen(&mut self, at: SocketAddr, backlog: usize) -> Result<Binding> {
+        self.opened += 1;
+        let binding = self.bind(at, |binding| self.listeners.is_taken(binding))?;
+        self.listeners.open(binding, Listener { backlog, ready: VecDeque::new() });
+        Ok(binding)
+    }
+
+    /// Listens at a path. No file appears there.
+    pub fn listen_at_path(&mut self, path: &str) -> Result<Binding> {
+        if self.paths.contains_key(path) {
+            return Err(Errno::AddrInUse.into());
+        }
+        self.opened += 1;
+        let port = self.free_port(0, |port| self.listeners.is_taken(Binding::of_path(port)))?;
+        let listener = Listener { backlog: PATH_BACKLOG, ready: VecDeque::new() };
+        self.listeners.open(Binding::of_path(port), listener);
+        self.paths.insert(path.to_owned(), port);
+        Ok(Binding::of_path(port))
+    }
+
+    /// Takes the oldest connection whose handshake is complete.
+    pub fn accept(&mut self, listener: Binding) -> Result<Stream> {
+        Ok(self.listeners.at(listener).ready.pop_front().ok_or(Errno::Again)?)
+    }
+
+    /// Closes a listener. As on Linux, the connections that it has not accepted are reset.
+    pub fn close_listener(&mut self, listener: Binding) {
+        self.paths.retain(|_, port| Binding::of_path(*port) != listener);
+        for stream in self.listeners.close(listener).into_iter().flat_map(|it| it.ready) {
+            self.act(stream, Connection::abandon);
+        }
+        self.wire.report(Event::Gone(Socket::Listener(listener)));
+    }
+}
+
+/// Streams.
+impl Network {
+    /// Starts to connect from a local port, or from any if that is 0. The stream becomes writable
+    /// when the handshake has succeeded or [failed](Self::take_error).
+    pub fn connect(&mut self, local: u16, to: Peer) -> Result<Stream> {
+        self.opened += 1;
+        let number = content(&(self.salt, self.opened)) as u32;
+        let route = |local| Route { peer: to.node, local, remote: to.port };
+        let is_taken =
+            |local| self.listeners.has_port(local) || self.routes.contains_key(&route(local));
+        let route = route(self.free_port(local, is_taken)?);
+        Ok(self.add(|stream, wire| Connection::connect(wire, stream, route, number)))
+    }
+
+    /// The state of a stream.
+    #[must_use]
+    pub fn connection(&self, stream: Stream) -> &Connection {
+        &self.connections[stream.0]
+    }
+
+    /// The address of this end of a TCP stream.
+    #[must_use]
+    pub fn local_address(&self, stream: Stream) -> SocketAddr {
+        let Route { peer, local, .. } = self.connection(stream).route;
+        Peer { node: if peer == LOOPBACK { LOOPBACK } else { self.wire.me }, port: local }.address()
+    }
+
+    /// The address of the other end of a TCP stream.
+    #[must_use]
+    pub fn peer_address(&self, stream: Stream) -> SocketAddr {
+        let Route { peer, remote, .. } = self.connection(stream).route;
+        Peer { node: peer, port: remote }.address()
+    }
+
+    /// Passes at most this many bytes to `sink`, in any number of pieces. There are none at the end
+    /// of the stream.
+    pub fn read(&mut self, stream: Stream, most: usize, sink: impl FnMut(&[u8])) -> Result<()> {
+        self.act(stream, |connection, wire| connection.read(wire, most, sink))
+    }
+
+    /// Like [`read`](Self::read), but leaves the bytes in the stream.
+    pub fn peek(&mut self, stream: Stream, most: usize, sink: impl FnMut(&[u8])) -> Result<()> {
+        self.connections[stream.0].peek(most, sink)
+    }
+
+    /// Writes the first part of these bytes, and returns its length.
+    pub fn write(&mut self, stream: Stream, bytes: &[u8]) -> Result<usize> {
+        self.act(stream, |connection, wire| connection.write(wire, bytes))
+    }
+
+    /// Takes the error that broke a connection, unless the program has already seen it.
+    pub fn take_error(&mut self, stream: Stream) -> Option<Errno> {
+        self.connections[stream.0].error.take()
+    }
+
+    /// Sets whether closing a stream discards its unsent bytes and resets it, as `SO_LINGER` with a
+    /// time of 0 does.
+    pub fn set_resets_on_close(&mut self, stream: Stream, resets: bool) {
+        self.connections[stream.0].resets_on_close = resets;
+    }
+
+    /// Ends writing. The peer reads all earlier bytes, and then the end of the stream.
+    pub fn shut_down(&mut self, stream: Stream) {
+        self.act(stream, Connection::end);
+    }
+
+    /// Closes a stream. As on Linux, it is reset if it has unread bytes.
+    pub fn close(&mut self, stream: Stream) {
+        self.act(stream, Connection::close);
+    }
+}
+
+/// Packets.
+impl Network {
+    pub(super) fn on_segment(&mut self, from: NodeId, packet: Packet) {
+        let route = Route { peer: from, local: packet.to, remote: packet.from };
+        let known = self.routes.get(&route).copied();
+        if let Some(stream) = known.filter(|it| self.connection(*it).number == packet.connection) {
+            self.act(stream, |connection, wire| connection.on_packet(wire, packet));
+            self.owing.push(stream);
+            return self.queue_if_open(stream);
+        }
+        match (packet.form, self.listeners.receiving(from, packet.to)) {
+            (Form::Reset, _) => {}
+            (Form::Syn, Some(binding)) => {
+                let listener = self.listeners.get(binding);
+                if listener.ready.len() >= listener.backlog {
+                    // The peer will retransmit.
+                    return;
+                }
+                if let Some(old) = known {
+                    // The peer has restarted, and has chosen the same port again.
+                    self.act(old, |old, wire| old.fail(wire, Errno::ConnReset));
+                }
+                self.add(|stream, wire| Connection::accept(wire, stream, route, binding, &packet));
+            }
+            _ => self.wire.refuse(from, packet, Form::Reset),
+        }
+    }
+
+    /// Gives a connection to its listener if its handshake has just completed.
+    fn queue_if_open(&mut self, stream: Stream) {
+        let connection = self.connections.get_mut(stream.0).filter(|it| it.is_open);
+        let Some(binding) = connection.and_then(|it| it.accepted_at.take()) else { return };
+        if self.listeners.is_open(binding) {
+            self.listeners.at(binding).ready.push_back(stream);
+            self.wire.report(Event::Readable(Socket::Listener(binding)));
+        } else {
+            self.act(stream, Connection::abandon);
+        }
+    }
+
+    fn add(&mut self, create: impl FnOnce(Stream, &mut Wire) -> Connection) -> Stream {
+        let stream = Stream(self.connections.vacant_key());
+        let connection = create(stream, &mut self.wire);
+        self.routes.insert(connection.route, stream);
+        self.advance_timer(connection.repeats_at());
+        self.connections.insert(connection);
+        stream
+    }
+
+    /// Applies an operation to a connection, and then updates the routes and the timer.
+    pub(super) fn act<T>(
+        &mut self,
+        stream: Stream,
+        operation: impl FnOnce(&mut Connection, &mut Wire) -> T,
+    ) -> T {
+        let connection = &mut self.connections[stream.0];
+        let result = operation(connection, &mut self.wire);
+        let (route, repeats_at) = (connection.route, connection.repeats_at());
+        // Another connection may have taken over the route.
+        if (connection.is_broken || connection.is_over())
+            && self.routes.get(&route) == Some(&stream)
+        {
+            self.routes.remove(&route);
+        }
+        if connection.is_over() {
+            self.connections.remove(stream.0);
+            self.wire.report(Event::Gone(Socket::Stream(stream)));
+        }
+        self.advance_timer(repeats_at);
+        result
+    }
+}

@@ -1,0 +1,122 @@
+//! UDP. A datagram is a message of the simulation, so it can be lost, duplicated and reordered.
+
+use std::collections::VecDeque;
+use std::net::SocketAddr;
+use std::rc::Rc;
+
+use sim_core::NodeId;
+
+use super::packet::Form;
+use super::{Binding, Event, Network, Packet, Peer, Socket};
+use crate::{Errno, Result};
+
+/// The most bytes of a datagram: 65,535 less the headers of IPv4 and UDP.
+pub const LONGEST_DATAGRAM: usize = 65_507;
+
+/// The most datagrams that wait to be received. Further ones are dropped.
+const CAPACITY: usize = 1_024;
+
+/// The state of a UDP socket.
+#[derive(Default)]
+pub(super) struct Mailbox {
+    /// The only sender that it receives from, if it is connected.
+    peer: Option<Peer>,
+    arrived: VecDeque<(Peer, Rc<[u8]>)>,
+    /// A datagram to its peer has found no socket, and the program does not know yet.
+    is_refused: bool,
+}
+
+impl Network {
+    /// Opens a UDP socket at a [local](Self::check_local) address. If its port is 0, a free one is
+    /// chosen.
+    pub fn open_udp(&mut self, at: SocketAddr) -> Result<Binding> {
+        self.opened += 1;
+        let binding = self.bind(at, |binding| self.mailboxes.is_taken(binding))?;
+        self.mailboxes.open(binding, Mailbox::default());
+        Ok(binding)
+    }
+
+    /// Makes a UDP socket receive only from this peer.
+    pub fn connect_udp(&mut self, socket: Binding, peer: Peer) {
+        self.mailboxes.at(socket).peer = Some(peer);
+    }
+
+    /// The peer that a UDP socket is connected to.
+    pub fn udp_peer(&self, socket: Binding) -> Result<Peer> {
+        Ok(self.mailboxes.get(socket).peer.ok_or(Errno::NotConn)?)
+    }
+
+    /// Takes the pending error of a UDP socket.
+    pub fn take_udp_error(&mut self, socket: Binding) -> Result<()> {
+        let is_refused = std::mem::take(&mut self.mailboxes.at(socket).is_refused);
+        if is_refused { Err(Errno::ConnRefused.into()) } else { Ok(()) }
+    }
+
+    /// Whether receiving would not wait, because there is a datagram or an error.
+    #[must_use]
+    pub fn can_receive(&self, socket: Binding) -> bool {
+        let mailbox = self.mailboxes.get(socket);
+        mailbox.is_refused || !mailbox.arrived.is_empty()
+    }
+
+    /// Sends a datagram. That never has to wait.
+    pub fn send(&mut self, socket: Binding, to: Peer, bytes: &[u8]) -> Result<()> {
+        if bytes.len() > LONGEST_DATAGRAM {
+            return Err(Errno::MsgSize.into());
+        }
+        self.take_udp_error(socket)?;
+        let packet = Packet {
+            form: Form::Datagram,
+            from: socket.port(),
+            to: to.port,
+            connection: 0,
+            at: 0,
+            expects: 0,
+            window: 0,
+            bytes: Some(bytes.into()),
+        };
+        self.wire.send(to.node, packet);
+        Ok(())
+    }
+
+    /// The oldest datagram and its sender. It stays in the socket.
+    pub fn peek_datagram(&mut self, socket: Binding) -> Result<(Peer, Rc<[u8]>)> {
+        self.take_udp_error(socket)?;
+        Ok(self.mailboxes.get(socket).arrived.front().ok_or(Errno::Again)?.clone())
+    }
+
+    /// Takes the oldest datagram, with its sender.
+    pub fn receive(&mut self, socket: Binding) -> Result<(Peer, Rc<[u8]>)> {
+        self.take_udp_error(socket)?;
+        Ok(self.mailboxes.at(socket).arrived.pop_front().ok_or(Errno::Again)?)
+    }
+
+    /// Closes a UDP socket.
+    pub fn close_udp(&mut self, socket: Binding) {
+        self.mailboxes.close(socket);
+        self.wire.report(Event::Gone(Socket::Datagram(socket)));
+    }
+
+    pub(super) fn on_datagram(&mut self, from: NodeId, packet: Packet) {
+        let sender = Peer { node: from, port: packet.from };
+        let accepts = |it: &Binding| self.mailboxes.get(*it).peer.is_none_or(|peer| peer == sender);
+        let Some(socket) = self.mailboxes.receiving(from, packet.to).filter(accepts) else {
+            return self.wire.refuse(from, packet, Form::Unreachable);
+        };
+        let arrived = &mut self.mailboxes.at(socket).arrived;
+        if arrived.len() < CAPACITY {
+            arrived.push_back((sender, packet.bytes.unwrap_or_default()));
+            self.wire.report(Event::Readable(Socket::Datagram(socket)));
+        }
+    }
+
+    /// As on Linux, only a connected socket gets the error.
+    pub(super) fn on_unreachable(&mut self, from: NodeId, packet: &Packet) {
+        let Some(socket) = self.mailboxes.receiving(from, packet.to) else { return };
+        let mailbox = self.mailboxes.at(socket);
+        if mailbox.peer == Some(Peer { node: from, port: packet.from }) {
+            mailbox.is_refused = true;
+            self.wire.report(Event::Readable(Socket::Datagram(socket)));
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! What a program finds in its files after a fault.
+
+use crate::{sweep, try_sweep};
+
+/// Appends a byte to the file `a` without syncing it, and exits if the file then has two.
+const APPENDS: &str = r#"(module
+    (import "wasi_snapshot_preview1" "path_open"
+        (func $open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_seek" (func $seek (param i32 i64 i32 i32) (result i32)))
+    (memory (export "memory") 1)
+    (data (i32.const 0) "\64\00\00\00\01\00\00\00")
+    (data (i32.const 100) "a")
+    (func (export "_start")
+        (drop (call $open (i32.const 3) (i32.const 0) (i32.const 100) (i32.const 1) (i32.const 1)
+            (i64.const 0) (i64.const 0) (i32.const 0) (i32.const 16)))
+        (drop (call $seek (i32.const 4) (i64.const 0) (i32.const 2) (i32.const 24)))
+        (drop (call $write (i32.const 4) (i32.const 0) (i32.const 1) (i32.const 16)))
+        (br_if 0 (i32.load (i32.const 24)))
+        (loop (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 16))) (br 0))))"#;
+
+fn scenario(faults: &str) -> String {
+    format!("faults: [{faults}]\nrun: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_panic] }}")
+}
+
+/// Whether the process after these faults finds the write of the first one.
+fn survives(faults: &str) -> bool {
+    crate::violation(&sweep(&[APPENDS.into()], &scenario(faults))).contains("exited with code 0")
+}
+
+#[test]
+fn an_unsynced_write_survives_a_kill_but_no_crash() {
+    assert!(survives("{ kill: n0, at: 10ms, until: 20ms }"));
+    assert!(survives("{ kill: n0, at: 10ms }, { restart: n0, at: 20ms }"));
+    assert!(survives("{ kill: it, when: { step: start, times: 1 }, lasting: 10ms }"));
+    assert!(!survives("{ crash: n0, at: 10ms, until: 20ms }"));
+    let crash = "{ crash: n0, at: 15ms, until: 16ms, regardless: true }";
+    assert!(!survives(&format!("{{ kill: n0, at: 10ms, until: 20ms }}, {crash}")));
+}
+
+#[test]
+fn a_triggered_kill_takes_one_node() {
+    for nodes in ["rest", "'it,another'"] {
+        let faults = format!("{{ kill: {nodes}, when: {{ step: start }} }}");
+        let errors = try_sweep(&[APPENDS.into(), APPENDS.into()], &scenario(&faults)).err();
+        assert!(errors.is_some_and(|it| it.contains("a separate entry for each node")), "{nodes}");
+    }
+}

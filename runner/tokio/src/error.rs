@@ -1,0 +1,40 @@
+//! The errors of the simulated operating system, as those of the standard library.
+
+use std::io::{self, ErrorKind};
+
+use sim_os::{Errno, Error};
+
+/// The error that the standard library would report for this one.
+pub(crate) fn io_error(error: impl Into<Error>) -> io::Error {
+    let errno = match error.into() {
+        Error::Errno(errno) => errno,
+        Error::Limit(limit) => unreachable!("a service has no limits, but {limit}"),
+    };
+    io::Error::from(match errno {
+        // The standard library has no stable kind for this error.
+        Errno::BadF => return io::Error::from_raw_os_error(libc::EBADF),
+        Errno::AddrInUse => ErrorKind::AddrInUse,
+        Errno::AddrNotAvail => ErrorKind::AddrNotAvailable,
+        Errno::Again => ErrorKind::WouldBlock,
+        Errno::Busy => ErrorKind::ResourceBusy,
+        Errno::ConnRefused => ErrorKind::ConnectionRefused,
+        Errno::ConnReset => ErrorKind::ConnectionReset,
+        Errno::Exist => ErrorKind::AlreadyExists,
+        Errno::FBig => ErrorKind::FileTooLarge,
+        Errno::HostUnreach => ErrorKind::HostUnreachable,
+        Errno::Inval | Errno::MsgSize => ErrorKind::InvalidInput,
+        Errno::IsDir => ErrorKind::IsADirectory,
+        Errno::NameTooLong => ErrorKind::InvalidFilename,
+        Errno::NoEnt => ErrorKind::NotFound,
+        Errno::NotConn => ErrorKind::NotConnected,
+        Errno::NotDir => ErrorKind::NotADirectory,
+        Errno::NotEmpty => ErrorKind::DirectoryNotEmpty,
+        Errno::Perm => ErrorKind::PermissionDenied,
+        Errno::Pipe => ErrorKind::BrokenPipe,
+        Errno::RoFs => ErrorKind::ReadOnlyFilesystem,
+        Errno::SPipe => ErrorKind::NotSeekable,
+        Errno::TimedOut => ErrorKind::TimedOut,
+        Errno::XDev => ErrorKind::CrossesDevices,
+        Errno::Io | Errno::Loop | Errno::NotSock => ErrorKind::Other,
+    })
+}

@@ -1,0 +1,147 @@
+//! Connects the network stack of [`sim_os`] to the node's messages and timers, and to the tasks that wait.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::future::poll_fn;
+use std::io;
+use std::pin::Pin;
+use std::rc::Rc;
+use std::task::{Context, Poll, Waker};
+
+use sim_core::Time;
+use sim_core::files::Call;
+use sim_core::process::{Node, Program};
+use sim_os::Errno;
+use sim_os::net::{Event, Network, Packet, Socket};
+
+use crate::error::io_error;
+use crate::kernel::{Kernel, Waiting};
+
+/// The network of a node, and the tasks that wait for it.
+pub(crate) struct Driver {
+    pub(crate) network: RefCell<Network>,
+    /// The tasks that wait for each socket, by [`Direction`].
+    waiting: RefCell<BTreeMap<Socket, [Vec<Waker>; 2]>>,
+    /// The task that runs [`interrupts`], and the timer that it has set.
+    interrupts: RefCell<Option<(Waker, Option<Time>)>>,
+}
+
+/// What a task waits for a socket to allow.
+#[derive(Clone, Copy)]
+pub(super) enum Direction {
+    Read,
+    Write,
+}
+
+impl Driver {
+    pub(crate) fn new(network: Network) -> Self {
+        Self {
+            network: network.into(),
+            waiting: RefCell::default(),
+            interrupts: RefCell::default(),
+        }
+    }
+
+    fn wake(&self, socket: Socket, direction: Direction) {
+        if let Some(wakers) = self.waiting.borrow_mut().get_mut(&socket) {
+            wakers[direction as usize].drain(..).for_each(Waker::wake);
+        }
+    }
+}
+
+impl Kernel {
+    /// Calls the network on behalf of the program.
+    pub(super) fn net<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
+        let result = self.drive(operation);
+        let network = self.driver.network.borrow();
+        if let Some((waker, timer)) = &*self.driver.interrupts.borrow()
+            && (*timer != network.timer() || network.has_local_packet())
+        {
+            waker.wake_by_ref();
+        }
+        result
+    }
+
+    /// Attempts an operation on a socket. If it has to wait, the task is woken when it is worth another attempt.
+    pub(super) fn poll_net<T>(
+        &self,
+        cx: &Context<'_>,
+        (socket, direction): (Socket, Direction),
+        operation: impl FnOnce(&mut Network) -> sim_os::Result<T>,
+    ) -> Poll<io::Result<T>> {
+        match self.net(operation) {
+            Err(sim_os::Error::Errno(Errno::Again)) => {
+                let mut waiting = self.driver.waiting.borrow_mut();
+                let wakers = &mut waiting.entry(socket).or_default()[direction as usize];
+                if !wakers.iter().any(|known| known.will_wake(cx.waker())) {
+                    wakers.push(cx.waker().clone());
+                }
+                Poll::Pending
+            }
+            result => Poll::Ready(result.map_err(io_error)),
+        }
+    }
+
+    /// Calls the network, and carries out the events that result.
+    fn drive<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
+        let mut network = self.driver.network.borrow_mut();
+        network.set_time(self.now());
+        let result = operation(&mut network);
+        while let Some(event) = network.next_event() {
+            match event {
+                Event::Send(to, packet) => self.machine.send(to, packet),
+                Event::Readable(socket) => self.driver.wake(socket, Direction::Read),
+                Event::Writable(socket) => self.driver.wake(socket, Direction::Write),
+                Event::Gone(socket) => drop(self.driver.waiting.borrow_mut().remove(&socket)),
+            }
+        }
+        result
+    }
+}
+
+/// The result of waiting for a condition, as an operation for [`Kernel::poll_net`].
+pub(super) fn wait_unless(is_ready: bool) -> sim_os::Result<()> {
+    if is_ready { Ok(()) } else { Err(Errno::Again.into()) }
+}
+
+/// Gives the network its packets and fires its timer, as interrupts would.
+pub(crate) async fn interrupts<A>(node: Node<A>, kernel: Rc<Kernel>)
+where
+    A: Program<Message = Packet, Record = Call>,
+{
+    let mut packet = node.receive();
+    let mut armed: Option<(Time, Waiting<()>)> = None;
+    let mut has_yielded = false;
+    poll_fn(move |cx| {
+        loop {
+            if let Poll::Ready((from, arrived)) = Pin::new(&mut packet).poll(cx) {
+                packet = node.receive();
+                kernel.drive(|network| network.on_packet(from, arrived));
+                continue;
+            }
+            if kernel.drive(Network::deliver_local_packet) {
+                continue;
+            }
+            has_yielded = !has_yielded && kernel.driver.network.borrow().has_news();
+            if has_yielded {
+                cx.waker().wake_by_ref();
+                return Poll::Pending;
+            }
+            kernel.drive(Network::plan_timer);
+            let timer = kernel.driver.network.borrow().timer();
+            kernel.driver.interrupts.replace(Some((cx.waker().clone(), timer)));
+            if armed.as_ref().map(|(end, _)| *end) != timer {
+                armed = timer.map(|end| (end, kernel.machine.sleep_until(end)));
+            }
+            let Some((end, sleep)) = &mut armed else { return Poll::Pending };
+            if Pin::new(sleep).poll(cx).is_pending() {
+                return Poll::Pending;
+            }
+            // A replayed schedule may let a timer fire early.
+            let now = kernel.now().max(*end);
+            armed = None;
+            kernel.drive(|network| network.on_timer(now));
+        }
+    })
+    .await
+}
