@@ -20,8 +20,9 @@ pub(crate) use self::failure::NodeFailure;
 pub use self::failure::fail_node;
 pub use self::released::isolation;
 use crate::contract::context::Effect;
-use crate::contract::protocol::Protocol;
+use crate::contract::protocol::{Cluster, Protocol};
 use crate::observe::history::History;
+use crate::observe::trace::Cause;
 pub use crate::observe::violation::Violation;
 use crate::values::hash::{Names, content};
 use crate::values::id::{NodeId, RequestId, Seat};
@@ -136,6 +137,30 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
     }
 }
 
+/// A step whose handler is about to be called: see [`Invariant::before_step`].
+#[non_exhaustive]
+pub struct Upcoming<'a, P: Protocol> {
+    /// The seat of the process.
+    pub seat: Seat,
+    /// The node that the process runs as.
+    pub node: NodeId,
+    /// The process before the step.
+    pub state: &'a P,
+    /// The input of the handler.
+    pub cause: Cause<'a, P>,
+    /// The cluster, with the configs that a process would get if it started now.
+    pub cluster: &'a Cluster<P::Config>,
+}
+
+impl<P: Protocol> fmt::Debug for Upcoming<'_, P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Upcoming")
+            .field("node", &self.node)
+            .field("state", &self.state)
+            .finish_non_exhaustive()
+    }
+}
+
 /// A property that must hold after every step. It observes all steps, and keeps the part of the
 /// past that it needs.
 ///
@@ -205,6 +230,19 @@ pub trait Invariant<P: Protocol> {
     /// ```
     fn requested(&mut self, time: Time, node: NodeId, id: RequestId, request: &P::Request) {
         let _ = (time, node, id, request);
+    }
+
+    /// Whether the engine must call [`before_step`](Self::before_step), which slows a run down. The
+    /// engine asks once, when a run begins.
+    fn observes_inputs(&self) -> bool {
+        false
+    }
+
+    /// Observes the input of a step, and the process before it. [`observe`](Self::observe) follows
+    /// when the last effect of the step has taken place (rule 13), and other nodes may take steps
+    /// in between. An exhaustive search does not call this method.
+    fn before_step(&mut self, step: &Upcoming<'_, P>) {
+        let _ = step;
     }
 
     /// A node is Byzantine from now on. Its later steps are not observed, and it may send any
@@ -511,4 +549,10 @@ pub mod builtin {
     pub const ANSWERED_WITHIN: &str = "answered_within";
     /// A coverage point: a request arrived while its client was busy, and has to wait for it.
     pub const CLIENT_BUSY: &str = "client_busy";
+
+    /// The names of the *early warnings*: invariants that report the first wrong step, long before a
+    /// guarantee is broken. They are stricter than the guarantees and take more time, so `always: all`
+    /// does not include them. A scenario names them, or gets them from `swarm: all`.
+    pub const EARLY_WARNINGS: [&str; 3] =
+        ["state_is_durable", "replies_are_fresh", "timers_are_set"];
 }

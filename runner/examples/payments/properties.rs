@@ -4,9 +4,7 @@ use std::collections::BTreeSet;
 
 use sim_core::check::{Goal, Invariant, Step};
 use sim_core::client::OneReply;
-use sim_core::subject::{
-    self, FaultModel, Hazard, Operations, OperationsOf, Point, Property, Subject,
-};
+use sim_core::subject::{self, FaultModel, Operations, OperationsOf, Point, Property, Subject};
 use sim_core::{RequestId, Time};
 
 use super::bank::{Bank, Flaw, Message, RECEIVER, SENDER, books};
@@ -38,11 +36,8 @@ impl Subject for Payments {
         Property::eventually::<AllCredited>("all_credited", "every accepted payment is credited"),
     ];
     // `swarm: all` injects the faults that this model allows.
-    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        // A bank whose disk fails may stop, and then waits for an operator to restart it.
-        .without(&[Hazard::DiskErrors])
-        .cluster_sizes(&[2])
-        .varies(&[("retry", &["20ms", "500ms"])]);
+    const FAULT_MODEL: FaultModel =
+        FaultModel::CRASH_RECOVERY.cluster_sizes(&[2]).varies(&[("retry", &["20ms", "500ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 

@@ -146,6 +146,8 @@ pub struct Context<P: Protocol> {
     lines: Option<Vec<Line>>,
     /// Whether one of the effects is [`Effect::Halt`].
     halts: bool,
+    /// Whether the reason for that is a failed sync.
+    disk_error: bool,
     /// Contexts of inner protocols that [`within`](Self::within) created before, kept for their
     /// buffers.
     inner: Vec<Box<dyn Any>>,
@@ -525,6 +527,7 @@ impl<P: Protocol> Context<P> {
         let result = run(&mut inner);
         std::mem::swap(&mut inner.choices, &mut self.choices);
         std::mem::swap(&mut inner.armed, &mut self.armed);
+        self.disk_error |= inner.take_disk_error();
         let mut lines = inner.take_lines().into_iter();
         for effect in inner.effects.drain(..) {
             self.lift(lift, effect, lines.next());
@@ -547,10 +550,7 @@ impl<P: Protocol> Context<P> {
             }
             Effect::CancelTimer { timer } => Effect::CancelTimer { timer: lift.timer(timer) },
             Effect::Write { record } => Effect::Write { record: lift.record(record) },
-            Effect::Checkpoint { records } => {
-                let records = records.into_iter().map(|record| lift.record(record)).collect();
-                Effect::Checkpoint { records }
-            }
+            Effect::Checkpoint { records } => lift.checkpoint(records),
             Effect::Sync { tag } => Effect::Sync { tag: lift.tag(tag) },
             Effect::Flush => Effect::Flush,
             Effect::Reply { request, reply } => return lift.reply(self, request, reply),
@@ -639,6 +639,13 @@ pub trait Lift<Q: Protocol> {
     fn timer(&mut self, timer: Q::Timer) -> <Self::Outer as Protocol>::Timer;
     /// Wraps a record.
     fn record(&mut self, record: Q::Record) -> <Self::Outer as Protocol>::Record;
+    /// Converts a checkpoint. By default it replaces the *whole* disk, which is right only if the
+    /// inner protocol wrote all records on it. Otherwise, add the other records to the checkpoint, or
+    /// write the inner ones as a single record.
+    fn checkpoint(&mut self, records: Vec<Q::Record>) -> Effect<Self::Outer> {
+        Effect::Checkpoint { records: records.into_iter().map(|it| self.record(it)).collect() }
+    }
+
     /// Renames a sync, so that the syncs of two inner protocols can be told apart.
     fn tag(&mut self, tag: Tag) -> Tag {
         tag
@@ -665,6 +672,7 @@ impl<P: Protocol> Context<P> {
             effects: Vec::new(),
             lines: None,
             halts: false,
+            disk_error: false,
             inner: Vec::new(),
         }
     }
@@ -727,6 +735,19 @@ impl<P: Protocol> Context<P> {
     #[inline]
     pub(crate) const fn halts(&self) -> bool {
         self.halts
+    }
+
+    /// Ends this process because a sync failed. Unlike after [`halt`](Self::halt), the process
+    /// restarts when its disk works again.
+    #[track_caller]
+    pub(crate) fn halt_on_disk_error(&mut self) {
+        self.disk_error = true;
+        self.halt();
+    }
+
+    /// Whether the process has called [`halt_on_disk_error`](Self::halt_on_disk_error) since the last call.
+    pub(crate) fn take_disk_error(&mut self) -> bool {
+        std::mem::take(&mut self.disk_error)
     }
 
     /// Drops the effects after a [`halt`](Self::halt); says whether there was one.

@@ -51,6 +51,10 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     /// a [thread of its own](crate::process::on_own_thread).
     const IS_SERVICE: bool = false;
 
+    /// The kinds of messages that wrap those of an embedded protocol, each with the names of the
+    /// wrapped kinds. A fault can be triggered by one of them, as in `message: Quorum.RequestVote`.
+    const EMBEDDED_MESSAGES: &'static [(&'static str, &'static [&'static str])] = &[];
+
     /// A process without any volatile state.
     fn new(me: NodeId, cluster: &Cluster<Self::Config>) -> Self;
 
@@ -140,6 +144,13 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     fn kind(message: &Self::Message) -> Kind {
         let _ = message;
         Kind(0)
+    }
+
+    /// The kind of the message that this one wraps, if any. The numbers of all names in
+    /// [`EMBEDDED_MESSAGES`](Self::EMBEDDED_MESSAGES) follow those of [`kind`](Self::kind), in order.
+    fn embedded_kind(message: &Self::Message) -> Option<Kind> {
+        let _ = message;
+        None
     }
 
     /// The current role of the process, in a word (`"leader"`): for traces, and for faults that

@@ -3,6 +3,7 @@
 use std::any::Any;
 
 use super::Tracer;
+use crate::contract::protocol::Protocol;
 use crate::subject::{Check, FaultModel, Flaw, Gauge, Highlights, Point, Subject};
 
 /// A description of a protocol: all names that a scenario can use and a table can list.
@@ -23,6 +24,9 @@ pub struct Facts {
     pub promise: &'static str,
     /// The kinds of its messages.
     pub messages: &'static [&'static str],
+    /// The names of the messages of embedded protocols, such as `Quorum.RequestVote`: see
+    /// [`Protocol::embedded_kind`].
+    pub embedded_messages: Vec<String>,
     /// The names of its timers; empty if it does not declare them.
     pub timers: &'static [&'static str],
     /// The roles of its processes.
@@ -161,10 +165,15 @@ impl Facts {
             let is_number = S::NUMBERS.contains(&name);
             quantities.push(QuantityFacts { name, about, unit, is_number });
         }
+        let mut embedded_messages = Vec::new();
+        for (outer, names) in S::Protocol::EMBEDDED_MESSAGES {
+            embedded_messages.extend(names.iter().map(|inner| format!("{outer}.{inner}")));
+        }
         Self {
             name: S::NAME,
             promise: S::PROMISE,
             messages: S::MESSAGES,
+            embedded_messages,
             timers: S::TIMERS,
             roles: S::ROLES,
             operations: S::OPERATIONS.names,

@@ -113,7 +113,12 @@ impl<P: Protocol> Disk<P> {
     /// Ends a fault; says whether none is left that makes writes fail.
     pub(crate) fn recover(&mut self, fault: u32) -> bool {
         self.faults.retain(|(known, _)| *known != fault);
-        !self.faults.iter().any(|(_, ails)| ails.may_refuse())
+        !self.may_refuse()
+    }
+
+    /// Whether a fault lasts that makes writes fail.
+    pub(crate) fn may_refuse(&self) -> bool {
+        self.faults.iter().any(|(_, ails)| ails.may_refuse())
     }
 
     /// Whether a fault lasts.

@@ -199,7 +199,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             cx: None,
             spare: Vec::new(),
             held: Vec::new(),
-            properties: Properties { invariants: setup.invariants, goals: setup.goals },
+            properties: Properties::new(setup.invariants, setup.goals),
             trace: None,
             forgeries: setup.forgeries,
             scheduler,
@@ -237,6 +237,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.state.deadlines.watch(name, *within, goal.must_last());
         }
         self.update_observed();
+        self.state.intercepted |= !self.properties.input_observers.is_empty();
         self.reset_seats();
         self.plan_reseeds(reseeds);
         self.plan_beginning();

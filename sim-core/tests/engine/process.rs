@@ -439,6 +439,23 @@ fn a_disk_that_refuses_is_an_error_of_sync_and_the_end_of_a_process_that_persist
 }
 
 #[test]
+fn a_process_whose_persist_failed_restarts_when_its_disk_works_again() {
+    let mut world = world(1, ms(1), 50);
+    let at = |millis| sim_core::Time::ZERO + ms(millis);
+    let kind = sick_disk(0, Ailment::Fails);
+    world.faults.push(sim_core::fault::Fault { at: at(5), until: Some(at(20)), kind });
+    let (run, log) = play(1, world, |node| {
+        Box::pin(async move {
+            node.sleep(ms(10)).await;
+            node.persist(1).await;
+            node.publish(vec![1]);
+        })
+    });
+    assert!(log.has("s0: halt"), "{log:?}");
+    assert_eq!(state(&run, 0), [1]);
+}
+
+#[test]
 fn tasks_that_share_a_channel_across_nodes_are_reported() {
     thread_local! {
         static SHARED: Rc<RefCell<Option<sim_core::process::Sender<u64>>>> = Rc::default();

@@ -211,14 +211,16 @@ impl<A: Program> Node<A> {
         self.shared.cx().flush();
     }
 
-    /// Writes a record and waits until it is durable. If the disk refuses, the process ends itself.
+    /// Writes a record and waits until it is durable. If the disk fails, the process crashes, and restarts when the
+    /// disk works again.
     #[track_caller]
     pub fn persist(&self, record: A::Record) -> impl Future<Output = ()> + use<A> {
         self.write(record);
         let (sync, node) = (self.sync(), self.clone());
         async move {
             if let Err(DiskFailed) = sync.await {
-                node.halt().await;
+                node.shared.cx().halt_on_disk_error();
+                std::future::pending::<()>().await;
             }
         }
     }

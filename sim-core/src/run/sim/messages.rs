@@ -92,6 +92,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let mut drawn = self.state.network.fate(link, self.state.now, position, size);
         if self.state.traps.is_some() {
             drawn = self.notice_message(from, to, P::kind(message), drawn);
+            if let Some(kind) = P::embedded_kind(message) {
+                drawn = self.notice_message(from, to, kind, drawn);
+            }
         }
         let fate = ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
             let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));

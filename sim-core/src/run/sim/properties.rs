@@ -1,7 +1,7 @@
 //! The properties of a run: invariants, liveness goals and the reply deadline.
 
 use super::Simulation;
-use crate::check::{Goal, Invariant, Step, builtin};
+use crate::check::{Goal, Invariant, Step, Upcoming, builtin};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
@@ -14,6 +14,8 @@ use crate::values::time::{Duration, Time};
 pub(super) struct Properties<P: Protocol> {
     pub(super) invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     pub(super) goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
+    /// The positions of the invariants that [observe inputs](Invariant::observes_inputs).
+    pub(super) input_observers: Vec<usize>,
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
@@ -224,6 +226,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 }
 
 impl<P: Protocol> Properties<P> {
+    pub(super) fn new(
+        invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
+        goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
+    ) -> Self {
+        let observes = |position: &usize| invariants[*position].1.observes_inputs();
+        let input_observers = (0..invariants.len()).filter(observes).collect();
+        Self { invariants, goals, input_observers }
+    }
+
+    /// A handler of a correct node is about to be called.
+    pub(super) fn before_step(&mut self, step: &Upcoming<'_, P>) {
+        for &position in &self.input_observers {
+            self.invariants[position].1.before_step(step);
+        }
+    }
+
     /// A request reaches a node.
     #[inline]
     pub(super) fn requested(&mut self, now: Time, node: &Node<P>, id: RequestId, of: &P::Request) {

@@ -3,6 +3,7 @@
 use super::disks::Barrier;
 use super::unplanned::InputKind;
 use super::{Event, Simulation, count};
+use crate::check::Upcoming;
 use crate::contract::client::{Answer, Client};
 use crate::contract::context::{Context, Effect};
 use crate::contract::decide::ask;
@@ -82,7 +83,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         std::mem::forget(self.cx.replace(cx));
     }
 
-    /// Calls the handler of a step that a decider, a trap, a Byzantine node or a trace observes.
+    /// Calls the handler of a step whose input a decider, a trap, a Byzantine node, an invariant or
+    /// a trace observes.
     #[cold]
     fn call_observed(
         &mut self,
@@ -95,8 +97,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let matters = self.state.decider.is_some() || self.state.traps.is_some();
         self.cause = matters.then(|| InputKind::of(&input, timer));
         cx.choices_mut().decided_by(self.state.decider.as_ref(), seat);
+        if self.trace.is_some() || !self.properties.input_observers.is_empty() {
+            self.show_input(seat, &input, timer);
+        }
         if self.trace.is_some() {
-            self.emit_input(seat, &input, timer);
             cx.note_lines();
         }
         self.call(cx, seat, input, timer);
@@ -105,9 +109,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    #[cold]
-    fn emit_input(&mut self, seat: Seat, input: &Input<P>, timer: Option<P::Timer>) {
-        let Some(trace) = &mut self.trace else { return };
+    /// Shows the input of a step to the invariants that observe inputs, and to the trace.
+    fn show_input(&mut self, seat: Seat, input: &Input<P>, timer: Option<P::Timer>) {
         let node = &self.nodes[seat.index()];
         let restarts = matches!(input, Input::Start) && node.incarnation > 0;
         let found = restarts.then(|| node.disk.read());
@@ -121,7 +124,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             Input::Disk { done } => Cause::Disk { done: *done },
         };
         let state = node.process.as_ref().expect("a process that is up");
-        trace.happened(self.state.now, &Happening::Input { seat, cause, state });
+        let step = Upcoming { seat, node: node.identity, state, cause, cluster: &self.cluster };
+        if !node.is_byzantine {
+            self.properties.before_step(&step);
+        }
+        if let Some(trace) = &mut self.trace {
+            trace.happened(self.state.now, &Happening::Input { seat, cause: step.cause, state });
+        }
     }
 
     #[inline(always)]
@@ -178,10 +187,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let crashes = node.pending_crash.is_some() && effects > 0;
         let crash_after =
             if crashes { self.crash_point(seat, effects) } else { halts.then_some(effects) };
-        match self.cause.take() {
+        let crash_after = match self.cause.take() {
             Some(cause) => self.crash_in_this_step(seat, &cause, cx.effects(), crash_after),
             None => crash_after,
+        };
+        if cx.take_disk_error() {
+            self.restart_with_the_disk(seat);
         }
+        crash_after
     }
 
     /// The number of effects after which a pending mid-step crash falls.

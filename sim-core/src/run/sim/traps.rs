@@ -296,7 +296,9 @@ impl RunState {
 fn place<P: Protocol>(when: &Trigger, effects: &[Effect<P>], mut is_clean: bool) -> Option<usize> {
     let found = effects.iter().position(|effect| match (when, effect) {
         (Trigger::Reached(point), Effect::Reached { point: reached }) => point == reached,
-        (Trigger::Message(kind), Effect::Send { message, .. }) => P::kind(message) == *kind,
+        (Trigger::Message(kind), Effect::Send { message, .. }) => {
+            P::kind(message) == *kind || P::embedded_kind(message) == Some(*kind)
+        }
         (Trigger::Persisted, Effect::Write { .. } | Effect::Checkpoint { .. }) => {
             is_clean = false;
             false

@@ -9,7 +9,7 @@ use crate::environment::fault::Family;
 use crate::run::holders::Holder;
 use crate::run::node::{Input, Unplanned};
 use crate::values::id::Seat;
-use crate::values::time::Time;
+use crate::values::time::{Duration, Time};
 
 /// The kind of input that a handler was called with; the input itself is already consumed.
 pub(super) enum InputKind<T> {
@@ -72,6 +72,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         node.unplanned = Some(Unplanned { number, lasting: crash.lasting, over });
         self.state.counters.fault(Family::Crash);
         Some(planned.map_or(crash.after, |planned| planned.min(crash.after)))
+    }
+
+    /// The process halts in this step because a sync failed. As after a failed flush, it restarts when
+    /// its disk works again, which it may already do.
+    pub(super) fn restart_with_the_disk(&mut self, seat: Seat) {
+        let node = &mut self.nodes[seat.index()];
+        if node.disk.may_refuse() {
+            node.down_by.hold(Holder::Disk);
+        }
+        if node.unplanned.is_none() {
+            let (number, lasting) = (self.state.unplanned_crashes, Some(Duration::from_nanos(1)));
+            self.state.unplanned_crashes += 1;
+            node.down_by.hold(Holder::Unplanned(number));
+            node.unplanned = Some(Unplanned { number, lasting, over: Time::MAX });
+            self.state.counters.fault(Family::Crash);
+        }
     }
 
     /// The crash took place: from now on it counts as a fault, and its duration runs.
