@@ -43,6 +43,11 @@ impl Invariant<Server> for LeaseIsExclusive {
         let Some((shard, epoch)) = step.state.and_then(|server| server.read_in) else {
             return Ok(());
         };
+        // A step that waits for the disk is observed when the wait is over (rule 13). Its read took place before the
+        // wait, and the lease may rightly have ended since.
+        if step.effects.iter().any(|effect| matches!(effect, Effect::Flush)) {
+            return Ok(());
+        }
         match self.0.get(&shard).filter(|(latest, home)| *latest > epoch && *home != step.node) {
             Some((latest, home)) => Err(format!(
                 "node {} was still serving reads of {shard:?} under its lease from \
