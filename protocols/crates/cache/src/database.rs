@@ -11,7 +11,7 @@ use super::{Cx, Message, Record, Row};
 pub struct Database {
     pub(super) rows: BTreeMap<Key, Row>,
     /// The latest write of each client, which may retry it through any cache node.
-    sessions: Sessions<Row>,
+    pub(super) sessions: Sessions<Row>,
 }
 
 impl Database {

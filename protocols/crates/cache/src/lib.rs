@@ -44,6 +44,7 @@ mod checks;
 mod config;
 mod coordinator;
 mod database;
+mod early;
 mod entries;
 pub mod flaw;
 mod released;

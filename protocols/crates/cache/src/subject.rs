@@ -1,5 +1,6 @@
 //! The cache as a subject of scenarios.
 
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -75,4 +76,5 @@ const PROPERTIES: &[Property<DistributedCache>] = &[
     })),
     kv::linearizability(Kv::linearizable),
     Property::goal::<CopiesAgree>(),
+    Property::invariant::<StateIsDurable<Cache>>(),
 ];

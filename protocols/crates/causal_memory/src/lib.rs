@@ -51,6 +51,7 @@
 mod checks;
 mod config;
 mod consistency;
+mod early;
 mod flaw;
 mod quantities;
 mod resolve;

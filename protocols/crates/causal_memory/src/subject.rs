@@ -5,6 +5,7 @@ use sim_core::check::consistency::Level;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::{MayBeRead as _, StaysWithIt};
 use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
@@ -131,6 +132,7 @@ const PROPERTIES: &[Property<CausallyConsistent>] = &[
         || promises(Level::Causal),
     ),
     Property::goal::<SameCopies<_>>(),
+    Property::invariant::<StateIsDurable<CausalMemory>>(),
 ];
 
 #[cfg(test)]

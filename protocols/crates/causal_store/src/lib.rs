@@ -56,6 +56,7 @@
 mod anti_entropy;
 mod checks;
 mod config;
+mod early;
 mod figures;
 pub mod flaw;
 mod released;

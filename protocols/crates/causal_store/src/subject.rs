@@ -3,6 +3,7 @@
 use sim_core::history::{Reading, Value};
 use sim_protocol_parts::client::{MayBeRead, StaysWithIt};
 use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
 
@@ -124,6 +125,7 @@ const PROPERTIES: &[Property<CausalKv>] = &[
         || Box::new(ShowsWhatWasSeen),
     ),
     Property::goal::<SameCopies<_>>(),
+    Property::invariant::<StateIsDurable<CausalStore>>(),
 ];
 
 #[cfg(test)]

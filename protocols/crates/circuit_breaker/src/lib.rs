@@ -43,6 +43,7 @@
 mod breaker;
 mod caller;
 mod checks;
+mod early;
 pub mod flaw;
 mod released;
 mod rules;

@@ -1,5 +1,6 @@
 //! Circuit breakers as a subject of scenarios: payments at a service that can be overloaded.
 
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
@@ -106,6 +107,7 @@ const PROPERTIES: &[Property<Payments>] = &[
     Property::invariant::<BacksOff>(),
     Property::invariant::<OutcomeIsTrue>(),
     Property::goal::<Recovers>(),
+    Property::invariant::<StateIsDurable<Shielded>>(),
 ];
 
 #[cfg(test)]

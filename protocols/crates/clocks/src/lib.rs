@@ -60,6 +60,7 @@
 
 mod causes;
 mod checks;
+mod early;
 mod flaw;
 mod hybrid;
 mod lamport;

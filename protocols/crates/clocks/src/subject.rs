@@ -1,6 +1,7 @@
 //! The subject `clocks`.
 
 use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 
@@ -83,4 +84,5 @@ const PROPERTIES: &[Property<LogicalClocks>] = &[
     Property::invariant::<HybridNearWall>(),
     Property::invariant::<HybridIsLatestReading>(),
     Property::invariant::<FinalStamps>(),
+    Property::invariant::<StateIsDurable<Clocks>>(),
 ];

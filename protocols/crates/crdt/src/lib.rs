@@ -54,6 +54,7 @@
 mod checks;
 mod config;
 mod counter;
+mod early;
 mod figures;
 mod flaw;
 mod register;

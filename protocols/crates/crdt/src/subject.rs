@@ -2,6 +2,7 @@
 
 use sim_core::history::{Access, Reading, Value};
 use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{parse_key, value_of};
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
@@ -183,6 +184,7 @@ const PROPERTIES: &[Property<ReplicatedData>] = &[
         within_what_was_asked,
     ),
     Property::goal::<SameState>(),
+    Property::invariant::<StateIsDurable<Replica>>(),
 ];
 
 #[cfg(test)]

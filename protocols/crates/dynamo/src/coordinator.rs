@@ -365,6 +365,11 @@ impl Dynamo {
 }
 
 impl Operation {
+    /// The number of copies that were reported, while a read waits for them.
+    pub(super) fn reported(&self) -> Option<usize> {
+        (self.stage == Stage::Query).then_some(self.reports.len())
+    }
+
     /// A read begins with a query; a write has its result from the start.
     fn new(key: Key, level: Level, write: Option<Write>, copy: Rc<Siblings>) -> Self {
         let stage = if write.is_some() { Stage::Store } else { Stage::Query };

@@ -2,6 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -175,6 +176,8 @@ const PROPERTIES: &[Property<ReplicatedRing>] = &[
     Property::invariant::<PlacesByWeight>(),
     Property::goal::<Replicated>(),
     Property::goal::<MembersAreUp>(),
+    Property::invariant::<StateIsDurable<Dynamo>>(),
+    Property::invariant::<RepliesAreFresh<Dynamo>>(),
 ];
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -60,4 +61,5 @@ const PROPERTIES: &[Property<ErasureCode>] = &[
         "healed",
         "every running disk has its shard of the newest version of each object",
     ),
+    Property::invariant::<StateIsDurable<Node>>(),
 ];

@@ -51,6 +51,7 @@ mod checks;
 mod compare;
 mod config;
 mod copies;
+mod early;
 mod flaw;
 pub mod laws;
 mod members;

@@ -2,6 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -111,6 +112,7 @@ const PROPERTIES: &[Property<GossipMap>] = &[
     Property::invariant::<GossipsWithOthers>(),
     Property::goal::<SameCopies>(),
     Property::goal::<RumoursEnd>(),
+    Property::invariant::<StateIsDurable<Gossip>>(),
 ];
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ pub struct Keeper {
     config: Config,
     /// Its flaw, if any.
     pub(super) flaw: Option<Flaw>,
-    change: Change,
+    pub(super) change: Change,
     /// The nodes that have not reported that their transfers are complete.
     unsettled: NodeSet,
     /// The nodes of this change that are gone for good.

@@ -10,11 +10,11 @@ use super::{Change, Record, Ring};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Place {
     me: NodeId,
-    change: Change,
+    pub(super) change: Change,
     /// The positions on the old ring and on the new one.
     tables: [Rc<Places>; 2],
     /// The nodes whose parcel has not arrived.
-    awaited: NodeSet,
+    pub(super) awaited: NodeSet,
     /// The nodes that are gone for good, and send no parcel.
     lost: NodeSet,
     pub(super) flaw: Option<Flaw>,

@@ -1,6 +1,7 @@
 //! The hash ring as a subject of scenarios, with a key-value store.
 
 use sim_core::subject::NodeByName;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::operations::node_after;
 use sim_protocol_parts::prelude::*;
@@ -81,6 +82,7 @@ const PROPERTIES: &[Property<ShardedKv>] = &[
     Property::invariant::<MovesLittle>(),
     kv::linearizability(Store::linearizable),
     Property::goal::<Settled>(),
+    Property::invariant::<StateIsDurable<HashRing>>(),
 ];
 
 #[cfg(test)]

@@ -1,7 +1,6 @@
 //! A controller: it replicates the metadata by Raft, and as the active one decides each change of it.
 
-use sim_core::context::Lift;
-use sim_core::protocol::Found;
+use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Standing};
 use sim_replicated_log::{Epoch, LeaderAndIsr};
@@ -14,12 +13,12 @@ use super::{Config, Kraft};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Controller {
     pub(super) config: Config,
-    raft: Raft<Metadata>,
+    pub(super) raft: Raft<Metadata>,
     /// The controller that it last heard from as the active one.
     active: Option<NodeId>,
     pub(super) brokers: NodeSet,
     /// The brokers that were not silent for too long.
-    alive: NodeSet,
+    pub(super) alive: NodeSet,
     /// The version that it has announced last.
     announced: u64,
     /// The version in which the leader has crashed and restarted.
@@ -30,42 +29,21 @@ pub struct Controller {
     awaited: BTreeMap<ClientId, (RequestId, NodeSet)>,
 }
 
-/// The effects of Raft become those of the controller.
-struct Outward;
-
-impl Lift<Raft<Metadata>> for Outward {
-    type Outer = Kraft;
-
-    fn message(&mut self, message: sim_raft::Message<Metadata>) -> Message {
-        Message::Quorum(message)
-    }
-
-    fn timer(&mut self, timer: sim_raft::Timer) -> Timer {
-        Timer::Quorum(timer)
-    }
-
-    fn record(&mut self, record: sim_raft::Record<Metadata>) -> Record {
-        Record::Quorum(record)
-    }
-
-    /// An entry was applied. The metadata says whether that ends a reassignment.
-    fn reply(&mut self, _: &mut Context<Kraft>, _: RequestId, _: sim_raft::Reply<()>) {}
-}
-
 /// Inputs.
 impl Controller {
-    pub(super) fn new(me: NodeId, nodes: u32, config: Config) -> Self {
-        let brokers: NodeSet = (config.controllers.get()..nodes).map(NodeId).collect();
+    pub(super) fn new(me: NodeId, cluster: &Cluster<Config>, config: Config) -> Self {
+        let brokers: NodeSet = (config.controllers.get()..cluster.size()).map(NodeId).collect();
         let raft = |node| sim_raft::Config {
             heartbeat: config.heartbeat,
             election_timeout: config.election_timeout,
             // An active controller that receives nothing steps down.
             pre_vote: true,
+            snapshot_after: config.snapshot_after,
             standing: if brokers.contains(node) { Standing::Outsider } else { Standing::Voter },
             ..sim_raft::Config::default()
         };
         Self {
-            raft: Raft::new(me, &Cluster::new((0..nodes).map(NodeId).map(raft).collect())),
+            raft: Raft::new(me, &embed::cluster(me, cluster, raft)),
             config,
             active: None,
             alive: brokers.clone(),
@@ -90,13 +68,8 @@ impl Controller {
     }
 
     pub(super) fn restore(&mut self, found: Recovered<Record>) {
-        let raft = found.into_iter().filter_map(|found| match found {
-            Found::Record(Record::Quorum(record)) => Some(Found::Record(record)),
-            Found::Record(_) => None,
-            Found::Torn => Some(Found::Torn),
-            Found::Corrupt => Some(Found::Corrupt),
-        });
-        self.raft.restore(Recovered::new(raft.collect()));
+        let disk: Vec<_> = found.into_iter().collect();
+        self.raft.restore(embed::records_of::<Kraft, _>(0, &disk));
     }
 
     /// Starts with all brokers considered up: each has the full time to send its first heartbeat.
@@ -179,7 +152,7 @@ impl Controller {
         cx: &mut Context<Kraft>,
         run: impl FnOnce(&mut Raft<Metadata>, &mut Context<Raft<Metadata>>),
     ) {
-        cx.within(&mut Outward, |inner| run(&mut self.raft, inner));
+        embed::run(cx, 0, |inner| run(&mut self.raft, inner));
         self.govern(cx);
     }
 }
@@ -207,9 +180,9 @@ impl Controller {
             && let Some(change) = self.next_change(cx)
         {
             self.before_commit(cx, &change.partition);
-            let number = u32::try_from(self.raft.commit().0 + 1).expect("fewer entries");
-            let entry = RequestId { client: ClientId(0), number };
-            self.run(cx, |raft, cx| raft.on_request(cx, entry, sim_raft::Request::Command(change)));
+            self.run(cx, |raft, cx| {
+                raft.propose(cx, change);
+            });
         }
     }
 

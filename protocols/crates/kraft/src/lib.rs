@@ -38,14 +38,17 @@
 mod broker;
 mod checks;
 mod controller;
+mod early;
 mod flaw;
+mod host;
 mod metadata;
 mod rules;
 mod subject;
 mod wire;
 
-use std::num::{NonZeroU32, NonZeroUsize};
+use std::num::{NonZeroU32, NonZeroU64, NonZeroUsize};
 
+use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::broker::Broker;
@@ -77,6 +80,8 @@ pub struct Config {
     pub replica_lag: Duration,
     /// The time that a controller waits for an active one, drawn anew each time.
     pub election_timeout: Delay,
+    /// The number of changes after which a controller replaces its log by a snapshot. Without it, logs grow forever.
+    pub snapshot_after: Option<NonZeroU64>,
     /// The flaw to run with.
     pub flaw: Option<Flaw>,
 }
@@ -93,6 +98,7 @@ impl Default for Config {
             session_timeout: log.session_timeout,
             replica_lag: log.replica_lag,
             election_timeout: Delay::Uniform { from, to },
+            snapshot_after: None,
             flaw: None,
         }
     }
@@ -116,12 +122,17 @@ impl Protocol for Kraft {
     type Reply = Reply;
     type Record = Record;
 
+    const EMBEDDED_MESSAGES: &'static [(&'static str, &'static [&'static str])] = &[
+        ("Quorum", sim_raft::Message::<Metadata>::NAMES),
+        ("Broker", sim_replicated_log::Message::NAMES),
+    ];
+
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let Config { controllers, replicas, min_insync_replicas, .. } = *cluster.config(NodeId(0));
         let config =
             Config { controllers, replicas, min_insync_replicas, ..cluster.config(me).clone() };
         if me.0 < controllers.get() {
-            return Self::Controller(Box::new(Controller::new(me, cluster.size(), config)));
+            return Self::Controller(Box::new(Controller::new(me, cluster, config)));
         }
         let controllers: NodeSet = (0..controllers.get()).map(NodeId).collect();
         Self::Broker(Box::new(Broker::new(me, cluster.len(), controllers, &config)))
@@ -192,6 +203,18 @@ impl Protocol for Kraft {
 
     fn kind(message: &Message) -> Kind {
         message.kind()
+    }
+
+    fn embedded_kind(message: &Message) -> Option<Kind> {
+        match message {
+            Message::Quorum(message) => {
+                Some(embed::kind::<Self>(Message::NAMES, 0, message.kind()))
+            }
+            Message::Broker(message) => {
+                Some(embed::kind::<Self>(Message::NAMES, 1, message.kind()))
+            }
+            Message::Partition(_) => None,
+        }
     }
 
     fn role(&self) -> &'static str {

@@ -1,6 +1,7 @@
 //! The subject `kraft`: a partition, its brokers and its controllers.
 
 use sim_core::subject::NodeByName;
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
 use sim_protocol_parts::replies::ReplyFits;
@@ -48,9 +49,11 @@ impl Subject for ControlledPartition {
             ("min_insync_replicas", &["1"]),
             ("session_timeout", &["800ms"]),
             ("replica_lag", &["2s"]),
+            ("snapshot_after", &["3"]),
         ])
         .may_not_answer(&["reassign"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+    const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
 
     fn review(review: &mut Review<'_, Config>) {
         let cluster = review.cluster();
@@ -106,7 +109,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[Point] = sim_raft::with_raft_points![
     point("leader_elected", "a controller won a majority of the votes and became active"),
     point("took_over", "a follower became the leader of the partition"),
     point(
@@ -118,7 +121,8 @@ const POINTS: &[Point] = &[
     point("too_few_in_sync", "a request was refused because too few replicas were in sync"),
 ];
 
-const PROPERTIES: &[Property<ControlledPartition>] = &[
+const PROPERTIES: &[Property<ControlledPartition>] = sim_raft::with_raft_invariants![
+    super::Metadata;
     Property::invariant::<OfBrokers<OneLeaderPerEpoch>>(),
     Property::invariant::<OfBrokers<AcknowledgedIsKept>>(),
     Property::invariant::<OfBrokers<ReadIsKept>>(),
@@ -138,6 +142,9 @@ const PROPERTIES: &[Property<ControlledPartition>] = &[
         "all running replicas have the same log and the same high watermark",
     ),
     Property::goal::<InSync>(),
+    Property::invariant::<StateIsDurable<Kraft>>(),
+    Property::invariant::<RepliesAreFresh<Kraft>>(),
+    Property::invariant::<TimersAreSet<Kraft>>(),
 ];
 
 #[cfg(test)]

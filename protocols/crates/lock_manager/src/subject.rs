@@ -1,6 +1,7 @@
 //! The subject `lock_manager`: leased locks, with a store of lists.
 
 use sim_core::check::consistency::{Keeps, Level};
+use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -73,4 +74,6 @@ const PROPERTIES: &[Property<LockedStore>] = &[
         || consistent(Level::Serializable, Keeps::Time),
     ),
     Property::goal::<Unlocked>(),
+    Property::invariant::<StateIsDurable<LockManager>>(),
+    Property::invariant::<TimersAreSet<LockManager>>(),
 ];

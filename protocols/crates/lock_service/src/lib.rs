@@ -39,7 +39,9 @@
 mod checks;
 mod client;
 mod config;
+mod early;
 mod flaw;
+mod host;
 mod manager;
 mod rules;
 mod spec;
@@ -50,7 +52,7 @@ mod table;
 mod testing;
 mod wire;
 
-use sim_core::protocol::Found;
+use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{Counted, NewestToken, OneHolder, OneTable, TokensGrow, Unlocked, Wanted};
@@ -97,13 +99,8 @@ impl Protocol for LockService {
         match self {
             Self::Store(store) => found.records().for_each(|record| store.restore(&record)),
             Self::Manager(manager) => {
-                let raft = found.into_iter().filter_map(|found| match found {
-                    Found::Record(Record::Raft(record)) => Some(Found::Record(record)),
-                    Found::Record(Record::Written { .. }) => None,
-                    Found::Torn => Some(Found::Torn),
-                    Found::Corrupt => Some(Found::Corrupt),
-                });
-                manager.raft.restore(Recovered::new(raft.collect()));
+                let disk: Vec<_> = found.into_iter().collect();
+                manager.raft.restore(embed::records_of::<Self, _>(0, &disk));
             }
         }
     }

@@ -1,11 +1,11 @@
 //! A manager: it replicates the table of the locks by Raft, and as the leader measures leases and time limits.
 
-use sim_core::context::Lift;
+use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Action, Index, Raft};
 
 use super::table::{Change, Command, Table};
-use super::wire::{Record, Reply, Timer};
+use super::wire::{Reply, Timer};
 use super::{Config, LockService, STORE};
 
 /// A manager.
@@ -19,34 +19,6 @@ pub struct Manager {
     seen: Index,
     /// As leader, the latest request of each client that it has to answer.
     awaited: BTreeMap<ClientId, RequestId>,
-}
-
-/// The effects of Raft become those of the manager, for the request that it handles.
-struct Outward(Option<RequestId>);
-
-impl Lift<Raft<Table>> for Outward {
-    type Outer = LockService;
-
-    fn message(&mut self, message: sim_raft::Message<Table>) -> sim_raft::Message<Table> {
-        message
-    }
-
-    fn timer(&mut self, timer: sim_raft::Timer) -> Timer {
-        Timer::Raft(timer)
-    }
-
-    fn record(&mut self, record: sim_raft::Record<Table>) -> Record {
-        Record::Raft(record)
-    }
-
-    /// An entry was applied. The table says who is answered: that may be another client, or none yet.
-    fn reply(&mut self, _: &mut Context<LockService>, _: RequestId, _: sim_raft::Reply<()>) {}
-
-    fn redirect(&mut self, cx: &mut Context<LockService>, _: RequestId, to: Option<NodeId>) {
-        if let Some(id) = self.0 {
-            cx.redirect(id, to);
-        }
-    }
 }
 
 impl Manager {
@@ -65,10 +37,9 @@ impl Manager {
                 ..sim_raft::Config::default()
             }
         };
-        let managers = Cluster::new((0..cluster.size()).map(NodeId).map(raft).collect());
         Self {
             config: cluster.config(me).clone(),
-            raft: Raft::new(me, &managers),
+            raft: Raft::new(me, &embed::cluster(me, cluster, raft)),
             led: false,
             seen: Index(0),
             awaited: BTreeMap::new(),
@@ -87,7 +58,7 @@ impl Manager {
         cx: &mut Context<LockService>,
         run: impl FnOnce(&mut Raft<Table>, &mut Context<Raft<Table>>),
     ) {
-        cx.within(&mut Outward(None), |inner| run(&mut self.raft, inner));
+        embed::run(cx, 0, |inner| run(&mut self.raft, inner));
         self.follow(cx);
     }
 
@@ -115,12 +86,9 @@ impl Manager {
     /// Appends a command to the log, or redirects its client.
     pub(super) fn propose(&mut self, cx: &mut Context<LockService>, id: RequestId, change: Change) {
         let command = Command { id, change, flaw: self.config.flaw };
-        // The table recognises repeated requests, and Raft need not: for it, each entry is a request of its own.
-        let index = u32::try_from(self.raft.log().last().index.0 + 1).expect("fewer entries");
-        let entry = RequestId { client: ClientId(0), number: index };
-        cx.within(&mut Outward(Some(id)), |inner| {
-            self.raft.on_request(inner, entry, sim_raft::Request::Command(command));
-        });
+        if embed::run(cx, 0, |inner| self.raft.propose(inner, command)).is_none() {
+            cx.redirect(id, self.raft.leader());
+        }
         self.follow(cx);
     }
 

@@ -10,7 +10,7 @@ use super::{Config, LockService};
 pub struct Store {
     pub(super) config: Config,
     /// The last write of each key: its token, and the request.
-    written: BTreeMap<Key, (Token, RequestId)>,
+    pub(super) written: BTreeMap<Key, (Token, RequestId)>,
 }
 
 impl Store {

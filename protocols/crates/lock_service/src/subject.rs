@@ -1,5 +1,6 @@
 //! The subject `lock_service`: replicated locks, and a store that checks their tokens.
 
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
 use sim_raft::RaftKv;
@@ -35,6 +36,7 @@ impl Subject for ReplicatedLocks {
         .varies(&[("lease", &["200ms", "1s"])])
         .does_not_guarantee(&["reply"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+    const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
 
     /// The store, and a majority of the managers.
     fn quorum(cluster: &Cluster<Config>) -> usize {
@@ -42,10 +44,8 @@ impl Subject for ReplicatedLocks {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[Point] = sim_raft::with_raft_points![
     point("leader_elected", "a manager won a majority of the votes"),
-    point("leader_deposed", "a leader learned of a later term"),
-    point("lonely_leader_resigned", "a leader stepped down because no majority replied"),
     point("locks_taken_over", "a new leader found locks that its predecessor had granted"),
     point("held_twice", "a client acquired a lock that it already held"),
     point("deadlock", "a client was refused a lock because waiting would have caused a deadlock"),
@@ -54,7 +54,8 @@ const POINTS: &[Point] = &[
     point("fenced", "the store rejected a write because of a stale fencing token"),
 ];
 
-const PROPERTIES: &[Property<ReplicatedLocks>] = &[
+const PROPERTIES: &[Property<ReplicatedLocks>] = sim_raft::with_raft_invariants![
+    super::Table;
     Property::invariant::<OneTable>(),
     Property::invariant::<OneHolder>(),
     Property::invariant::<TokensGrow>(),
@@ -77,4 +78,7 @@ const PROPERTIES: &[Property<ReplicatedLocks>] = &[
         || Box::new(Counted),
     ),
     Property::goal::<Unlocked>(),
+    Property::invariant::<StateIsDurable<LockService>>(),
+    Property::invariant::<RepliesAreFresh<LockService>>(),
+    Property::invariant::<TimersAreSet<LockService>>(),
 ];

@@ -1,6 +1,7 @@
 //! Multi-Paxos as a subject of scenarios, with a key-value store.
 
 use sim_paxos::Ballot;
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
@@ -83,4 +84,7 @@ const PROPERTIES: &[Property<MultiPaxosKv>] = &[
         "same_log",
         "all running nodes have applied the same log",
     ),
+    Property::invariant::<StateIsDurable<MultiPaxos<Kv>>>(),
+    Property::invariant::<RepliesAreFresh<MultiPaxos<Kv>>>(),
+    Property::invariant::<TimersAreSet<MultiPaxos<Kv>>>(),
 ];

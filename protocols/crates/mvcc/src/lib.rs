@@ -38,6 +38,7 @@
 mod checks;
 mod client;
 mod config;
+mod early;
 mod flaw;
 mod primary;
 mod replica;

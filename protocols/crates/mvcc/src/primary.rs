@@ -16,9 +16,9 @@ pub struct Primary {
     pub(super) config: Config,
     pub(super) versions: Versions,
     /// All commits, for replicas that lack them.
-    log: Vec<Commit>,
+    pub(super) log: Vec<Commit>,
     /// The open transaction of each client: the request that began it, and its snapshot. A crash loses them.
-    open: BTreeMap<ClientId, (RequestId, Timestamp)>,
+    pub(super) open: BTreeMap<ClientId, (RequestId, Timestamp)>,
     /// The outcome of the last transaction of each client.
     pub(super) outcomes: Sessions<Reply>,
 }

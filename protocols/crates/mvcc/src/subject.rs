@@ -1,5 +1,6 @@
 //! The subject `mvcc`: transactions over versions.
 
+use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
 
@@ -70,4 +71,6 @@ const PROPERTIES: &[Property<MultiVersionStore>] = &[
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
     Property::goal::<Collected>(),
+    Property::invariant::<StateIsDurable<Mvcc>>(),
+    Property::invariant::<TimersAreSet<Mvcc>>(),
 ];

@@ -13,7 +13,7 @@ pub struct Versions {
     /// The keys with more than one version, or with a tombstone.
     garbage: BTreeSet<Key>,
     /// The last commit.
-    latest: Timestamp,
+    pub(super) latest: Timestamp,
     /// The oldest snapshot that can be read.
     horizon: Timestamp,
 }

@@ -42,6 +42,7 @@ mod acceptor;
 mod as_written;
 mod checks;
 mod config;
+mod early;
 pub mod flaw;
 mod learner;
 mod proposer;

@@ -1,5 +1,6 @@
 //! Single-decree Paxos as a subject of scenarios.
 
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 
 use super::checks::Validity;
@@ -117,4 +118,7 @@ const PROPERTIES: &[Property<SingleDecree>] = &[
         || Box::new(Validity),
     ),
     Property::of::<Learned>(Check::Goal(|cluster| Box::new(Learned::among(cluster)))),
+    Property::invariant::<StateIsDurable<Paxos>>(),
+    Property::invariant::<RepliesAreFresh<Paxos>>(),
+    Property::invariant::<TimersAreSet<Paxos>>(),
 ];

@@ -14,7 +14,7 @@ const RESERVED: u64 = 100;
 pub(super) struct Oracle {
     latest: Timestamp,
     /// The last timestamp that is reserved on disk.
-    limit: Timestamp,
+    pub(super) limit: Timestamp,
 }
 
 impl Oracle {

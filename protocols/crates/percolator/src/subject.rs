@@ -1,6 +1,7 @@
 //! The subject `percolator`: transactions with snapshot isolation.
 
 use sim_core::check::consistency::{Keeps, Level};
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -84,4 +85,5 @@ const PROPERTIES: &[Property<SnapshotStore>] = &[
         || consistent(Level::Serializable, Keeps::Time),
     ),
     Property::goal::<Unlocked>(),
+    Property::invariant::<StateIsDurable<Percolator>>(),
 ];

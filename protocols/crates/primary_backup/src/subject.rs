@@ -1,5 +1,6 @@
 //! Primary-backup replication as a subject of scenarios, with a key-value store.
 
+use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::StableLeader;
@@ -63,4 +64,6 @@ const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
         "there is exactly one primary, and it does not change",
     ),
     Property::goal::<InStep>(),
+    Property::invariant::<StateIsDurable<PrimaryBackup<Kv>>>(),
+    Property::invariant::<TimersAreSet<PrimaryBackup<Kv>>>(),
 ];

@@ -38,6 +38,7 @@
 mod checks;
 mod config;
 mod coordinator;
+mod early;
 mod exchange;
 pub mod flaw;
 mod released;

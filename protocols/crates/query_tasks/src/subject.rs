@@ -1,6 +1,7 @@
 //! The query engine as a subject of scenarios.
 
 use sim_core::subject::NodeByName;
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
@@ -75,6 +76,7 @@ const PROPERTIES: &[Property<QueryTasks>] = &[
         "a result counts each row of its query exactly once",
         || Box::new(CountedOnce),
     ),
+    Property::invariant::<StateIsDurable<Node>>(),
 ];
 
 #[cfg(test)]

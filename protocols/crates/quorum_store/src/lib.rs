@@ -60,6 +60,7 @@ mod anti_entropy;
 mod checks;
 mod config;
 mod coordinator;
+mod early;
 pub mod flaw;
 mod released;
 mod replica;

@@ -4,6 +4,7 @@ use std::num::NonZeroUsize;
 
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::SameCopies;
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -87,4 +88,6 @@ const PROPERTIES: &[Property<QuorumKv>] = &[
     Property::invariant::<OneValuePerVersion>(),
     kv::linearizability(Kv::linearizable),
     Property::goal::<SameCopies<_>>(),
+    Property::invariant::<StateIsDurable<QuorumStore>>(),
+    Property::invariant::<RepliesAreFresh<QuorumStore>>(),
 ];

@@ -6,7 +6,9 @@
 use std::ops::Deref;
 
 use serde::Serialize;
+use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::sessions::Sessions;
 
 use super::members::Members;
 
@@ -89,15 +91,19 @@ pub enum Action<C> {
     /// A new configuration. It is in force at once, committed or not (Raft §6).
     #[debug("members {_0:?}")]
     Members(Rc<Members>),
-    /// The command of a client.
-    #[debug("{id} {command:?}")]
+    /// A command for the state machine.
+    #[debug("{}{command:?}", if *id == NO_REQUEST { String::new() } else { format!("{id} ") })]
     Command {
-        /// The request of the client.
+        /// The request of the client. Its number is 0 if the command was [proposed](crate::Raft::propose) without one.
         id: RequestId,
         /// The command.
         command: C,
     },
 }
+
+/// Marks a command that no client has sent: clients number their requests from 1. A variant of its own would break the
+/// programs that match on [`Action`].
+pub(super) const NO_REQUEST: RequestId = RequestId { client: ClientId(0), number: 0 };
 
 /// The entries of a message, shared by all receivers.
 #[derive(Clone, PartialEq, Eq)]
@@ -194,9 +200,25 @@ impl<C> Content<C> {
     #[must_use]
     pub const fn request(&self) -> Option<RequestId> {
         match self.action {
-            Action::Noop | Action::Members(_) => None,
+            Action::Noop | Action::Members(_) | Action::Command { id: NO_REQUEST, .. } => None,
             Action::Command { id, .. } => Some(id),
         }
+    }
+
+    /// Applies its command, unless that is a duplicate of an earlier request. Returns the request and the output, if a
+    /// client sent the command.
+    #[inline]
+    pub(super) fn apply<M: Machine<Command = C>>(
+        &self,
+        machine: &mut M,
+        sessions: &mut Sessions<M::Output>,
+    ) -> Option<(RequestId, M::Output)> {
+        let Action::Command { id, command } = &self.action else { return None };
+        if *id == NO_REQUEST {
+            machine.apply(command);
+            return None;
+        }
+        Some((*id, sessions.apply(machine, *id, command)?))
     }
 }
 

@@ -5,12 +5,29 @@ use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::Reply;
 
-use super::log::Action;
+use super::log::{Action, Entry, Index, NO_REQUEST};
 use super::{Raft, Role};
 
 impl<M: Machine> Raft<M> {
+    /// Appends a command that no client waits for, for a protocol that [embeds](crate::embedded) Raft. Returns its
+    /// index, or `None` if this node does not lead or is handing over.
+    ///
+    /// The command is applied when it is committed, and may be lost before that. It has no session, so a command that is
+    /// proposed twice is applied twice.
+    pub fn propose(&mut self, cx: &mut Context<Self>, command: M::Command) -> Option<Index> {
+        if !self.is_leader() || self.is_handing_over() {
+            return None;
+        }
+        self.append(cx, Entry::new(self.term, Action::Command { id: NO_REQUEST, command }));
+        let index = self.log.last().index;
+        self.save(cx);
+        self.replicate(cx);
+        self.advance_commit(cx);
+        Some(index)
+    }
+
     /// Appends the command of a client to the log, unless the log has it already.
-    pub(super) fn propose(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
+    pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
         if self.is_handing_over() {
             return cx.redirect(id, None);
         }
@@ -63,9 +80,7 @@ impl<M: Machine> Raft<M> {
         while self.applied < self.commit {
             let Some(entry) = self.log.entry(self.applied.next()) else { return };
             self.applied = self.applied.next();
-            let Action::Command { id, command } = &entry.action else { continue };
-            let id = *id;
-            let Some(output) = self.sessions.apply(&mut self.machine, id, command) else {
+            let Some((id, output)) = entry.apply(&mut self.machine, &mut self.sessions) else {
                 continue;
             };
             if self.is_awaited(id) {

@@ -1,11 +1,13 @@
 //! Raft as a subject of scenarios, with a key-value store.
 
 use sim_core::engine::{self, Tracer};
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::{Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
 use sim_protocol_parts::request::{self, Store};
 
+use super::checks::NoChangePending;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::traced::Nodes;
@@ -74,7 +76,7 @@ impl Subject for RaftKv {
     }
 }
 
-const POINTS: &[Point] = &[
+pub(super) const POINTS: &[Point] = &[
     point("leader_elected", "a candidate received votes from a majority"),
     point("split_vote", "a candidate's election timed out before it had won"),
     point(
@@ -205,4 +207,8 @@ const PROPERTIES: &[Property<RaftKv>] = &[
         "same_log",
         "all members that are up have the same log and commit index",
     ),
+    Property::goal::<NoChangePending>(),
+    Property::invariant::<StateIsDurable<Raft<Kv>>>(),
+    Property::invariant::<RepliesAreFresh<Raft<Kv>>>(),
+    Property::invariant::<TimersAreSet<Raft<Kv>>>(),
 ];

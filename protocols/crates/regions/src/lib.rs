@@ -52,6 +52,7 @@
 mod balance;
 mod checks;
 mod config;
+mod early;
 pub mod flaw;
 mod history;
 mod home;

@@ -3,6 +3,7 @@
 use sim_core::history::{Access, Reading, Value};
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable};
 use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -211,4 +212,6 @@ const PROPERTIES: &[Property<Regions>] = &[
         || Box::new(ReadsItsWrites),
     ),
     Property::goal::<Replicated>(),
+    Property::invariant::<StateIsDurable<Server>>(),
+    Property::invariant::<RepliesAreFresh<Server>>(),
 ];

@@ -30,6 +30,7 @@
 //! (SOSP 1989).
 
 mod checks;
+mod early;
 mod flaw;
 mod rules;
 mod server;

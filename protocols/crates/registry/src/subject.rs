@@ -1,5 +1,6 @@
 //! The subject `registry`: service discovery.
 
+use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
@@ -59,4 +60,6 @@ const PROPERTIES: &[Property<ServiceDiscovery>] = &[
     Property::invariant::<UpToDate>(),
     Property::invariant::<Remembers>(),
     Property::goal::<Discovered>(),
+    Property::invariant::<StateIsDurable<Discovery>>(),
+    Property::invariant::<TimersAreSet<Discovery>>(),
 ];

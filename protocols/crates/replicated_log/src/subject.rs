@@ -1,5 +1,6 @@
 //! The replicated log as a subject of scenarios.
 
+use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{SameLog, StableLeader};
 use sim_protocol_parts::replies::ReplyFits;
@@ -86,4 +87,6 @@ const PROPERTIES: &[Property<PartitionLog>] = &[
         "all brokers that are up have the same log and the same high watermark",
     ),
     Property::of::<AllInSync>(Check::Goal(|cluster| Box::new(AllInSync::new(cluster)))),
+    Property::invariant::<StateIsDurable<ReplicatedLog>>(),
+    Property::invariant::<TimersAreSet<ReplicatedLog>>(),
 ];

@@ -12,9 +12,9 @@ use super::{COORDINATOR, Config, Name, Saga};
 pub struct Coordinator {
     config: Config,
     /// The trips under way.
-    trips: BTreeMap<RequestId, Progress>,
+    pub(super) trips: BTreeMap<RequestId, Progress>,
     /// The outcomes of finished trips.
-    ended: Sessions<Outcome>,
+    pub(super) ended: Sessions<Outcome>,
     /// All services, in order.
     pub(super) services: Vec<NodeId>,
     /// The steps of each definition.
@@ -29,8 +29,8 @@ pub struct Coordinator {
 
 /// The progress of a trip.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Progress {
-    day: Key,
+pub(super) struct Progress {
+    pub(super) day: Key,
     /// The service whose answer is awaited.
     service: NodeId,
     /// The last service that may have received a request of this trip.
@@ -38,7 +38,7 @@ struct Progress {
     /// Timeouts in a row of this service.
     silent: u32,
     /// Why the trip is being compensated, if it is.
-    failed: Option<Outcome>,
+    pub(super) failed: Option<Outcome>,
 }
 
 impl Progress {

@@ -61,7 +61,7 @@ pub enum Entry {
 
 /// A node that runs several kinds of sagas.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Node(Saga);
+pub struct Node(pub(super) Saga);
 
 /// A protocol that runs sagas, as the invariants see it.
 pub trait Sagas: Protocol<Message = Message> {

@@ -45,6 +45,7 @@
 
 mod checks;
 mod coordinator;
+mod early;
 pub mod flaw;
 mod kinds;
 mod released;

@@ -1,6 +1,7 @@
 //! Sagas as a subject of scenarios: trips with a seat at every service.
 
 use sim_core::subject::NodeByName;
+use sim_protocol_parts::early::{Durable, StateIsDurable, Timers, TimersAreSet};
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -195,9 +196,9 @@ const POINTS: &[Point] = &[
     point("service_back", "a service restarted while it held reservations"),
 ];
 
-const fn properties<S, G>() -> [Property<S>; 5]
+const fn properties<S, G>() -> [Property<S>; 7]
 where
-    S: Subject<Protocol: Sagas>,
+    S: Subject<Protocol: Sagas + Durable + Timers>,
     G: Goal<S::Protocol> + Default + 'static,
 {
     [
@@ -210,6 +211,8 @@ where
             "at some point, every trip has a reservation at either all of the services or \
              none of them",
         ),
+        Property::invariant::<StateIsDurable<S::Protocol>>(),
+        Property::invariant::<TimersAreSet<S::Protocol>>(),
     ]
 }
 

@@ -13,7 +13,7 @@ pub struct Catalogue {
     pub(super) flaw: Option<Flaw>,
     pub(super) snapshot: Snapshot,
     /// The latest request of each client that was committed, with its attempt.
-    committed: Sessions<Attempt>,
+    pub(super) committed: Sessions<Attempt>,
 }
 
 impl Catalogue {

@@ -47,6 +47,7 @@
 mod catalogue;
 mod checks;
 mod config;
+mod early;
 mod engine;
 pub mod flaw;
 mod released;

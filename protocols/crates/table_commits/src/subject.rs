@@ -1,6 +1,7 @@
 //! The table as a subject of scenarios.
 
 use sim_core::check::consistency::{Keeps, Level};
+use sim_protocol_parts::early::StateIsDurable;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -67,4 +68,5 @@ const PROPERTIES: &[Property<TableCommits>] = &[
         "transactions appear to run one at a time, each between its request and its reply",
         || consistent(Level::Serializable, Keeps::Time),
     ),
+    Property::invariant::<StateIsDurable<Node>>(),
 ];

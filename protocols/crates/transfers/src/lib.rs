@@ -37,16 +37,18 @@
 //! James Corbett et al., *Spanner: Google's Globally-Distributed Database* (OSDI 2012), §2.1 and §4.2.1.
 
 mod checks;
+mod early;
 mod flaw;
+mod host;
 mod ledger;
 mod rules;
 mod shard;
 mod subject;
 mod wire;
 
-use std::num::NonZeroU8;
+use std::num::{NonZeroU8, NonZeroU64};
 
-use sim_core::protocol::Found;
+use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{Accounts, NeverOverdrawn, Settled};
@@ -73,6 +75,8 @@ pub struct Config {
     /// The least time that the home of a shard waits for a leader; other nodes wait twice as long. A prepared transaction is
     /// sent again at this interval.
     pub election_timeout: Duration,
+    /// The number of entries after which a replica replaces its log by a snapshot. Without it, logs grow forever.
+    pub snapshot_after: Option<NonZeroU64>,
     /// The flaw to run with.
     pub flaw: Option<Flaw>,
 }
@@ -81,7 +85,7 @@ impl Default for Config {
     fn default() -> Self {
         let [heartbeat, election_timeout] = [100, 500].map(Duration::from_millis);
         let shards = NonZeroU8::new(3).expect("not zero");
-        Self { shards, heartbeat, election_timeout, flaw: None }
+        Self { shards, heartbeat, election_timeout, snapshot_after: None, flaw: None }
     }
 }
 
@@ -126,23 +130,19 @@ impl Protocol for Bank {
     type Reply = Reply;
     type Record = Record;
 
+    const EMBEDDED_MESSAGES: &'static [(&'static str, &'static [&'static str])] =
+        &[("Raft", sim_raft::Message::<Ledger>::NAMES)];
+
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = Config { shards: cluster.config(NodeId(0)).shards, ..*cluster.config(me) };
-        let replica = |shard| Replica::new(Shard(shard), me, cluster.size(), &config);
+        let replica = |shard| Replica::new(Shard(shard), me, cluster, &config);
         Self { config, replicas: (0..config.shards.get()).map(replica).collect() }
     }
 
     fn restore(&mut self, found: Recovered<Record>) {
-        let found: Vec<Found<Record>> = found.into_iter().collect();
-        for shard in self.shards() {
-            let own = found.iter().filter_map(|found| match found {
-                Found::Record(Record(of, record)) => {
-                    (*of == shard).then(|| Found::Record(record.clone()))
-                }
-                Found::Torn => Some(Found::Torn),
-                Found::Corrupt => Some(Found::Corrupt),
-            });
-            self.replica(shard).raft.restore(Recovered::new(own.collect()));
+        let disk: Vec<_> = found.into_iter().collect();
+        for (guest, replica) in self.replicas.iter_mut().enumerate() {
+            replica.raft.restore(embed::records_of::<Self, _>(guest, &disk));
         }
     }
 
@@ -192,6 +192,11 @@ impl Protocol for Bank {
 
     fn kind(message: &Message) -> Kind {
         message.kind()
+    }
+
+    fn embedded_kind(message: &Message) -> Option<Kind> {
+        let Message::Raft(_, message) = message else { return None };
+        Some(embed::kind::<Self>(Message::NAMES, 0, message.kind()))
     }
 
     fn role(&self) -> &'static str {

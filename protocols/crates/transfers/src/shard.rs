@@ -1,11 +1,11 @@
 //! The replica of a shard: it runs Raft, and as the leader takes each transaction to its next step.
 
-use sim_core::context::Lift;
+use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Index, Raft};
 
 use super::ledger::{Command, Ledger, Phase};
-use super::wire::{Message, Prepared, Record, Reply, Request, Shard, Timer};
+use super::wire::{Message, Prepared, Reply, Request, Shard};
 use super::{Bank, Config, Flaw};
 
 /// The replica of a shard.
@@ -32,43 +32,27 @@ struct Leadership {
     sent: BTreeMap<Key, u64>,
 }
 
-/// The effects of a shard's Raft become those of the node.
-struct Outward(Shard);
-
-impl Lift<Raft<Ledger>> for Outward {
-    type Outer = Bank;
-
-    fn message(&mut self, message: sim_raft::Message<Ledger>) -> Message {
-        Message::Raft(self.0, message)
-    }
-
-    fn timer(&mut self, timer: sim_raft::Timer) -> Timer {
-        Timer::Raft(self.0, timer)
-    }
-
-    fn record(&mut self, record: sim_raft::Record<Ledger>) -> Record {
-        Record(self.0, record)
-    }
-
-    /// An entry was applied. The ledger says whether that ends a transaction.
-    fn reply(&mut self, _: &mut Context<Bank>, _: RequestId, _: sim_raft::Reply<()>) {}
-}
-
 impl Replica {
-    pub(super) fn new(shard: Shard, me: NodeId, nodes: u32, config: &Config) -> Self {
+    pub(super) fn new(
+        shard: Shard,
+        me: NodeId,
+        cluster: &Cluster<Config>,
+        config: &Config,
+    ) -> Self {
         let halves = |count: u64| {
             Duration::from_nanos((config.election_timeout.as_nanos() / 2).saturating_mul(count))
         };
-        let is_home = me.0 == u32::from(shard.0) % nodes;
+        let is_home = me.0 == u32::from(shard.0) % cluster.size();
         let (from, to) = if is_home { (halves(2), halves(3)) } else { (halves(4), halves(6)) };
         let raft = sim_raft::Config {
             heartbeat: config.heartbeat,
             election_timeout: Delay::Uniform { from, to },
             // A region that was cut off deposes no leader when it is back.
             pre_vote: true,
+            snapshot_after: config.snapshot_after,
             ..sim_raft::Config::default()
         };
-        let raft = Raft::new(me, &Cluster::new(vec![raft; nodes as usize]));
+        let raft = Raft::new(me, &embed::cluster(me, cluster, |_| raft.clone()));
         Self { shard, flaw: config.flaw, raft, leader: None, leadership: None }
     }
 
@@ -148,11 +132,10 @@ impl Replica {
     }
 
     fn propose(&mut self, cx: &mut Context<Bank>, phase: Phase) {
-        // The ledger recognises repeated steps, and Raft need not: for it, each entry is a request of its own.
-        let number = u32::try_from(self.raft.log().last().index.0 + 1).expect("fewer entries");
-        let entry = RequestId { client: ClientId(0), number };
-        let command = sim_raft::Request::Command(Command { phase, flaw: self.flaw });
-        self.run(cx, |raft, cx| raft.on_request(cx, entry, command));
+        let command = Command { phase, flaw: self.flaw };
+        self.run(cx, |raft, cx| {
+            raft.propose(cx, command);
+        });
     }
 
     /// Runs Raft inside this node, and then acts on the entries that it has applied.
@@ -161,7 +144,7 @@ impl Replica {
         cx: &mut Context<Bank>,
         run: impl FnOnce(&mut Raft<Ledger>, &mut Context<Raft<Ledger>>),
     ) {
-        cx.within(&mut Outward(self.shard), |inner| run(&mut self.raft, inner));
+        embed::run(cx, self.shard.0.into(), |inner| run(&mut self.raft, inner));
         if !self.raft.is_leader() {
             self.leadership = None;
             self.leader = self.leader.filter(|leader| *leader != cx.me());

@@ -1,5 +1,6 @@
 //! The subject `transfers`: accounts in several regions.
 
+use sim_protocol_parts::early::{RepliesAreFresh, StateIsDurable, TimersAreSet};
 use sim_protocol_parts::kv::{self, parse_key};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyFits;
@@ -33,9 +34,10 @@ impl Subject for Transfers {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1, 3, 4, 5])
-        .varies(&[("shards", &["1", "2", "3"])])
+        .varies(&[("shards", &["1", "2", "3"]), ("snapshot_after", &["20"])])
         .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+    const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
         cluster.len() / 2 + 1
@@ -86,7 +88,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
     reply.ok_or_else(|| "write `done`, `insufficient`, `70` or `70 and 130`".into())
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[Point] = sim_raft::with_raft_points![
     point("transferred", "a client was told that its transfer had succeeded"),
     point("insufficient", "a transfer was refused because the payer had insufficient funds"),
     point("asked_again", "a shard was asked for an outcome that it had already decided"),
@@ -97,7 +99,8 @@ const POINTS: &[Point] = &[
     point("leader_elected", "a replica won its shard's leader election"),
 ];
 
-const PROPERTIES: &[Property<Transfers>] = &[
+const PROPERTIES: &[Property<Transfers>] = sim_raft::with_raft_invariants![
+    super::Ledger;
     Property::invariant::<NeverOverdrawn>(),
     Property::always::<ReplyFits<Request>>(
         "reply_fits",
@@ -110,6 +113,9 @@ const PROPERTIES: &[Property<Transfers>] = &[
         || kv::linearizable::<Accounts>(),
     ),
     Property::goal::<Settled>(),
+    Property::invariant::<StateIsDurable<Bank>>(),
+    Property::invariant::<RepliesAreFresh<Bank>>(),
+    Property::invariant::<TimersAreSet<Bank>>(),
 ];
 
 #[cfg(test)]

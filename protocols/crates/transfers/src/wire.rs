@@ -123,4 +123,15 @@ pub enum Timer {
 /// A record on a node's disk: one of the replica of a shard.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{_1:?} of {_0:?}")]
-pub struct Record(pub(super) Shard, pub(super) sim_raft::Record<Ledger>);
+pub struct Record(pub(super) Shard, pub(super) Written);
+
+/// What the replica of a shard writes at once.
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+pub(super) enum Written {
+    /// One more record.
+    #[debug("{_0:?}")]
+    Record(sim_raft::Record<Ledger>),
+    /// The records that replace all earlier ones of the shard.
+    #[debug("Checkpoint({} records)", _0.len())]
+    Checkpoint(Rc<[sim_raft::Record<Ledger>]>),
+}

@@ -15,14 +15,14 @@ pub struct Coordinator {
     pub(super) flaw: Option<Flaw>,
     /// Undecided transactions, and commits that lack an acknowledgement. Any other transaction was
     /// aborted, or is committed at all participants.
-    transactions: BTreeMap<RequestId, Phase>,
+    pub(super) transactions: BTreeMap<RequestId, Phase>,
     /// The replies to clients.
     answers: Sessions<Outcome>,
 }
 
 /// The phase of a transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-enum Phase {
+pub(super) enum Phase {
     /// The participants vote. Nothing of this is on disk.
     Voting { participants: NodeSet, yes: NodeSet },
     /// The transaction is committed, and these participants have not acknowledged it.

@@ -46,6 +46,7 @@
 
 mod checks;
 mod coordinator;
+mod early;
 pub mod flaw;
 mod participant;
 mod released;

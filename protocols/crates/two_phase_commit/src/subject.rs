@@ -1,5 +1,6 @@
 //! Two-phase commit as a subject of scenarios.
 
+use sim_protocol_parts::early::{StateIsDurable, TimersAreSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
@@ -90,6 +91,8 @@ const PROPERTIES: &[Property<AtomicCommit>] = &[
     Property::invariant::<VotesLast>(),
     Property::invariant::<TrueAnswers>(),
     Property::goal::<Resolved>(),
+    Property::invariant::<StateIsDurable<TwoPhaseCommit>>(),
+    Property::invariant::<TimersAreSet<TwoPhaseCommit>>(),
 ];
 
 #[cfg(test)]

@@ -4,6 +4,8 @@
 pub mod client;
 pub mod copies;
 pub mod dots;
+pub mod early;
+pub mod embed;
 #[doc(hidden)]
 pub mod flaws;
 pub mod kv;

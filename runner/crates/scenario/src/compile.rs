@@ -68,7 +68,13 @@ pub(super) fn scenario(
     }
     let mut problems = Vec::new();
     let Some(document) = de::read::<Document>(tree, &mut problems) else { return Err(problems) };
-    let mut check = Checker { text, problems, warnings: Vec::new(), chaos: None };
+    let mut check = Checker {
+        text,
+        problems,
+        warnings: Vec::new(),
+        chaos: None,
+        embedded_messages: &facts.embedded_messages,
+    };
     check_protocol(&mut check, words, &document);
     let topology = Topology::new(&mut check, words, &document);
     let run = run(&mut check, &document);

@@ -43,7 +43,7 @@ pub fn explicit(
         }
         made.set("disk", Some(disk(world)));
         made.end_waiting();
-        made.faults(&drawn(base, world), &world.traps[base.traps.len()..], facts.messages);
+        made.faults(&drawn(base, world), &world.traps[base.traps.len()..], facts);
         made.workload(base, facts.operations);
         made.core();
         made.deadlines();
@@ -179,13 +179,13 @@ impl Made<'_> {
     }
 
     /// The planned faults as they are written, followed by the drawn faults and the drawn traps.
-    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], messages: &[&'static str]) {
+    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], facts: &Facts) {
         let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
             let_outages_meet(&mut faults);
         }
         faults.extend(drawn.iter().map(|fault| self.fault(fault)));
-        faults.extend(traps.iter().map(|trap| self.trap(trap, messages)));
+        faults.extend(traps.iter().map(|trap| self.trap(trap, facts)));
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 
@@ -202,12 +202,16 @@ impl Made<'_> {
         }
     }
 
-    fn trap(&self, trap: &Trap, messages: &[&'static str]) -> Node {
+    fn trap(&self, trap: &Trap, facts: &Facts) -> Node {
         let moment = match &trap.when {
             Trigger::Role(role) => ("role", scalar(*role)),
             Trigger::Reached(point) => ("reached", scalar(*point)),
-            Trigger::Message(kind) => ("message", scalar(messages[usize::from(kind.0)])),
-            Trigger::Step(step) => ("step", scalar(step_name(step, messages))),
+            Trigger::Message(kind) => {
+                let embedded = facts.embedded_messages.iter().map(String::as_str);
+                let name = facts.messages.iter().copied().chain(embedded).nth(kind.0.into());
+                ("message", scalar(name.expect("a trap waits for a declared kind of message")))
+            }
+            Trigger::Step(step) => ("step", scalar(step_name(step, facts.messages))),
             Trigger::Persisted => ("step", scalar("persisted")),
         };
         let (what, extras) = match &trap.blow {

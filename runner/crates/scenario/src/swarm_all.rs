@@ -110,6 +110,8 @@ impl Defaults<'_> {
         let (chaos, calm) = self.phases();
         let run = map([("chaos", scalar(chaos.to_string())), ("calm", scalar(calm.to_string()))]);
         let config = map(self.model.config.iter().map(|(key, value)| (*key, scalar(*value))));
+        let names_no_property =
+            ["always", "eventually", "violated"].iter().all(|key| self.lacks(&["expect", key]));
         let nodes = self.model.sizes.first().copied().unwrap_or(USUAL_NODES);
         map_of([
             ("nodes", Some(scalar(nodes.to_string()))),
@@ -119,7 +121,7 @@ impl Defaults<'_> {
             ("clients", self.has_clients().then(|| self.clients(chaos, calm))),
             ("swarm", Some(self.swarm())),
             ("run", Some(run)),
-            ("expect", self.lacks(&["expect"]).then(|| self.expect(calm))),
+            ("expect", names_no_property.then(|| self.expect(calm))),
         ])
     }
 
@@ -193,6 +195,9 @@ impl Defaults<'_> {
             match (property.tense == Tense::Eventually, is_guaranteed(property.name)) {
                 (true, true) => goals.push((property.name, scalar(percent(calm, 90).to_string()))),
                 (false, false) => always.push(format!("not {}", property.name)),
+                (false, true) if builtin::EARLY_WARNINGS.contains(&property.name) => {
+                    always.push(property.name.to_owned());
+                }
                 _ => {}
             }
         }

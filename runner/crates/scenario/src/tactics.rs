@@ -39,6 +39,8 @@ pub(crate) struct Tactics {
     deaths: Deaths,
     /// The number of kinds of messages.
     messages: usize,
+    /// The same, including the messages of embedded protocols. A trap can wait for their sending, but not for their step.
+    all_messages: usize,
     /// The roles and coverage points: events that are rare, compared with messages.
     milestones: Vec<Trigger>,
     /// The operations that only runs without liveness checks send, each with its weight.
@@ -71,6 +73,7 @@ impl Tactics {
             latency: model.latency,
             deaths: model.deaths,
             messages: facts.messages.len(),
+            all_messages: facts.messages.len() + facts.embedded_messages.len(),
             milestones: roles.chain(points).collect(),
             unanswered: unanswered.collect(),
             checks_safety: has_invariants && !violates_a_goal,
@@ -151,14 +154,10 @@ impl Tactics {
             0 => (Trigger::Persisted, [1, 5, 20]),
             1 => (Trigger::Step(StepName::Request), [1, 5, 20]),
             2 | 3 if !self.milestones.is_empty() => (pick(&self.milestones, draw), [20, 50, 100]),
-            4 | 5 => (Trigger::Step(StepName::Message(self.kind(draw))), [2, 10, 50]),
-            _ => (Trigger::Message(self.kind(draw)), [2, 10, 50]),
+            4 | 5 => (Trigger::Step(StepName::Message(kind(self.messages, draw))), [2, 10, 50]),
+            _ => (Trigger::Message(kind(self.all_messages, draw)), [2, 10, 50]),
         };
         (when, Chance::from_percent(pick(&percents, draw)))
-    }
-
-    fn kind(&self, draw: &mut Draw) -> Kind {
-        Kind(u8::try_from(draw.below(self.messages as u64)).unwrap_or(u8::MAX))
     }
 
     /// In half of the runs, up to three kinds of messages are often late, lost or repeated, while the others are not.
@@ -178,7 +177,11 @@ impl Tactics {
             };
             // The last late message arrives before the calm.
             let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
-            let trap = Trap::set(Trigger::Message(self.kind(draw)), Blow::Tamper(tampering), until);
+            let trap = Trap::set(
+                Trigger::Message(kind(self.all_messages, draw)),
+                Blow::Tamper(tampering),
+                until,
+            );
             let chance = Chance::from_percent(pick(&[10, 40, 80], draw));
             world.traps.extend(is_allowed.then_some(Trap { chance, ..trap }));
         }
@@ -264,6 +267,11 @@ fn blow(nodes: u32, draw: &mut Draw) -> Blow {
         8 => FaultKind::Cut { from: ends(&[REST]), to: ends(&[IT]) },
         _ => apart(&[IT, another(0)]),
     })
+}
+
+/// One of this many kinds of messages.
+fn kind(kinds: usize, draw: &mut Draw) -> Kind {
+    Kind(u8::try_from(draw.below(kinds as u64)).unwrap_or(u8::MAX))
 }
 
 fn pick<T: Clone>(from: &[T], draw: &mut Draw) -> T {

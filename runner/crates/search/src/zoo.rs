@@ -12,6 +12,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, MutexGuard};
 
 use anyhow::{Context as _, bail};
+use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::subject::Flaw;
 
 use crate::progress::Tally;
@@ -233,7 +234,10 @@ impl FlawResult {
 
     /// The number of searches whose first violation is the property that the flaw names.
     pub fn as_named(&self) -> usize {
-        self.finds().filter(|found| found.property == self.flaw.breaks).count()
+        // An early warning ends a run before the flaw can do its harm.
+        let is_named =
+            |property| property == self.flaw.breaks || EARLY_WARNINGS.contains(&property);
+        self.finds().filter(|found| is_named(found.property)).count()
     }
 
     /// The number of seeds on which the correct version reached the line that the flaw breaks, and the number of all
@@ -255,7 +259,9 @@ impl FlawResult {
                     search.seeds
                 )),
                 Some(Found { property, seed, .. })
-                    if property != breaks && !or_breaks.contains(property) =>
+                    if property != breaks
+                        && !or_breaks.contains(property)
+                        && !EARLY_WARNINGS.contains(property) =>
                 {
                     wrong.push(format!(
                         "{name} violated {property} instead of {breaks}, on seed {seed} of {scenario}"

@@ -1,4 +1,4 @@
-//! Raft as a replicated log with a leader, for the shared goals.
+//! Raft as a replicated log with a leader, for the shared goals, and a goal of its own.
 
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
@@ -36,6 +36,47 @@ impl<M: Machine> Replica for Raft<M> {
     }
 }
 
+/// `no_change_pending`: the latest leader has finished any leadership transfer and left any joint configuration.
+///
+/// The logs can agree while a leader refuses every command, or while the cluster still needs its former members.
+#[derive(Clone, Default, Debug, Described)]
+pub(crate) struct NoChangePending {
+    latest: Option<(Term, NodeId)>,
+    /// The unfinished work of that leader.
+    pending: Option<&'static str>,
+    since: Option<Time>,
+}
+
+impl<M: Machine> Goal<Raft<M>> for NoChangePending {
+    fn observe(&mut self, step: &Step<'_, Raft<M>>) {
+        let Some(state) = step.state.filter(|state| state.is_leader()) else { return };
+        if self.latest.is_some_and(|(term, _)| term > state.term) {
+            return;
+        }
+        self.latest = Some((state.term, step.node));
+        self.pending = if state.is_handing_over() {
+            Some("is still transferring the leadership")
+        } else {
+            state.members.is_joint().then_some("is still in a joint configuration")
+        };
+        self.since = self.pending.is_none().then(|| self.since.unwrap_or(step.time));
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.since
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn waiting_for(&self) -> String {
+        let Some((term, leader)) = self.latest else { return "no leader was elected".into() };
+        let pending = self.pending.unwrap_or("finished its last change too late");
+        format!("{leader}, the leader of term {term}, {pending}")
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;
@@ -47,9 +88,10 @@ mod tests {
     use super::*;
     use crate::log::Index;
     use crate::testing::{committed, in_term, leader, node};
+    use crate::{Config, Message, Order, Request, Timer};
     use sim_protocol_parts::kv::Kv;
     use sim_protocol_parts::replica::{SameLog, StableLeader};
-    use sim_protocol_parts::testing::step;
+    use sim_protocol_parts::testing::{Alone, request, step};
 
     fn see<G: Goal<Raft<Kv>> + ?Sized>(goal: &mut G, nanos: u64, seat: u32, state: &Raft<Kv>) {
         goal.observe(&Step { time: Time::from_nanos(nanos), ..step(seat, state, &[]) });
@@ -108,5 +150,24 @@ mod tests {
         assert_eq!(met(&goal), None, "the other node lacks the entry");
         crash(&mut goal, 5, 1);
         assert_eq!(met(&goal), Some(5), "the node without the entry is down");
+    }
+
+    #[test]
+    fn a_transfer_is_pending_until_it_is_aborted() {
+        let mut node = Alone::<Raft<Kv>>::new(0, 3, Config::default());
+        let mut goal = NoChangePending::default();
+        let mut is_met = |node: &Raft<Kv>| {
+            goal.observe(&step(0, node, &[]));
+            Goal::<Raft<Kv>>::met_since(&goal).is_some()
+        };
+        node.rings(Timer::Election);
+        assert!(!is_met(&node));
+        node.hears(1, Message::Vote { term: Term(1), granted: true });
+        assert!(is_met(&node));
+        let transfer = Request::Order(Order::Transfer(NodeId(1)));
+        node.does(|node, cx| node.on_request(cx, request(1), transfer));
+        assert!(!is_met(&node));
+        node.rings(Timer::Transfer);
+        assert!(is_met(&node));
     }
 }

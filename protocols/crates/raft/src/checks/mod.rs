@@ -19,6 +19,7 @@ pub use self::commit::{
     AcknowledgedIsCommitted, CommitMonotone, LeaderCompleteness, StateMachineSafety,
 };
 pub use self::election::{OneLeaderPerTerm, OneVotePerTerm};
+pub(super) use self::goals::NoChangePending;
 pub use self::lease::LeaseIsExclusive;
 pub use self::log::{LeaderAppendOnly, LogMatching};
 pub use self::membership::OneChangeAtATime;

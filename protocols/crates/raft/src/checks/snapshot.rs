@@ -97,9 +97,7 @@ impl<M: Machine> Applied<M> {
             match &entry.action {
                 Action::Noop => {}
                 Action::Members(_) => self.members = self.upto,
-                Action::Command { id, command } => {
-                    self.sessions.apply(&mut self.machine, *id, command);
-                }
+                Action::Command { .. } => drop(entry.apply(&mut self.machine, &mut self.sessions)),
             }
         }
         if *snapshot.machine() != self.machine {

@@ -18,6 +18,8 @@ pub(super) struct Checker<'a> {
     pub(super) warnings: Vec<Problem>,
     /// The end of a swarm's chaos.
     pub(super) chaos: Option<Time>,
+    /// The names of the messages of embedded protocols, which the released [`Vocabulary`](crate::Vocabulary) has no place for.
+    pub(super) embedded_messages: &'a [String],
 }
 
 /// A part of a value, and its position.
@@ -214,7 +216,13 @@ mod tests {
     #[test]
     fn parts_of_a_value_know_where_they_stand() {
         let text = "partition: 'A, B|C'";
-        let checker = Checker { text, problems: Vec::new(), warnings: Vec::new(), chaos: None };
+        let checker = Checker {
+            text,
+            problems: Vec::new(),
+            warnings: Vec::new(),
+            chaos: None,
+            embedded_messages: &[],
+        };
         let word = checker.word(&(11..19), "A, B|C");
         let (left, right) = word.split_once("|").expect("two sides");
         assert_eq!(&text[right.span], "C");
@@ -231,7 +239,13 @@ mod tests {
     #[test]
     fn parts_of_an_escaped_value_stand_where_the_value_does() {
         let text = r#"x: "A\u002cB""#;
-        let checker = Checker { text, problems: Vec::new(), warnings: Vec::new(), chaos: None };
+        let checker = Checker {
+            text,
+            problems: Vec::new(),
+            warnings: Vec::new(),
+            chaos: None,
+            embedded_messages: &[],
+        };
         let names = checker.word(&(3..13), "A,B").split(",");
         assert_eq!(names.iter().map(|name| name.text).collect::<Vec<_>>(), ["A", "B"]);
         assert!(names.iter().all(|name| name.span == (3..13)));

@@ -78,7 +78,7 @@ impl Reader<'_> {
     }
 
     fn read(&mut self, check: &mut Checker<'_>, node: &Node) -> Option<ConfigId> {
-        let mut node = known_flaw(check, node, self.flaws)?;
+        let mut node = known_flaw(check, node, self.flaws, self.terms)?;
         // Such a flaw is no part of the protocol's own type.
         let mutant = node.get("flaw").and_then(Node::text).and_then(|flaw| self.terms.mutant(flaw));
         if mutant.is_some() {
@@ -127,12 +127,17 @@ pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {
 }
 
 /// The config without `flaw: none`, which means no flaw, however the protocol's type writes that. `None` if its flaw is
-/// unknown.
-fn known_flaw(check: &mut Checker<'_>, node: &Node, flaws: &[&'static str]) -> Option<Node> {
+/// unknown. A mutant that is not among `flaws` is a flaw of an embedded protocol.
+fn known_flaw(
+    check: &mut Checker<'_>,
+    node: &Node,
+    flaws: &[&'static str],
+    terms: &dyn Terms,
+) -> Option<Node> {
     let mut config = node.clone();
     match node.get("flaw").and_then(|flaw| Some((&flaw.span, flaw.text()?))) {
         Some((_, "none")) => config.set("flaw", None),
-        Some((span, text)) if !flaws.contains(&text) => {
+        Some((span, text)) if !flaws.contains(&text) && terms.mutant(text).is_none() => {
             let help = match flaws {
                 [] => remove("flaw").because("this protocol does not define any flaws"),
                 _ => meant(text, flaws.iter().copied(), "The flaws are"),

@@ -243,6 +243,7 @@ fn violated(
 }
 
 /// The invariants under `always`: the named ones, or `all` of the protocol but those after a `not`.
+/// `all` does not include the early warnings, which can be named beside it.
 fn invariants(
     check: &mut Checker<'_>,
     words: &Vocabulary,
@@ -252,10 +253,18 @@ fn invariants(
     if !entries.iter().any(|name| name.value.as_deref() == Some(ALL)) {
         return names(check, words, list, "always", &words.always);
     }
-    let own = words.always.iter().copied().filter(|name| !ALWAYS_JUDGED.contains(name));
+    let own =
+        words.always.iter().copied().filter(|name| {
+            !ALWAYS_JUDGED.contains(name) && !builtin::EARLY_WARNINGS.contains(name)
+        });
     let mut all: Vec<&str> = own.collect();
     for name in entries {
         let Some(text) = name.value.as_deref().filter(|text| *text != ALL) else { continue };
+        if builtin::EARLY_WARNINGS.contains(&text) {
+            let early = find(check, words, name, "always", &words.always);
+            all.extend(early.filter(|early| !all.contains(early)));
+            continue;
+        }
         let Some(left_out) = text.strip_prefix("not ") else {
             let help = cut().or(write(format!("not {text}")));
             check.error(&name.span, format!("`{text}` is already included in `all`"), help);
@@ -273,7 +282,9 @@ pub(super) fn implied(document: &Document, expect: &Expect) -> Vec<&'static str>
     let listed = section(&document.expect).and_then(|spec| section(&spec.always));
     let has_all =
         listed.is_some_and(|list| list.0.iter().any(|it| it.value.as_deref() == Some(ALL)));
-    let is_implied = |name: &&str| has_all && *name != builtin::ANSWERED_WITHIN;
+    let is_implied = |name: &&str| {
+        has_all && *name != builtin::ANSWERED_WITHIN && !builtin::EARLY_WARNINGS.contains(name)
+    };
     expect.always.iter().copied().filter(is_implied).collect()
 }
 

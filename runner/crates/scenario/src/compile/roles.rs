@@ -80,7 +80,13 @@ pub(super) fn arranged(
     let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
     wanted.iter().flatten().next()?;
     // Errors are reported when the arranged scenario is compiled.
-    let mut check = Checker { text, problems: Vec::new(), warnings: Vec::new(), chaos: None };
+    let mut check = Checker {
+        text,
+        problems: Vec::new(),
+        warnings: Vec::new(),
+        chaos: None,
+        embedded_messages: &[],
+    };
     let mut reader = Reader { terms: &mut *terms, flaws: &words.flaws };
     let configs = reader.configs(&mut check, tree, &[])?;
     let Roles(given) = Roles::of(terms, &configs.cluster(u32::try_from(wanted.len()).ok()?));

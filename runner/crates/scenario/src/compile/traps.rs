@@ -9,7 +9,7 @@ use sim_core::time::{Duration, Time};
 use sim_core::trap::{Blow, MOST_TIMES, Trap, Trigger};
 
 use super::checker::{
-    COUNTS_FROM_THE_BEGINNING, Checker, LONGEST, LONGEST_TEXT, given, section, span,
+    COUNTS_FROM_THE_BEGINNING, Checker, LONGEST, LONGEST_TEXT, Word, given, section, span,
 };
 use super::faults::at_a_time;
 use super::{schedule, swarm};
@@ -220,13 +220,24 @@ fn trigger(
         "reached" => {
             named(check, field, text, &words.points, "coverage point").map(Trigger::Reached)
         }
-        "message" => schedule::message_kind(check, words, &word).map(Trigger::Message),
+        "message" => message_kind(check, words, &word).map(Trigger::Message),
         _ if text == "persisted" => Some(Trigger::Persisted),
         _ => match schedule::step_name(check, words, &word, &["persisted"])? {
             StepName::Timer(name) => Some(Trigger::Step(StepName::Timer(name))),
             step => Some(Trigger::Step(step)),
         },
     }
+}
+
+/// The kind of a message, which may be that of an embedded protocol.
+fn message_kind(check: &mut Checker<'_>, words: &Vocabulary, word: &Word<'_>) -> Option<Kind> {
+    let embedded = check.embedded_messages.iter().map(String::as_str);
+    let names = words.messages.iter().copied().chain(embedded);
+    let Some(kind) = names.clone().position(|known| known == word.text) else {
+        let help = meant(word.text, names, "The message types are");
+        return check.reject(&word.span, format!("unknown message type `{}`", word.text), help);
+    };
+    u8::try_from(kind).ok().map(Kind)
 }
 
 /// The name of a list that equals a text.

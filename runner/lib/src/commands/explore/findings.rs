@@ -35,7 +35,9 @@ impl Findings {
             let is_timed = [builtin::ANSWERED_WITHIN, builtin::NO_RUNAWAY].contains(&name)
                 || scenario.expectations.eventually.iter().any(|(goal, _)| *goal == name);
             let is_outside = match tense {
-                Tense::Always | Tense::Violated => is_timed,
+                Tense::Always | Tense::Violated => {
+                    is_timed || builtin::EARLY_WARNINGS.contains(&name)
+                }
                 Tense::Eventually | Tense::Often | Tense::Measured => true,
                 Tense::Sometimes => false,
             };

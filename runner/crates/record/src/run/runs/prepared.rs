@@ -293,6 +293,8 @@ impl Prepared for Runs {
     fn explorable(&self) -> Vec<&'static str> {
         let mut properties: Vec<&str> =
             self.judged(Tense::EachStep).chain(self.judged(Tense::History)).collect();
+        // They need the inputs of steps, which a search does not show to invariants.
+        properties.retain(|name| !builtin::EARLY_WARNINGS.contains(name));
         let inapplicable = self.inapplicable();
         properties.retain(|property| !inapplicable.contains(property));
         properties.extend((self.scripted() > 0).then_some(builtin::SCRIPT));

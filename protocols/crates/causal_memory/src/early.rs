@@ -1,0 +1,15 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey};
+
+use super::CausalMemory;
+
+impl Durable for CausalMemory {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("version vector", &self.known);
+        state.part("copies", &self.copies);
+        state.part("client sessions", &self.written);
+        state.part("clock", &self.clock);
+        state.part("retirement", &self.retiring.contains(self.me));
+    }
+}

@@ -1,0 +1,12 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey};
+
+use super::CausalStore;
+
+impl Durable for CausalStore {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("copies", &self.copies);
+        state.part("client sessions", &self.written);
+    }
+}

@@ -1,0 +1,12 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey};
+
+use super::Replica;
+
+impl Durable for Replica {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("state", &self.state);
+        state.part("client sessions", &self.done);
+    }
+}

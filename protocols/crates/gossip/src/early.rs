@@ -1,0 +1,16 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey};
+
+use super::Gossip;
+
+impl Durable for Gossip {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("clock", &self.clock);
+        state.part("client sessions", &self.written);
+        // Tombstones are left out: they are dropped from memory only.
+        for (item, copy) in self.map.copies.iter().filter(|(_, copy)| copy.stored.value.is_some()) {
+            state.part("copies", &(item, copy.stored));
+        }
+    }
+}

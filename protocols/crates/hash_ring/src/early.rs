@@ -1,0 +1,19 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey};
+
+use super::HashRing;
+
+impl Durable for HashRing {
+    fn must_survive(&self, state: &mut Survey) {
+        match self {
+            Self::Keeper(keeper) => state.part("ring", &keeper.change),
+            Self::Server(server) => {
+                state.part("ring", &server.place.change);
+                state.part("awaited transfers", &server.place.awaited);
+                state.part("owed transfers", &server.owed);
+                state.part("entries", &server.entries);
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::embed::Host;
+use sim_protocol_parts::prelude::*;
+use sim_raft::{Raft, Term};
+
+use super::{Kraft, Record, Timer};
+
+impl Durable for Kraft {
+    fn must_survive(&self, state: &mut Survey) {
+        match self {
+            Self::Controller(controller) => controller.raft.must_survive(state),
+            Self::Broker(broker) => {
+                state.part("metadata", &broker.partition);
+                broker.log.must_survive(state);
+            }
+        }
+    }
+
+    fn may_lose(&self, record: &Record) -> bool {
+        matches!((self, record), (Self::Broker(broker), Record::Broker(record)) if broker.log.may_lose(record))
+    }
+}
+
+impl Quorums for Kraft {
+    type Round = (Term, u64);
+
+    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
+        Raft::exchange(Self::unwrap_message(message)?.1)
+    }
+
+    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>> {
+        let (guest, reply) = Self::unwrap_message(reply)?;
+        self.guests().nth(guest)?.tally(from, reply)
+    }
+}
+
+impl Timers for Kraft {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        match self {
+            Self::Controller(controller) => {
+                controller.raft.needed_timers(&mut |timer| needs(Timer::Quorum(timer)));
+                controller.alive.iter().map(Timer::Silence).for_each(needs);
+            }
+            Self::Broker(broker) => {
+                broker.log.needed_timers(&mut |timer| needs(Timer::Broker(timer)))
+            }
+        }
+    }
+}

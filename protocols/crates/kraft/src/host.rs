@@ -1,0 +1,48 @@
+//! Raft as a guest of this protocol.
+
+use sim_protocol_parts::embed::{self, Host, Stored};
+use sim_protocol_parts::prelude::*;
+use sim_raft::Raft;
+
+use super::{Kraft, Message, Metadata, Record, Timer};
+
+impl Host<Raft<Metadata>> for Kraft {
+    fn guests(&self) -> impl Iterator<Item = &Raft<Metadata>> {
+        match self {
+            Self::Controller(controller) => Some(&controller.raft),
+            Self::Broker(_) => None,
+        }
+        .into_iter()
+    }
+
+    fn wrap_message(_: usize, message: sim_raft::Message<Metadata>) -> Self::Message {
+        Message::Quorum(message)
+    }
+
+    fn unwrap_message(message: &Self::Message) -> Option<(usize, &sim_raft::Message<Metadata>)> {
+        match message {
+            Message::Quorum(message) => Some((0, message)),
+            _ => None,
+        }
+    }
+
+    fn wrap_timer(_: usize, timer: sim_raft::Timer) -> Timer {
+        Timer::Quorum(timer)
+    }
+
+    fn wrap_record(_: usize, record: sim_raft::Record<Metadata>) -> Record {
+        Record::Quorum(record)
+    }
+
+    /// A controller stores nothing but the records of Raft.
+    fn wrap_checkpoint(guest: usize, records: Vec<sim_raft::Record<Metadata>>) -> Effect<Self> {
+        embed::whole_disk(guest, records)
+    }
+
+    fn unwrap_record(record: &Record) -> Option<(usize, Stored<'_, sim_raft::Record<Metadata>>)> {
+        match record {
+            Record::Quorum(record) => Some((0, Stored::Record(record))),
+            _ => None,
+        }
+    }
+}

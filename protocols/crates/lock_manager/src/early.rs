@@ -1,0 +1,39 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey, Timers};
+
+use super::{LockManager, Record, Timer};
+
+impl Durable for LockManager {
+    fn must_survive(&self, state: &mut Survey) {
+        match self {
+            Self::Manager(manager) => {
+                state.part("token counter", &manager.token);
+                state.part("locks", &manager.holders);
+            }
+            Self::Store(store) => {
+                state.part("fences", &store.fences);
+                state.part("lists", &store.lists);
+                state.part("client sessions", &store.done);
+            }
+            Self::Worker(_) => {}
+        }
+    }
+
+    /// A lock that comes back is released when its lease ends.
+    fn may_lose(&self, record: &Record) -> bool {
+        matches!(record, Record::Freed(_))
+    }
+}
+
+impl Timers for LockManager {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        match self {
+            Self::Manager(manager) => {
+                manager.holders.values().for_each(|(owner, _)| needs(Timer::Lease(*owner)));
+            }
+            Self::Worker(worker) => worker.jobs.keys().for_each(|id| needs(Timer::Retry(*id))),
+            Self::Store(_) => {}
+        }
+    }
+}

@@ -1,0 +1,40 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::embed::Host;
+use sim_protocol_parts::prelude::*;
+use sim_raft::{Raft, Term};
+
+use super::{LockService, Timer};
+
+impl Durable for LockService {
+    fn must_survive(&self, state: &mut Survey) {
+        match self {
+            Self::Store(store) => state.part("tokens", &store.written),
+            Self::Manager(manager) => manager.raft.must_survive(state),
+        }
+    }
+}
+
+impl Quorums for LockService {
+    type Round = (Term, u64);
+
+    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
+        Raft::exchange(Self::unwrap_message(message)?.1)
+    }
+
+    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>> {
+        let (guest, reply) = Self::unwrap_message(reply)?;
+        self.guests().nth(guest)?.tally(from, reply)
+    }
+}
+
+impl Timers for LockService {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        let Self::Manager(manager) = self else { return };
+        manager.raft.needed_timers(&mut |timer| needs(Timer::Raft(timer)));
+        if manager.raft.is_leader() {
+            manager.raft.machine().owners().for_each(|(id, _)| needs(Timer::Lease(id.client)));
+        }
+    }
+}

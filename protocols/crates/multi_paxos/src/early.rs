@@ -1,0 +1,68 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_paxos::Ballot;
+use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::prelude::*;
+
+use super::wire::{Message, Record, Timer};
+use super::{MultiPaxos, Role};
+
+impl<M: Machine> Durable for MultiPaxos<M> {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("promise", &self.promised);
+        state.part("chosen log", &self.digests.last());
+        state.part(
+            "accepted proposals",
+            &self.accepted[self.chosen.next().row().min(self.accepted.len())..],
+        );
+        state
+            .part("last chosen proposal", &(self.chosen.0 > 0).then(|| self.proposal(self.chosen)));
+    }
+
+    /// What is chosen can be learned again.
+    fn may_lose(&self, record: &Self::Record) -> bool {
+        matches!(record, Record::Fetched(..) | Record::Chosen(_))
+    }
+
+    /// Only a promise or an acceptance binds this node to a ballot that it has heard of.
+    fn may_overtake(effect: &Effect<Self>, record: &Self::Record) -> bool {
+        let binds = matches!(
+            effect,
+            Effect::Send {
+                message: Message::Prepare { .. }
+                    | Message::Promise { .. }
+                    | Message::Accepted { .. },
+                ..
+            }
+        );
+        matches!(record, Record::Promised(_)) && !binds
+    }
+}
+
+impl<M: Machine> Quorums for MultiPaxos<M> {
+    type Round = Ballot;
+
+    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
+        match *message {
+            Message::Prepare { ballot, .. } => Some(Exchange::Request(ballot)),
+            Message::Promise { .. } => Some(Exchange::Reply),
+            _ => None,
+        }
+    }
+
+    fn tally(&self, _: NodeId, _: &Self::Message) -> Option<Tally<Self::Round>> {
+        let Role::Candidate(candidacy) = &self.role else { return None };
+        Some(Tally::new(self.promised?, candidacy.promises.len()))
+    }
+}
+
+impl<M: Machine> Timers for MultiPaxos<M> {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        needs(if matches!(self.role, Role::Leader(_)) {
+            Timer::Heartbeat
+        } else {
+            Timer::Election
+        });
+    }
+}

@@ -1,0 +1,33 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey, Timers};
+
+use super::{Mvcc, Timer};
+
+impl Durable for Mvcc {
+    fn must_survive(&self, state: &mut Survey) {
+        match self {
+            Self::Primary(primary) => {
+                state.part("last commit", &primary.log.last());
+                state.part("timestamp", &primary.versions.latest);
+            }
+            Self::Replica(replica) => state.part("timestamp", &replica.versions.latest),
+        }
+    }
+
+    /// A replica pulls the commits that it lacks.
+    fn may_lose(&self, _: &Self::Record) -> bool {
+        matches!(self, Self::Replica(_))
+    }
+}
+
+impl Timers for Mvcc {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        match self {
+            Self::Primary(primary) => {
+                primary.open.keys().for_each(|client| needs(Timer::Age(*client)))
+            }
+            Self::Replica(_) => needs(Timer::Pull),
+        }
+    }
+}

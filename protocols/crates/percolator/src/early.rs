@@ -1,0 +1,14 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey};
+
+use super::Percolator;
+
+impl Durable for Percolator {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("timestamp limit", &self.oracle.limit);
+        state.part("locks", &self.locks);
+        state.part("transaction outcomes", &self.fates);
+        state.part("versions", &self.keys);
+    }
+}

@@ -1,0 +1,27 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey, Timers};
+use sim_protocol_parts::machine::Machine;
+
+use super::{PrimaryBackup, Timer};
+
+impl<M: Machine> Durable for PrimaryBackup<M> {
+    fn must_survive(&self, state: &mut Survey) {
+        match self {
+            Self::ViewService(service) => state.part("view", &service.view),
+            Self::Server(server) => {
+                state.part("view", &server.view);
+                state.part("state", &server.state);
+            }
+        }
+    }
+}
+
+impl<M: Machine> Timers for PrimaryBackup<M> {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        match self {
+            Self::ViewService(service) => service.alive.iter().map(Timer::Silence).for_each(needs),
+            Self::Server(_) => needs(Timer::Ping),
+        }
+    }
+}

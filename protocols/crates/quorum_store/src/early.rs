@@ -1,0 +1,34 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally};
+use sim_protocol_parts::prelude::*;
+
+use super::QuorumStore;
+use super::wire::Message;
+
+impl Durable for QuorumStore {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("copies", &self.copies);
+    }
+}
+
+impl Quorums for QuorumStore {
+    /// The number of a client's request.
+    type Round = u32;
+
+    fn exchange(message: &Message) -> Option<Exchange<Self::Round>> {
+        match *message {
+            Message::Read { id, .. } | Message::Write { id, .. } => {
+                Some(Exchange::Request(id.number))
+            }
+            Message::Value { .. } | Message::Written { .. } => Some(Exchange::Reply),
+            _ => None,
+        }
+    }
+
+    fn tally(&self, _: NodeId, reply: &Message) -> Option<Tally<Self::Round>> {
+        let (Message::Value { id, .. } | Message::Written { id, .. }) = reply else { return None };
+        let operation = self.operations.get(&id.client)?;
+        Some(Tally::new(operation.id.number, operation.replied.len() + operation.holders.len()))
+    }
+}

@@ -1,0 +1,81 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::prelude::*;
+
+use super::{Message, Raft, Record, Role, Snapshot, Term, Timer};
+
+impl<M: Machine> Durable for Raft<M> {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("term", &self.term);
+        state.part("vote", &self.vote);
+        state.part("log", &(self.log.last(), self.log.digest()));
+        state.part("snapshot", &self.snapshot().map(Snapshot::last));
+        state.part("members", &self.members);
+        let (since, _) = self.configurations.latest();
+        state.part("index of the configuration", &since);
+    }
+
+    /// A leader need not wait for its own disk (dissertation §10.2.1), so only an acknowledgement vouches for entries.
+    fn may_overtake(effect: &Effect<Self>, record: &Record<M>) -> bool {
+        let vouches = matches!(effect, Effect::Send { message: Message::Appended { .. }, .. });
+        matches!(record, Record::Append { .. }) && !vouches
+    }
+
+    fn considers_synced(&self, record: &Record<M>) -> bool {
+        matches!(record, Record::Append { previous, .. } if self.is_leader() && previous.index < self.durable())
+    }
+}
+
+impl<M: Machine> Quorums for Raft<M> {
+    /// A term, and the round of confirmations in it; 0 for an election.
+    type Round = (Term, u64);
+
+    fn exchange(message: &Message<M>) -> Option<Exchange<Self::Round>> {
+        match *message {
+            Message::RequestVote { term, .. } | Message::PreVote { term, .. } => {
+                Some(Exchange::Request((term, 0)))
+            }
+            Message::Confirm { term, round } => Some(Exchange::Request((term, round))),
+            Message::Vote { granted: true, .. }
+            | Message::PreVoted { granted: true, .. }
+            | Message::Confirmed { .. } => Some(Exchange::Reply),
+            _ => None,
+        }
+    }
+
+    fn tally(&self, from: NodeId, reply: &Message<M>) -> Option<Tally<Self::Round>> {
+        match (&self.role, reply) {
+            _ if reply.term() > self.term => None,
+            (Role::Candidate { votes }, Message::Vote { .. })
+            | (Role::PreCandidate { votes }, Message::PreVoted { .. }) => {
+                Some(Tally::new((self.term, 0), votes.len()))
+            }
+            (Role::Leader(_), Message::Confirmed { .. }) => {
+                // Each member counts once, for the latest round that it has confirmed.
+                Some(Tally::new((self.term, self.reads.confirmed_by(from) + 1), 0))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl<M: Machine> Timers for Raft<M> {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        if !self.is_leader() {
+            // A node without a vote waits for a leader to add it.
+            if self.members.has_voter(self.me) {
+                needs(Timer::Election);
+            }
+            return;
+        }
+        needs(Timer::Heartbeat);
+        if self.sticks_to_leader() {
+            needs(Timer::Quorum);
+        }
+        if self.is_handing_over() {
+            needs(Timer::Transfer);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Raft inside another protocol.
+//!
+//! The host implements [`Host<Raft<M>>`](sim_protocol_parts::embed::Host), and appends commands with
+//! [`Raft::propose`](crate::Raft::propose). Its subject takes over the invariants, coverage points and flaws that apply to
+//! a group with fixed members and pre-votes: see [`with_raft_invariants!`](crate::with_raft_invariants),
+//! [`with_raft_points!`](crate::with_raft_points) and [`FLAWS`].
+
+use sim_protocol_parts::prelude::*;
+
+use crate::flaw::Flaw;
+use crate::subject::POINTS;
+
+/// The flaws of Raft that a host lists in [`Subject::MUTANTS`].
+pub const FLAWS: &[&str] = &[
+    Flaw::VoteNotDurable.name(),
+    Flaw::CommitsOldTerms.name(),
+    Flaw::CommitsOwnTail.name(),
+    Flaw::NoUpToDateCheck.name(),
+    Flaw::StaleVoteReply.name(),
+    Flaw::HalfQuorumOfEven.name(),
+    Flaw::UpToDateByLengthOnly.name(),
+    Flaw::DuplicateVotesCounted.name(),
+    Flaw::TruncateAlways.name(),
+    Flaw::NeverTruncate.name(),
+    Flaw::NoPreviousCheck.name(),
+    Flaw::ReplyWithLogLength.name(),
+    Flaw::UnsyncedTail.name(),
+    Flaw::DeafLeaderStays.name(),
+    Flaw::NeedsEveryVote.name(),
+    Flaw::VoteOutlivesTerm.name(),
+    Flaw::CountsOldAnswers.name(),
+    Flaw::AwaitsEveryFollower.name(),
+    Flaw::NeverStepsDown.name(),
+];
+
+/// The coverage point of Raft that has this name.
+///
+/// # Panics
+/// If there is none. In a constant, that is a compile error.
+#[must_use]
+pub const fn point(name: &str) -> Point {
+    let mut rest = POINTS;
+    while let [point, others @ ..] = rest {
+        // `==` is not available in a constant, and the names are in lower case.
+        if point.name.as_bytes().eq_ignore_ascii_case(name.as_bytes()) {
+            return *point;
+        }
+        rest = others;
+    }
+    panic!("Raft has no coverage point of this name")
+}
+
+/// A list of these coverage points, followed by those of an embedded Raft.
+#[macro_export]
+macro_rules! with_raft_points {
+    ($($point:expr),* $(,)?) => {
+        &[
+            $($point,)*
+            $crate::embedded::point("leader_deposed"),
+            $crate::embedded::point("lonely_leader_resigned"),
+            $crate::embedded::point("split_vote"),
+            $crate::embedded::point("pre_vote_refused"),
+            $crate::embedded::point("candidate_disregarded"),
+            $crate::embedded::point("log_truncated"),
+            $crate::embedded::point("late_append"),
+            $crate::embedded::point("fast_backup"),
+            $crate::embedded::point("old_term_entry_committed"),
+            $crate::embedded::point("restarted_with_vote"),
+        ]
+    };
+}
+
+/// A list of these properties, followed by the invariants of an embedded Raft that replicates this state machine.
+#[macro_export]
+macro_rules! with_raft_invariants {
+    (@ $machine:ty; $($property:expr),*; $($invariant:ident),*) => {
+        &[
+            $($property,)*
+            $(::sim_core::subject::Property::invariant::<
+                ::sim_protocol_parts::embed::OfGuests<$crate::Raft<$machine>, $crate::$invariant>,
+            >(),)*
+        ]
+    };
+    ($machine:ty; $($property:expr),* $(,)?) => {
+        $crate::with_raft_invariants!(@ $machine; $($property),*;
+            OneLeaderPerTerm, OneVotePerTerm, LeaderAppendOnly, LogMatching, LeaderCompleteness,
+            StateMachineSafety, CommitMonotone, CountsItsOwnTerm)
+    };
+}

@@ -1,0 +1,33 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally};
+use sim_protocol_parts::prelude::*;
+
+use super::{Epoch, Message, Server};
+
+impl Durable for Server {
+    fn must_survive(&self, state: &mut Survey) {
+        for (shard, replica) in &self.replicas {
+            state.part("promised epoch", &(shard, replica.promised));
+            state.part("log", &(shard, replica.version(), replica.log.last()));
+        }
+    }
+}
+
+impl Quorums for Server {
+    type Round = Epoch;
+
+    fn exchange(message: &Message) -> Option<Exchange<Self::Round>> {
+        match *message {
+            Message::Claim(_, claim) => Some(Exchange::Request(claim.epoch)),
+            Message::Promise(..) => Some(Exchange::Reply),
+            _ => None,
+        }
+    }
+
+    fn tally(&self, _: NodeId, reply: &Message) -> Option<Tally<Self::Round>> {
+        let Message::Promise(shard, ..) = reply else { return None };
+        let (claim, promises) = self.replicas.get(shard)?.claim.as_ref()?;
+        Some(Tally::new(claim.epoch, promises.len()))
+    }
+}

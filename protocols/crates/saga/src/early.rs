@@ -1,0 +1,45 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Survey, Timers};
+
+use super::kinds::Node;
+use super::{Saga, Timer};
+
+impl Durable for Saga {
+    fn must_survive(&self, state: &mut Survey) {
+        match self {
+            Self::Coordinator(coordinator) => {
+                for (id, trip) in &coordinator.trips {
+                    state.part("open trips", &(id, trip.day, trip.failed));
+                }
+                state.part("outcomes", &coordinator.ended);
+                state.part("definitions", &coordinator.definitions);
+                state.part("steps of the trips", &coordinator.kinds);
+            }
+            Self::Service(service) => {
+                state.part("seats", &service.seats);
+                state.part("cancellations", &service.undone);
+            }
+        }
+    }
+}
+
+impl Durable for Node {
+    fn must_survive(&self, state: &mut Survey) {
+        self.0.must_survive(state);
+    }
+}
+
+impl Timers for Saga {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        if let Self::Coordinator(coordinator) = self {
+            coordinator.trips.keys().for_each(|id| needs(Timer::Silence(*id)));
+        }
+    }
+}
+
+impl Timers for Node {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        self.0.needed_timers(needs);
+    }
+}

@@ -1,0 +1,36 @@
+//! What the [early warnings](sim_protocol_parts::early) must know about this protocol.
+
+use sim_protocol_parts::early::{Durable, Exchange, Quorums, Survey, Tally, Timers};
+use sim_protocol_parts::embed::Host;
+use sim_protocol_parts::prelude::*;
+use sim_raft::{Raft, Term};
+
+use super::{Bank, Timer};
+
+impl Durable for Bank {
+    fn must_survive(&self, state: &mut Survey) {
+        self.guests().for_each(|raft| raft.must_survive(state));
+    }
+}
+
+impl Quorums for Bank {
+    type Round = (Term, u64);
+
+    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>> {
+        Raft::exchange(Self::unwrap_message(message)?.1)
+    }
+
+    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>> {
+        let (guest, reply) = Self::unwrap_message(reply)?;
+        self.guests().nth(guest)?.tally(from, reply)
+    }
+}
+
+impl Timers for Bank {
+    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
+        needs(Timer::Resend);
+        for (shard, raft) in self.shards().zip(self.guests()) {
+            raft.needed_timers(&mut |timer| needs(Timer::Raft(shard, timer)));
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! Stale replies: a reply never counts towards the quorum of a later request.
+
+use sim_core::check::Upcoming;
+use sim_core::trace::Cause;
+
+use crate::prelude::*;
+use crate::rows::grow_to;
+
+/// A protocol that sends requests in rounds, and counts the replies.
+pub trait Quorums: Protocol {
+    /// Identifies a round of requests, as a term or a ballot does. Later rounds are greater.
+    type Round: Copy + Ord + Hash + fmt::Debug;
+
+    /// The part that a message plays in such a round, if any.
+    fn exchange(message: &Self::Message) -> Option<Exchange<Self::Round>>;
+
+    /// The count that this kind of reply from this node would add to, if the process keeps one now.
+    ///
+    /// Return `None` for a reply that may rightly end the round, such as one that reports a later term.
+    fn tally(&self, from: NodeId, reply: &Self::Message) -> Option<Tally<Self::Round>>;
+}
+
+/// The part that a message plays in a round.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Exchange<R> {
+    /// It asks for a reply in this round.
+    Request(R),
+    /// It is a reply that may be counted.
+    Reply,
+}
+
+/// The replies that a process has counted.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Tally<R> {
+    round: R,
+    count: usize,
+}
+
+impl<R> Tally<R> {
+    /// A tally of `count` replies, which a reply to a request before `round` must leave unchanged.
+    pub const fn new(round: R, count: usize) -> Self {
+        Self { round, count }
+    }
+}
+
+/// `replies_are_fresh`: a reply never counts towards the quorum of a later request.
+///
+/// A reply belongs to the request in whose handler it was sent, whatever round it claims. The invariant therefore also
+/// finds a node that labels its reply with the wrong round. A reply that is sent by any other handler is not checked.
+#[derive(CustomDebug, Described)]
+pub struct RepliesAreFresh<P: Quorums> {
+    /// For the sender, the receiver and the hash of each reply: the round of its request, if that is known. Equal
+    /// replies cannot be told apart, so the latest round stands for all of them.
+    answered: BTreeMap<(NodeId, NodeId, u64), Option<P::Round>>,
+    /// The input of each seat's current step, if it matters.
+    inputs: Vec<Option<Input<P::Message, P::Round>>>,
+}
+
+#[derive(Clone, Hash, Debug)]
+enum Input<M, R> {
+    Request { from: NodeId, round: R },
+    StaleReply { from: NodeId, reply: M, answered: R, before: Tally<R> },
+}
+
+impl<P: Quorums> RepliesAreFresh<P> {
+    /// The input that a reply is, if it answers a round before that of the receiver's tally.
+    fn stale(
+        &self,
+        step: &Upcoming<'_, P>,
+        from: NodeId,
+        reply: &P::Message,
+    ) -> Option<Input<P::Message, P::Round>> {
+        let before = step.state.tally(from, reply)?;
+        let answered = (*self.answered.get(&(from, step.node, content(reply)))?)?;
+        // A step that waits for its disk has not been observed yet, but may already have sent an equal reply.
+        let is_being_answered = matches!(
+            self.inputs.get(from.index()),
+            Some(Some(Input::Request { from: asker, .. })) if *asker == step.node
+        );
+        (answered < before.round && !is_being_answered).then(|| Input::StaleReply {
+            from,
+            reply: reply.clone(),
+            answered,
+            before,
+        })
+    }
+}
+
+impl<P: Quorums> Invariant<P> for RepliesAreFresh<P> {
+    fn observes_inputs(&self) -> bool {
+        true
+    }
+
+    fn before_step(&mut self, step: &Upcoming<'_, P>) {
+        let Cause::Message { from, message } = step.cause else { return };
+        let from = NodeId(from.0);
+        let input = match P::exchange(message) {
+            Some(Exchange::Request(round)) => Some(Input::Request { from, round }),
+            Some(Exchange::Reply) => self.stale(step, from, message),
+            None => return,
+        };
+        *grow_to(&mut self.inputs, step.seat.index()) = input;
+    }
+
+    fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+        let input = self.inputs.get_mut(step.seat.index()).and_then(Option::take);
+        for effect in step.effects {
+            if let Effect::Send { to: Destination::One(to), message } = effect
+                && P::exchange(message) == Some(Exchange::Reply)
+            {
+                let round = match input {
+                    Some(Input::Request { from, round }) if from == *to => Some(round),
+                    _ => None,
+                };
+                let known =
+                    self.answered.entry((step.node, *to, content(message))).or_insert(round);
+                *known = known.zip(round).map(|(known, round)| known.max(round));
+            }
+        }
+        match (input, step.state) {
+            (Some(Input::StaleReply { from, reply, answered, before }), Some(state))
+                if state.tally(from, &reply) != Some(before) =>
+            {
+                Err(format!(
+                    "{} counted {reply:?} from {from} towards round {:?}, but it is the reply to a \
+                     request of round {answered:?}",
+                    step.node, before.round
+                ))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn corrupted(&mut self, node: NodeId) {
+        self.answered.retain(|(from, ..), _| *from != node);
+    }
+}
+
+impl<P: Quorums> Default for RepliesAreFresh<P> {
+    fn default() -> Self {
+        Self { answered: BTreeMap::new(), inputs: Vec::new() }
+    }
+}
+
+impl<P: Quorums> Clone for RepliesAreFresh<P> {
+    fn clone(&self) -> Self {
+        Self { answered: self.answered.clone(), inputs: self.inputs.clone() }
+    }
+}
+
+impl<P: Quorums> Hash for RepliesAreFresh<P> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.answered, &self.inputs).hash(state);
+    }
+}

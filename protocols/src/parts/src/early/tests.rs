@@ -1,0 +1,166 @@
+//! Each early warning fires at its bug in a run without faults, and is silent otherwise.
+
+use sim_core::check::builtin::EARLY_WARNINGS;
+use sim_core::client::NoClient;
+use sim_core::protocol::{DiskDone, Tag};
+use sim_core::world::World;
+use sim_core::{Setup, Simulation};
+
+use super::*;
+use crate::prelude::*;
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+enum Bug {
+    None,
+    NoWrite,
+    NoSync,
+    BadRecovery,
+    TrustsItsDisk,
+    CountsAnyReply,
+    WrongLabel,
+    NoTimer,
+}
+
+#[derive(Clone, Hash, Debug)]
+enum Message {
+    Ask(u32),
+    Ack(u32),
+}
+
+/// Begins a round every 10 ms. A round trip takes 14 ms, so every reply is stale.
+#[derive(Debug)]
+struct Rounds {
+    bug: Bug,
+    round: u32,
+    synced: u32,
+    acks: usize,
+}
+
+impl Protocol for Rounds {
+    type Config = Bug;
+    type Message = Message;
+    type Timer = ();
+    type Request = Never;
+    type Reply = Never;
+    type Record = u32;
+
+    fn new(me: NodeId, cluster: &Cluster<Bug>) -> Self {
+        Self { bug: *cluster.config(me), round: 0, synced: 0, acks: 0 }
+    }
+
+    fn restore(&mut self, found: Recovered<u32>) {
+        if self.bug != Bug::BadRecovery {
+            self.round = found.records().last().unwrap_or(self.round);
+        }
+    }
+
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.set_timer((), Duration::from_millis(10));
+    }
+
+    fn on_timer(&mut self, cx: &mut Context<Self>, (): ()) {
+        (self.round, self.acks) = (self.round + 1, 0);
+        if self.bug != Bug::NoWrite {
+            cx.write(self.round);
+        }
+        match self.bug {
+            Bug::NoSync => cx.broadcast(Message::Ask(self.round)),
+            Bug::TrustsItsDisk => self.synced = self.round,
+            _ => cx.sync(Tag(self.round.into())),
+        }
+        if self.bug != Bug::NoTimer {
+            self.on_start(cx);
+        }
+    }
+
+    fn on_disk(&mut self, cx: &mut Context<Self>, _: DiskDone) {
+        self.synced = self.round;
+        cx.broadcast(Message::Ask(self.round));
+    }
+
+    fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
+        match message {
+            Message::Ask(round) => {
+                cx.send(from, Message::Ack(round + u32::from(self.bug == Bug::WrongLabel)));
+            }
+            Message::Ack(round) => {
+                self.acks += usize::from(round == self.round || self.bug == Bug::CountsAnyReply);
+            }
+        }
+    }
+}
+
+impl Durable for Rounds {
+    fn must_survive(&self, state: &mut Survey) {
+        state.part("round", &self.round);
+    }
+
+    fn considers_synced(&self, round: &u32) -> bool {
+        *round <= self.synced
+    }
+}
+
+impl Quorums for Rounds {
+    type Round = u32;
+
+    fn exchange(message: &Message) -> Option<Exchange<u32>> {
+        Some(match *message {
+            Message::Ask(round) => Exchange::Request(round),
+            Message::Ack(_) => Exchange::Reply,
+        })
+    }
+
+    fn tally(&self, _: NodeId, _: &Message) -> Option<Tally<u32>> {
+        Some(Tally::new(self.round, self.acks))
+    }
+}
+
+impl Timers for Rounds {
+    fn needed_timers(&self, needs: &mut dyn FnMut(())) {
+        needs(());
+    }
+}
+
+fn violation(bug: Bug) -> Option<String> {
+    let mut world = World::calm(2, Time::ZERO + Duration::from_millis(100));
+    world.network.link.latency = Duration::from_millis(7).into();
+    let mut setup = Setup::<Rounds, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
+    setup.invariants = vec![
+        (StateIsDurable::<Rounds>::NAME, Box::new(StateIsDurable::default())),
+        (RepliesAreFresh::<Rounds>::NAME, Box::new(RepliesAreFresh::default())),
+        (TimersAreSet::<Rounds>::NAME, Box::new(TimersAreSet::default())),
+    ];
+    assert!(setup.invariants.iter().map(|(name, _)| *name).eq(EARLY_WARNINGS));
+    let mut run = Simulation::new(setup);
+    run.run();
+    run.violation().map(|violation| format!("{}: {}", violation.property, violation.message))
+}
+
+#[test]
+fn a_correct_protocol_passes() {
+    assert_eq!(violation(Bug::None), None);
+}
+
+#[test]
+fn each_bug_is_reported_at_its_first_step() {
+    let lost = "state_is_durable: n0 would not recover its round after a crash: it has 1, but would restart with 0";
+    let stale = |reply| {
+        format!(
+            "replies_are_fresh: n1 counted {reply} from n0 towards round 2, but it is the reply to a request of round 1"
+        )
+    };
+    for (bug, expected) in [
+        (Bug::NoWrite, lost),
+        (Bug::BadRecovery, lost),
+        (Bug::NoSync, "state_is_durable: n0 sent `-> * Ask(1)` before 1 was synced"),
+        (Bug::TrustsItsDisk, "state_is_durable: n0 takes 1 for synced, but it is not"),
+        (Bug::NoTimer, "timers_are_set: n0 relies on the timer (), but that timer is not set"),
+    ] {
+        assert_eq!(violation(bug).as_deref(), Some(expected), "{bug:?}");
+    }
+    for (bug, reply) in [(Bug::CountsAnyReply, "Ack(1)"), (Bug::WrongLabel, "Ack(2)")] {
+        let swapped =
+            stale(reply).replace("n1 counted", "n0 counted").replace("from n0", "from n1");
+        assert!([stale(reply), swapped].contains(&violation(bug).expect("it fires")), "{bug:?}");
+    }
+}

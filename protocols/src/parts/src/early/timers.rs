@@ -1,0 +1,78 @@
+//! Timers: a process that waits for something has a timer that ends the wait.
+
+use sim_core::check::Upcoming;
+use sim_core::trace::Cause;
+
+use crate::prelude::*;
+use crate::rows::grow_to;
+
+/// A protocol that names the timers on which its progress depends.
+pub trait Timers: Protocol {
+    /// Calls `needs` with each timer that must be set while the process is in this state, such as the election timer of
+    /// a follower, or the timer of each lease that it has granted.
+    fn needed_timers(&self, needs: &mut dyn FnMut(Self::Timer));
+}
+
+/// `timers_are_set`: a node that waits for something has set the timer that ends the wait.
+///
+/// A missing timer otherwise shows only if no later message happens to set it.
+#[derive(CustomDebug, Described)]
+pub struct TimersAreSet<P: Timers> {
+    /// The timers that are set, for each seat.
+    set: Vec<BTreeSet<P::Timer>>,
+}
+
+impl<P: Timers> Invariant<P> for TimersAreSet<P> {
+    fn observes_inputs(&self) -> bool {
+        true
+    }
+
+    fn before_step(&mut self, step: &Upcoming<'_, P>) {
+        match &step.cause {
+            Cause::Start { .. } => grow_to(&mut self.set, step.seat.index()).clear(),
+            Cause::Timer { timer } => {
+                grow_to(&mut self.set, step.seat.index()).remove(timer);
+            }
+            _ => {}
+        }
+    }
+
+    fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+        let Some(state) = step.state else { return Ok(()) };
+        let set = grow_to(&mut self.set, step.seat.index());
+        for effect in step.effects {
+            match effect {
+                Effect::SetTimer { timer, .. } => set.insert(*timer),
+                Effect::CancelTimer { timer } => set.remove(timer),
+                _ => continue,
+            };
+        }
+        let mut missing = None;
+        state.needed_timers(&mut |timer| {
+            if !set.contains(&timer) {
+                missing.get_or_insert(timer);
+            }
+        });
+        missing.map_or(Ok(()), |timer| {
+            Err(format!("{} relies on the timer {timer:?}, but that timer is not set", step.node))
+        })
+    }
+}
+
+impl<P: Timers> Default for TimersAreSet<P> {
+    fn default() -> Self {
+        Self { set: Vec::new() }
+    }
+}
+
+impl<P: Timers> Clone for TimersAreSet<P> {
+    fn clone(&self) -> Self {
+        Self { set: self.set.clone() }
+    }
+}
+
+impl<P: Timers> Hash for TimersAreSet<P> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.set.hash(state);
+    }
+}

@@ -1,0 +1,220 @@
+//! Running one protocol inside another.
+//!
+//! The outer protocol is the *host*, and each instance of the inner one is a *guest*. A host implements [`Host`], calls
+//! the handlers of a guest through [`run`], and passes [`records_of`] to its `restore`. The guest keeps what a scenario
+//! can name:
+//!
+//! * its invariants, through [`OfGuests`];
+//! * its messages, through [`Protocol::EMBEDDED_MESSAGES`] and [`kind`];
+//! * its coverage points, if the host's subject lists them;
+//! * its flaws, if the host's subject lists them in [`Subject::MUTANTS`], and the guest is created with [`cluster`].
+
+use std::marker::PhantomData;
+
+use sim_core::check::Shortcut;
+use sim_core::context::Lift;
+use sim_core::protocol::{Found, Tag};
+
+use crate::prelude::*;
+use crate::rows::grow_to;
+
+/// A protocol that runs instances of the protocol `G`. They are numbered from zero.
+pub trait Host<G: Protocol>: Protocol {
+    /// The guests of this process, in the order of their numbers.
+    fn guests(&self) -> impl Iterator<Item = &G>;
+
+    /// Wraps a message of a guest.
+    fn wrap_message(guest: usize, message: G::Message) -> Self::Message;
+
+    /// The guest that a message is for, and the wrapped message.
+    fn unwrap_message(message: &Self::Message) -> Option<(usize, &G::Message)>;
+
+    /// Wraps the name of a guest's timer.
+    fn wrap_timer(guest: usize, timer: G::Timer) -> Self::Timer;
+
+    /// Wraps a record of a guest.
+    fn wrap_record(guest: usize, record: G::Record) -> Self::Record;
+
+    /// The effect that atomically replaces all records of a guest.
+    ///
+    /// If the guest has the disk to itself, that is [`whole_disk`]. Otherwise it is the write of a single record that
+    /// holds all of these, and that [`unwrap_record`](Self::unwrap_record) returns as [`Stored::Checkpoint`].
+    fn wrap_checkpoint(guest: usize, records: Vec<G::Record>) -> Effect<Self>;
+
+    /// The guest that wrote a record, and what it wrote.
+    fn unwrap_record(record: &Self::Record) -> Option<(usize, Stored<'_, G::Record>)>;
+}
+
+/// What a record of a host holds for a guest.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum Stored<'a, R> {
+    /// One more record.
+    Record(&'a R),
+    /// The records that replace all earlier ones.
+    Checkpoint(&'a [R]),
+}
+
+/// Calls handlers of a guest, and records their effects as those of the host.
+///
+/// A guest has no clients: the host reads results from its state. It must wait for its disk with `flush` or `persist`.
+///
+/// # Panics
+/// If the guest replies to a client, or calls [`Context::sync`].
+pub fn run<H: Host<G>, G: Protocol, T>(
+    cx: &mut Context<H>,
+    guest: usize,
+    handlers: impl FnOnce(&mut Context<G>) -> T,
+) -> T {
+    cx.within(&mut Outward(guest, PhantomData), handlers)
+}
+
+struct Outward<H>(usize, PhantomData<H>);
+
+impl<H: Host<G>, G: Protocol> Lift<G> for Outward<H> {
+    type Outer = H;
+
+    fn message(&mut self, message: G::Message) -> H::Message {
+        H::wrap_message(self.0, message)
+    }
+
+    fn timer(&mut self, timer: G::Timer) -> H::Timer {
+        H::wrap_timer(self.0, timer)
+    }
+
+    fn record(&mut self, record: G::Record) -> H::Record {
+        H::wrap_record(self.0, record)
+    }
+
+    fn checkpoint(&mut self, records: Vec<G::Record>) -> Effect<H> {
+        H::wrap_checkpoint(self.0, records)
+    }
+
+    fn tag(&mut self, _: Tag) -> Tag {
+        panic!("an embedded protocol must wait for its disk: call `flush` instead of `sync`")
+    }
+
+    fn reply(&mut self, _: &mut Context<H>, request: RequestId, _: G::Reply) {
+        panic!("an embedded protocol has no clients, but replied to {request}");
+    }
+}
+
+/// The checkpoint of a guest that has the disk of its node to itself.
+pub fn whole_disk<H: Host<G>, G: Protocol>(guest: usize, records: Vec<G::Record>) -> Effect<H> {
+    let records = records.into_iter().map(|record| H::wrap_record(guest, record));
+    Effect::Checkpoint { records: records.collect() }
+}
+
+/// What a guest finds on the disk of its host. A torn or corrupt record may belong to any guest, so each one finds it.
+pub fn records_of<H: Host<G>, G: Protocol>(
+    guest: usize,
+    disk: &[Found<H::Record>],
+) -> Recovered<G::Record> {
+    let mut own = Vec::new();
+    for found in disk {
+        match found {
+            Found::Record(record) => {
+                match H::unwrap_record(record).filter(|(of, _)| *of == guest) {
+                    Some((_, Stored::Record(record))) => own.push(Found::Record(record.clone())),
+                    Some((_, Stored::Checkpoint(records))) => {
+                        own = records.iter().cloned().map(Found::Record).collect();
+                    }
+                    None => {}
+                }
+            }
+            Found::Torn => own.push(Found::Torn),
+            Found::Corrupt => own.push(Found::Corrupt),
+        }
+    }
+    Recovered::new(own)
+}
+
+/// The cluster from which the guest of a node is created. The guest gets the [mutant](Cluster::mutant) of that node.
+pub fn cluster<C, D>(me: NodeId, hosts: &Cluster<C>, config: impl Fn(NodeId) -> D) -> Cluster<D> {
+    let guests = Cluster::new((0..hosts.size()).map(NodeId).map(config).collect());
+    match hosts.mutant(me) {
+        Some(mutant) => guests.with_mutant(me, mutant),
+        None => guests,
+    }
+}
+
+/// The [`Protocol::embedded_kind`] of a message of this kind, in the list at this position of
+/// [`Protocol::EMBEDDED_MESSAGES`]. `own` has the names of the host's own messages.
+///
+/// # Panics
+/// If there are more than 256 kinds in total.
+#[inline]
+#[must_use]
+pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: Kind) -> Kind {
+    let before = H::EMBEDDED_MESSAGES[..position].iter().map(|(_, names)| names.len());
+    let number = own.len() + before.sum::<usize>() + usize::from(wrapped.0);
+    Kind(u8::try_from(number).expect("a protocol has at most 256 kinds of messages"))
+}
+
+/// The invariant `I` of the protocol `G`, checked separately for the guests of each number. It keeps its name, and sees
+/// the states and the messages of the guests.
+#[derive(Debug)]
+pub struct OfGuests<G: Protocol, I> {
+    invariants: Vec<I>,
+    /// A buffer for the messages of one guest in one step.
+    sent: Shortcut<Vec<Effect<G>>>,
+}
+
+impl<G: Protocol, I: Described> Described for OfGuests<G, I> {
+    const NAME: &'static str = I::NAME;
+    const ABOUT: &'static str = I::ABOUT;
+}
+
+impl<G: Protocol, I: Invariant<G> + Default> OfGuests<G, I> {
+    fn observe_guest<H: Host<G>>(
+        &mut self,
+        step: &Step<'_, H>,
+        guest: usize,
+        state: Option<&G>,
+    ) -> Result<(), String> {
+        self.sent.clear();
+        for effect in step.effects {
+            if let Effect::Send { to, message } = effect
+                && let Some((_, message)) =
+                    H::unwrap_message(message).filter(|(of, _)| *of == guest)
+            {
+                self.sent.push(Effect::Send { to: to.clone(), message: message.clone() });
+            }
+        }
+        let Step { time, seat, node, incarnation, .. } = *step;
+        let step = Step { time, seat, node, incarnation, state, effects: &self.sent };
+        grow_to(&mut self.invariants, guest).observe(&step)
+    }
+}
+
+impl<H: Host<G>, G: Protocol, I: Invariant<G> + Default> Invariant<H> for OfGuests<G, I> {
+    fn observe(&mut self, step: &Step<'_, H>) -> Result<(), String> {
+        if let Some(host) = step.state {
+            let mut guests = host.guests().enumerate();
+            return guests
+                .try_for_each(|(guest, state)| self.observe_guest(step, guest, Some(state)));
+        }
+        // Of a step that a crash cut short, only the messages are known.
+        let senders = step.messages().filter_map(H::unwrap_message).map(|(guest, _)| guest);
+        let senders: BTreeSet<usize> = senders.collect();
+        senders.into_iter().try_for_each(|guest| self.observe_guest(step, guest, None))
+    }
+}
+
+impl<G: Protocol, I> Default for OfGuests<G, I> {
+    fn default() -> Self {
+        Self { invariants: Vec::new(), sent: Shortcut::default() }
+    }
+}
+
+impl<G: Protocol, I: Clone> Clone for OfGuests<G, I> {
+    fn clone(&self) -> Self {
+        Self { invariants: self.invariants.clone(), sent: Shortcut::default() }
+    }
+}
+
+impl<G: Protocol, I: Hash> Hash for OfGuests<G, I> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.invariants.hash(state);
+    }
+}
