@@ -3,35 +3,8 @@ about: >
   counts each row exactly once.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B, C]
-network: { latency: 1ms..10ms }
-disk: { fsync: 2ms }
-clients: { count: 4, think: 50ms, timeout: 3s, retry: 200ms, until: 14s }
 swarm:
-  keep_each: 50%
+  extends: all
   node_count: [3, 4, 5, 7]
-  network: { latency: 1ms..50ms, loss: 0%..20%, duplicate: 0%..10%, reorder: 0%..30% }
-  disk: { fsync: 0ms..20ms, lose_unsynced: 0%..100%, torn_write: 0%..50% }
-  clock: { skew: 0ms..500ms, drift: 0ppm..200ppm }
-  clients: { think: 5ms..200ms }
-  config: { tasks: [1, 8, 30], work: [10ms, 100ms], patience: [300ms, 1s], retry: [task, query] }
-  faults:
-    partition:
-      every: 500ms..4s
-      lasting: 50ms..3s
-      shape: [one_alone, halves, one_way, bridge, random, flapping]
-    crash:
-      every: 300ms..4s
-      lasting: 10ms..2s
-      at_most: any
-      aim: [any, minority, all, rolling]
-      mid_step: 50%
-    traps: { at: messages, count: 3, after: 0ms..50ms, lasting: 10ms..400ms }
-    pause: { every: 500ms..4s, lasting: 10ms..1s, at_most: any }
-    clog: { every: 1s..5s, lasting: 50ms..2s, swizzle: 50% }
-    disk_fails: { every: 1s..5s, lasting: 1ms..500ms, at_most: any }
-    disk_slow: { every: 1s..5s, lasting: 100ms..1s, at_most: any, fsync: 20ms..200ms }
-run: { chaos: 10s, calm: 10s, seeds: 0..1_000 }
 expect:
-  always: all
-  eventually: { reply: 6s }
   sometimes: [retried, executed_twice, exchange_back, coordinator_back]

@@ -355,7 +355,7 @@ fn a_swarm_lists_what_no_run_has_seen() {
     let place = Place::new();
     let report = |more: &[&str]| place.sim(&[&["run", "--seeds=20"], more].concat()).words();
     let without_pauses = report(&["registry/swarm", "--set=swarm.faults.pause=~"]);
-    assert!(without_pauses.contains("never seen faults: pauses, disk faults "), "{without_pauses}");
+    assert!(without_pauses.contains("never seen faults: pauses"), "{without_pauses}");
     let scripted = report(&["registry/paused"]);
     assert!(!scripted.contains("never seen"), "{scripted}");
 }
