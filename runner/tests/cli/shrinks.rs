@@ -43,7 +43,7 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
     assert_eq!(said.err, "", "no progress without a terminal");
     let mut lines = said.out.lines().filter(|line| line.trim() != said.replay_line());
     assert!(lines.all(|line| line.chars().count() <= 80), "{}", said.out);
-    assert_eq!(said.last_line(), "SHRUNK: nothing more can be removed");
+    assert_eq!(said.last_line(), "SHRUNK: no further simplification was found");
     assert!(said.out.contains("every seed fails"), "{}", said.out);
     assert!(said.out.contains("\nfaults      none needed"), "{}", said.out);
     assert!(!said.out.contains("\nstep "), "the same input violates it: {}", said.out);
@@ -115,7 +115,7 @@ fn a_budget_ends_it_with_the_smallest_scenario_so_far() {
     let place = place();
     for budget in [["--runs", "1"], ["--runs", "60"], ["--budget", "1ms"]] {
         let said = shrunk(&place, &budget);
-        let end = "SHRUNK: the budget ran out; raise --budget or --runs";
+        let end = "SHRUNK: it may get smaller with a higher --budget or --runs";
         assert_eq!(said.last_line(), end, "{budget:?}: {}", said.out);
         let text = place.read(FILE);
         assert!(text.contains("# Shrunk (stopped early) from seed 3 of "), "{text}");

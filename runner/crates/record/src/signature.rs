@@ -53,6 +53,8 @@ impl Signature {
                 format!("triggered by the sequence: {}", steps.join(", then "))
             }
             Self::Steps(_) => self.to_string(),
+            // A protocol without roles calls every running node this.
+            Self::Roles(roles) if *roles == ["node"] => String::from("at the end of the run"),
             Self::Roles(roles) => format!("final node states: {}", roles.join(", ")),
             Self::Panic(place) => format!("panic at {place}"),
         }

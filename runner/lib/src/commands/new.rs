@@ -77,7 +77,10 @@ fn with_workload(assets: &Assets, workload: Workload, name: &str) -> Option<File
     };
     // The name comes last, because it may contain any of the other words.
     let adapted = |&(path, text): &File| {
-        let text = text.replace("register", module).replace("linearizable", guarantee);
+        let text = match path {
+            "Cargo.toml" => text.to_owned(),
+            _ => text.replace("register", module).replace("linearizable", guarantee),
+        };
         let text = match path {
             "README.md" => text.replacen("server", name, 1),
             "src/main.rs" => text.replacen("\"server\"", &format!("\"{name}\""), 1),

@@ -212,8 +212,10 @@ fn summary(
     lines.push(format!("file        {file}"));
     lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);
     let (style, word, why) = match shrunk.ending {
-        Ending::Smallest => (GOOD, "SHRUNK", "nothing more can be removed"),
-        Ending::BudgetSpent => (GOOD, "SHRUNK", "the budget ran out; raise --budget or --runs"),
+        Ending::Smallest => (GOOD, "SHRUNK", "no further simplification was found"),
+        Ending::BudgetSpent => {
+            (GOOD, "SHRUNK", "it may get smaller with a higher --budget or --runs")
+        }
         Ending::Interrupted => {
             (DOUBTFUL, "INTERRUPTED", "this is the smallest scenario found so far")
         }

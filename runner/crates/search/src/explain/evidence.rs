@@ -208,7 +208,8 @@ impl<'a> Evidence<'a> {
             self.ranked(passing, first_difference).into_iter().enumerate().collect();
         chosen.sort_by_key(|(_, row)| (row.event, row.place));
         let step = |(rank, row): (usize, &Row)| {
-            let changes = self.telling_changes(row);
+            let is_first_difference = Some(handled(self.run, row.event)) == first_difference;
+            let changes = self.telling_changes(row, is_first_difference);
             let Row { event, what, line, view, .. } = row.clone();
             let own = line.filter(|line| lines::is_own(line));
             Step {
@@ -225,15 +226,15 @@ impl<'a> Evidence<'a> {
                 is_only_here: line.is_some_and(|line| passing.lacks_line(line)),
                 step: handled(self.run, event).0,
                 view,
-                is_first_difference: Some(handled(self.run, event)) == first_difference,
+                is_first_difference,
             }
         };
         chosen.into_iter().map(step).collect()
     }
 
     /// The changes of the state after an input, those that say most about the verdict first: for the step that violated
-    /// the property, and for a step whose state has a value of the verdict that none of its effects shows.
-    fn telling_changes(&self, input: &Row) -> Vec<String> {
+    /// the property, for the first that differs from the control, and for a step whose state has a value of the verdict that none of its effects shows.
+    fn telling_changes(&self, input: &Row, is_first_difference: bool) -> Vec<String> {
         let is_of_the_step =
             |it: &&Row| it.event >= input.event && handled(self.run, it.event) == input.event;
         let shown: BTreeSet<&Term> =
@@ -242,7 +243,8 @@ impl<'a> Evidence<'a> {
             self.terms.weight(*it) > 0.0 && self.terms.is_value(*it) && !shown.contains(it)
         };
         let is_violating = self.focus.violating_step(self.run) == Some(input.event);
-        if input.place.is_some() || !(is_violating || input.changed.iter().any(is_hidden)) {
+        let is_decisive = is_violating || is_first_difference;
+        if input.place.is_some() || !(is_decisive || input.changed.iter().any(is_hidden)) {
             return Vec::new();
         }
         let mut changes: Vec<String> = self.teller.changes(input.event).collect();

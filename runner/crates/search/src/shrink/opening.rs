@@ -48,9 +48,12 @@ impl Opening<'_> {
             Some(Flaw { about, .. }) => {
                 format!("Reproduces a known bug: {about}. This violates the `{property}` property.")
             }
-            None => {
-                format!("Reproduces a violation of the `{property}` property: {}", self.said().0)
-            }
+            None => match self.said() {
+                (message, details) if details.is_empty() => {
+                    format!("Reproduces a violation of the `{property}` property: {message}")
+                }
+                _ => format!("Reproduces a violation of the `{property}` property."),
+            },
         }
     }
 

@@ -132,7 +132,16 @@ fn properties(summary: &Summary, invariants: &[&str]) -> Vec<String> {
         let label = std::mem::take(&mut row[0]);
         row[0] = label.at_least(INDENT - 2);
     }
-    aligned(&rows)
+    let mut lines = aligned(&rows);
+    let is_partly_checked = |row: &PropertyResult| {
+        row.tense == Tense::Eventually && row.how == Standing::Held && row.runs < summary.ran
+    };
+    let last = property_results(summary).iter().rposition(is_partly_checked);
+    if let Some(last) = last.filter(|_| summary.broken_runs() == 0) {
+        let why = "(not checked if a run ends too soon after its last fault)";
+        lines.insert(last + 1, format!("{:INDENT$}{why}", ""));
+    }
+    lines
 }
 
 /// The result of a property, in a few words.

@@ -75,6 +75,11 @@ impl Focus {
         self.events.binary_search(&event).is_ok()
     }
 
+    /// Whether an event comes after all operations that the violation names, and so had no influence on their results.
+    pub(super) fn is_too_late(&self, event: EventId) -> bool {
+        !self.is_missing && self.spans.iter().all(|span| event > *span.end())
+    }
+
     /// The step that violated the property, if a step did.
     pub(super) fn violating_step(&self, run: &Chronicle) -> Option<EventId> {
         self.seen.map(|seen| handled(run, seen))

@@ -19,7 +19,8 @@ impl Evidence<'_> {
     /// steps with the highest [scores](super::signals).
     pub(super) fn ranked(&self, passing: &Passing, first_difference: Option<EventId>) -> Vec<&Row> {
         let scored = self.scored(passing);
-        let mut steps: Vec<_> = scored.iter().collect();
+        let mut steps: Vec<_> =
+            scored.iter().filter(|(id, _)| !self.focus.is_too_late(**id)).collect();
         steps.sort_by(|(_, one), (_, other)| other.score.total_cmp(&one.score));
         steps.truncate(MOST_STEPS);
 
