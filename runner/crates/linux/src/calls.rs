@@ -14,6 +14,7 @@ mod status;
 pub(crate) mod system;
 mod threads;
 pub(crate) mod time;
+pub(crate) mod timers;
 
 use libc::{
     AT_EMPTY_PATH, AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW, O_CREAT, O_TRUNC, O_WRONLY,
@@ -202,6 +203,10 @@ impl Guest {
             Sysno::alarm => Ok(self.alarm(a as u32)),
             Sysno::setitimer => self.interval_timer(int(a), b, c),
             Sysno::getitimer => self.interval_timer(int(a), 0, b),
+            Sysno::timer_create => self.create_timer(int(a), b, c),
+            Sysno::timer_settime => self.set_timer(int(a), int(b), c, d),
+            Sysno::timer_gettime => self.get_timer(int(a), b),
+            Sysno::timer_delete => self.delete_timer(int(a)),
 
             Sysno::getpid | Sysno::getpgrp | Sysno::getpgid | Sysno::getsid => Ok(PID.into()),
             Sysno::getppid => Ok(1),

@@ -24,19 +24,22 @@ struct Language {
     extensions: &'static [&'static str],
     /// The command for a program without a `#!` line. A line that names it also selects the language.
     command: &'static [&'static str],
-    /// Further entries of the program's folder that it needs.
+    /// Further entries of the program's package that it needs.
     includes: &'static [&'static str],
+    /// The file that marks the root of a package, which can be above the program's folder.
+    manifest: Option<&'static str>,
 }
 
 const LANGUAGES: [Language; 4] = [
-    Language { extensions: &["py"], command: &["python3"], includes: &[] },
+    Language { extensions: &["py"], command: &["python3"], includes: &[], manifest: None },
     Language {
         extensions: &["js", "mjs", "cjs"],
         command: &["node"],
         includes: &["node_modules", "package.json"],
+        manifest: Some("package.json"),
     },
-    Language { extensions: &["rb"], command: &["ruby"], includes: &[] },
-    Language { extensions: &["jar"], command: &["java", "-jar"], includes: &[] },
+    Language { extensions: &["rb"], command: &["ruby"], includes: &[], manifest: None },
+    Language { extensions: &["jar"], command: &["java", "-jar"], includes: &[], manifest: None },
 ];
 
 /// A Linux executable or a script, which any number of guests can run.
@@ -62,22 +65,16 @@ impl Executable {
     /// # Errors
     /// A clause that says why it cannot run and, after a semicolon, what to do about it.
     pub fn new(path: &Path, contents: &[u8]) -> Result<Self, String> {
-        let written = Path::new(".").join(path.parent().unwrap_or(path));
-        let path = path.canonicalize().map_err(|error| format!("{error}; check the path"))?;
-        let (Some(folder), Some(name)) =
-            (path.parent(), path.file_name().and_then(|it| it.to_str()))
-        else {
-            return Err("its name is not UTF-8; rename it".into());
-        };
-        let mut language = language_of(&path);
-        let mut command = vec![format!("/{APP}/{name}")];
+        let real = path.canonicalize().map_err(|error| format!("{error}; check the path"))?;
+        let mut language = language_of(&real);
+        let mut launcher = Vec::new();
         let interpreter = match (interpreter_line(contents), language) {
             (Some(line), _) => Some(line),
             _ if is_x86_64(contents) => None,
             (None, Some(language)) => {
-                let launcher = std::iter::once(&"/usr/bin/env").chain(language.command);
-                command.splice(..0, launcher.map(|word| word.to_string()));
-                Some(command.clone())
+                let words = std::iter::once(&"/usr/bin/env").chain(language.command);
+                launcher.extend(words.map(|word| word.to_string()));
+                Some(launcher.clone())
             }
             (None, None) => return Err("it is not an executable for x86-64; rebuild it".into()),
         };
@@ -99,12 +96,12 @@ impl Executable {
             system.extend(installation(file));
         }
         system.retain(|root| Path::new("/").join(root).symlink_metadata().is_ok());
-        // The program can be a link into another folder.
-        let is_in_place = written.canonicalize().is_ok_and(|written| written == folder);
+        let (folder, program) = package(path, &real, language.and_then(|it| it.manifest))?;
+        let command = [launcher, vec![format!("/{APP}/{program}")]].concat();
         let image = HostImage {
             system,
-            folder: if is_in_place { written.components().collect() } else { folder.into() },
-            program: name.into(),
+            folder,
+            program,
             included: language.iter().flat_map(|it| it.includes).map(|it| it.to_string()).collect(),
             extensions: language.map_or(&[], |language| language.extensions),
         };
@@ -126,7 +123,7 @@ impl Executable {
     pub(crate) fn image(&self, paths: &[String]) -> Result<HostImage, String> {
         let mut image = self.image.clone();
         for written in paths {
-            let path = Path::new(written);
+            let path = &Path::new(&image.program).with_file_name("").join(written);
             let wrong = |why: &str| format!("`config.image` lists {written}, which {why}");
             let target = image.folder.join(path).canonicalize().map_err(|error| {
                 wrong(&format!(
@@ -178,6 +175,24 @@ fn language_of(path: &Path) -> Option<&'static Language> {
     LANGUAGES.iter().find(|language| language.extensions.contains(&extension))
 }
 
+/// The folder that appears as `/app`, and the program's path in it, given the program as the user
+/// wrote it and with its links resolved.
+fn package(
+    written: &Path,
+    real: &Path,
+    manifest: Option<&str>,
+) -> Result<(PathBuf, String), String> {
+    let mut folders = real.ancestors().skip(1);
+    let own = folders.clone().next().unwrap_or(real);
+    let root = manifest.and_then(|manifest| folders.find(|folder| folder.join(manifest).is_file()));
+    let root = root.unwrap_or(own);
+    let program = real.strip_prefix(root).ok().and_then(Path::to_str);
+    let program = program.ok_or("its name is not UTF-8; rename it")?;
+    let written: PathBuf = Path::new(".").join(written).components().collect();
+    let is_root = |folder: &&Path| folder.canonicalize().is_ok_and(|folder| folder == root);
+    Ok((written.ancestors().find(is_root).unwrap_or(root).into(), program.into()))
+}
+
 /// The executable that a `#!` line leads to on the host.
 fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     let direct = Path::new(&line[0]);
@@ -226,4 +241,22 @@ fn guest_path(path: &Path) -> String {
         }
     }
     names.join("/")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_package_starts_at_the_nearest_manifest() {
+        let folder = tempfile::tempdir().unwrap();
+        let root = folder.path().canonicalize().unwrap();
+        let program = root.join("src/bin/node.js");
+        fs::create_dir_all(root.join("src/bin")).unwrap();
+        let find = |manifest| package(&program, &program, manifest).unwrap();
+        assert_eq!(find(Some("manifest")), (root.join("src/bin"), "node.js".into()));
+        fs::write(root.join("manifest"), "").unwrap();
+        assert_eq!(find(Some("manifest")), (root.clone(), "src/bin/node.js".into()));
+        assert_eq!(find(None), (root.join("src/bin"), "node.js".into()));
+    }
 }

@@ -14,6 +14,7 @@ use sim_os::{Descriptors, FileSystem, Ino, Machine, Settings};
 use crate::address_space::AddressSpace;
 use crate::calls::signals::ProcessSignals;
 use crate::calls::time::Clock;
+use crate::calls::timers::Timers;
 use crate::end::{Abort, End, Reply};
 use crate::executable::Executable;
 use crate::image::{self, HostImage};
@@ -64,6 +65,7 @@ pub(crate) struct Process {
     pub(crate) umask: u32,
     pub(crate) memory: AddressSpace,
     pub(crate) signals: ProcessSignals,
+    pub(crate) timers: Timers,
     /// The resource limits that it has changed, each as its soft and its hard value.
     pub(crate) limits: BTreeMap<u32, [u64; 2]>,
     /// The thread whose extended registers are in the processor.
@@ -92,6 +94,7 @@ impl Guest {
             umask: 0o022,
             memory: AddressSpace::default(),
             signals: ProcessSignals::default(),
+            timers: Timers::default(),
             limits: BTreeMap::new(),
             loaded: PID,
         };

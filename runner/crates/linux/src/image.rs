@@ -24,7 +24,7 @@ pub(crate) const HOME: &str = "data";
 pub(crate) struct HostImage {
     /// Files and directories that appear at the same path as on the host.
     pub(crate) system: Vec<String>,
-    /// The program's folder on the host, and the program's name. The folder is relative if the user
+    /// The program's folder or package on the host, and the program's path in it. The folder is relative if the user
     /// wrote it so, which lets a saved failure find the same files in another checkout.
     pub(crate) folder: PathBuf,
     pub(crate) program: String,

@@ -172,6 +172,7 @@ impl Guest {
         thread.signals.mask = self.thread().signals.mask;
         self.process.memory = AddressSpace::default();
         self.process.signals.exec();
+        self.process.timers.exec();
         self.process.descriptors.exec(&mut self.machine);
         let fs = self.machine.fs();
         let path = fs.path_of(program.ino).unwrap_or_default();

@@ -34,11 +34,36 @@ const SWITCH_ODDS: u64 = 8;
 /// The odds of a stall after a call. Each process draws one of these, and 0 means never.
 const STALL_ODDS: [u64; 3] = [0, 256, 32];
 
-/// What a call adds to the thread's idleness if it yields or polls in vain. Other calls add 1.
+/// The first and the longest delay after a call that yields or polls in vain.
 ///
-/// The thread is delayed by as many nanoseconds as its idleness, up to a millisecond. A loop that
-/// waits without blocking therefore lets time pass ever faster, and costs few calls.
-const IN_VAIN: u64 = 100;
+/// Each further such call is delayed by a sixteenth more, until the thread waits or transfers data. A
+/// loop that waits without blocking therefore costs few calls, and oversleeps by at most a sixteenth.
+const FIRST_SPIN: u64 = 100;
+const LONGEST_SPIN: u64 = 8 * MILLISECOND;
+
+/// What a thread has done since it last waited or transferred data.
+#[derive(Default)]
+pub(crate) struct Idleness {
+    /// The number of calls. Each is delayed by this many nanoseconds, so that any loop lets time pass.
+    calls: u64,
+    /// The delay after its last call that yielded or polled in vain.
+    spin: u64,
+    /// The current call has yielded or polled in vain.
+    is_spinning: bool,
+}
+
+impl Idleness {
+    /// Counts a call, and returns the time until the thread continues.
+    fn delay(&mut self) -> u64 {
+        self.calls += 1;
+        let mut delay = self.calls.min(MILLISECOND);
+        if std::mem::take(&mut self.is_spinning) {
+            self.spin = (self.spin + self.spin / 16 + FIRST_SPIN).min(LONGEST_SPIN);
+            delay = delay.max(self.spin);
+        }
+        delay / MICROSECOND * MICROSECOND
+    }
+}
 
 pub(crate) struct Scheduler {
     key: Key,
@@ -105,7 +130,7 @@ impl Guest {
         let end = self.clock.now + QUANTUM;
         while let Some(next) = self.deadline().map(Time::as_nanos).filter(|next| *next < end) {
             self.clock.now = next;
-            self.fire_alarm();
+            self.fire_timers();
             if let Some(tid) = self.choose_thread() {
                 self.current = tid;
                 self.step()?;
@@ -118,7 +143,7 @@ impl Guest {
     #[must_use]
     pub fn deadline(&self) -> Option<Time> {
         let threads = self.threads.iter().filter_map(|(tid, thread)| self.ready_at(*tid, thread));
-        let next = threads.chain(self.clock.alarm()).min()?;
+        let next = threads.chain(self.process.timers.next()).min()?;
         Some(Time::from_nanos(next.max(self.clock.now)))
     }
 
@@ -223,7 +248,7 @@ impl Guest {
                 thread.registers.orig_rax
             }
             Err(Abort::Wait(wait)) => {
-                (thread.call.wait, thread.idleness) = (Some(wait), 0);
+                (thread.call.wait, thread.idleness) = (Some(wait), Idleness::default());
                 return Ok(false);
             }
             Err(Abort::ThreadExit) => {
@@ -249,9 +274,7 @@ impl Guest {
         let stall = if self.threads.len() > 1 { self.scheduler.stall() } else { 0 };
         let now = self.clock.now;
         let thread = self.thread_mut();
-        thread.idleness += 1;
-        let delay = thread.idleness.min(MILLISECOND) / MICROSECOND * MICROSECOND;
-        thread.not_before = now + stall + delay;
+        thread.not_before = now + stall + thread.idleness.delay();
     }
 }
 
@@ -298,12 +321,30 @@ impl Guest {
 
     /// Records that the current thread found nothing to do, and did not wait.
     pub(crate) fn polled_in_vain(&mut self) {
-        self.thread_mut().idleness += IN_VAIN;
+        self.thread_mut().idleness.is_spinning = true;
     }
 
     pub(crate) fn sched_yield(&mut self) -> Reply {
         self.scheduler.yields = true;
         self.polled_in_vain();
         Ok(0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn spinning_costs_few_calls_and_does_not_slow_the_work_after_it() {
+        let (mut idleness, mut waited, mut calls) = (Idleness::default(), 0, 0);
+        while waited < SECOND {
+            idleness.is_spinning = true;
+            let delay = idleness.delay();
+            assert!(delay <= waited / 16 + 20 * MICROSECOND, "{delay} after {waited}");
+            (waited, calls) = (waited + delay, calls + 1);
+        }
+        assert!(calls < 300, "{calls}");
+        assert_eq!(idleness.delay(), 0);
     }
 }

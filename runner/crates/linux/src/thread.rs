@@ -3,6 +3,7 @@
 use sim_os::Ticket;
 
 use crate::calls::signals::ThreadSignals;
+use crate::scheduler::Idleness;
 use crate::tracee::Registers;
 
 /// The id of a thread. That of the first one is also the id of the process.
@@ -16,8 +17,7 @@ pub(crate) struct Thread {
     pub(crate) call: Call,
     /// It does not run before this time, as if the host had descheduled it.
     pub(crate) not_before: u64,
-    /// Grows with each call that neither waits nor transfers data; see `scheduler`.
-    pub(crate) idleness: u64,
+    pub(crate) idleness: Idleness,
     /// The futex that is cleared and woken when it exits, or 0.
     pub(crate) exit_futex: u64,
     pub(crate) name: String,
@@ -31,7 +31,7 @@ impl Thread {
             extended: Vec::new(),
             call: Call::default(),
             not_before: 0,
-            idleness: 0,
+            idleness: Idleness::default(),
             exit_futex: 0,
             name,
             signals: ThreadSignals::default(),

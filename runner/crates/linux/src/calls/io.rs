@@ -5,6 +5,7 @@ use sim_os::{Errno, Error, Handle, Kind, Limit, Seek};
 use crate::abi::{field, int};
 use crate::end::{Abort, Reply, fail, unsupported};
 use crate::guest::Guest;
+use crate::scheduler::Idleness;
 use crate::thread::Wait;
 
 /// The most that one call transfers. Linux has such a limit too, at 2 GiB. This one is above all of
@@ -139,7 +140,7 @@ impl Guest {
     /// A thread that transfers data is not idle.
     fn transferred(&mut self, length: u64) -> u64 {
         if length > 0 {
-            self.thread_mut().idleness = 0;
+            self.thread_mut().idleness = Idleness::default();
         }
         length
     }

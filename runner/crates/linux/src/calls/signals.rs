@@ -1,4 +1,4 @@
-//! Signals. They come from the guest itself, from its timer, and from faults. None reaches the real
+//! Signals. They come from the guest itself, from its timers, and from faults. None reaches the real
 //! process: we build the handler's stack frame ourselves, as the kernel would.
 
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ const UNBLOCKABLE: u64 = bit(SIGKILL) | bit(SIGSTOP);
 const IGNORED_BY_DEFAULT: u64 =
     bit(libc::SIGCHLD) | bit(libc::SIGCONT) | bit(libc::SIGURG) | bit(libc::SIGWINCH);
 const STOPPING: u64 = bit(SIGSTOP) | bit(libc::SIGTSTP) | bit(libc::SIGTTIN) | bit(libc::SIGTTOU);
-const FIRST_REAL_TIME: i32 = 32;
+pub(super) const FIRST_REAL_TIME: i32 = 32;
 
 const DEFAULT: u64 = 0;
 const IGNORE: u64 = 1;
@@ -90,6 +90,8 @@ impl Action {
 pub(crate) struct ProcessSignals {
     actions: BTreeMap<i32, Action>,
     pending: u64,
+    /// The `siginfo` of each pending signal that a timer has sent.
+    from_timers: BTreeMap<i32, Struct>,
 }
 
 impl ProcessSignals {
@@ -109,6 +111,14 @@ impl ProcessSignals {
             };
         }
         ignored
+    }
+
+    /// Makes a standard signal pending, unless it already is.
+    pub(super) fn send_from_timer(&mut self, signal: i32, info: Struct) {
+        if self.pending & bit(signal) == 0 {
+            self.pending |= bit(signal);
+            self.from_timers.insert(signal, info);
+        }
     }
 
     /// A new program has no handlers, but ignores what the old one ignored.
@@ -216,6 +226,11 @@ impl Guest {
             _ => (own, libc::SI_TKILL),
         };
         *pending &= !bit(signal);
+        if code == libc::SI_USER
+            && let Some(info) = self.process.signals.from_timers.remove(&signal)
+        {
+            return info;
+        }
         signal_info(signal, code).u32(PID).u32(USER)
     }
 
@@ -225,6 +240,7 @@ impl Guest {
             return;
         }
         self.process.signals.pending &= !set;
+        self.process.signals.from_timers.retain(|signal, _| set & bit(*signal) == 0);
         let threads =
             self.threads.iter_mut().filter(|(tid, _)| only.is_none_or(|only| only == **tid));
         threads.for_each(|(_, thread)| thread.signals.pending &= !set);
@@ -293,7 +309,7 @@ impl Guest {
 }
 
 /// The start of a `siginfo`, up to the fields that depend on the code.
-fn signal_info(signal: i32, code: i32) -> Struct {
+pub(super) fn signal_info(signal: i32, code: i32) -> Struct {
     Struct::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
 }
 

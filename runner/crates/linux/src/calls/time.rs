@@ -1,10 +1,10 @@
-//! Clocks, sleeping and the interval timer.
+//! Clocks and sleeping.
 
 use sim_core::Time;
 use sim_os::START_DATE;
 
-use crate::abi::{MICROSECOND, MILLISECOND, SECOND, Struct};
-use crate::end::{Abort, Reply, fail, unsupported};
+use crate::abi::{MICROSECOND, SECOND, Struct};
+use crate::end::{Abort, Reply, fail};
 use crate::guest::Guest;
 use crate::thread::Wait;
 
@@ -20,8 +20,6 @@ pub(crate) struct Clock {
     pub(crate) now: u64,
     /// The wall clock minus the monotonic one, modulo 2^64.
     wall_offset: u64,
-    /// The time of the next `SIGALRM`, and the interval after it, or 0.
-    alarm: Option<(u64, u64)>,
 }
 
 impl Clock {
@@ -38,10 +36,6 @@ impl Clock {
         START_DATE.saturating_add(self.now.wrapping_add(self.wall_offset))
     }
 
-    pub(crate) fn alarm(&self) -> Option<u64> {
-        self.alarm.map(|(at, _)| at)
-    }
-
     pub(super) const fn read(&self, clock: i32) -> Reply {
         match clock {
             libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => Ok(self.date()),
@@ -54,15 +48,6 @@ impl Clock {
             libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID | ..0 => Ok(self.now),
             _ => fail(libc::EINVAL),
         }
-    }
-
-    /// The time until the alarm, and its interval.
-    fn timer(&self) -> (u64, u64) {
-        self.alarm.map_or((0, 0), |(at, interval)| (at.saturating_sub(self.now), interval))
-    }
-
-    fn set_timer(&mut self, delay: u64, interval: u64) {
-        self.alarm = self.now.checked_add(delay).filter(|_| delay > 0).map(|at| (at, interval));
     }
 }
 
@@ -114,32 +99,5 @@ impl Guest {
                 .put(remaining, Struct::default().time(self.time_left().unwrap_or(time), 1))?;
         }
         result.map(|()| 0)
-    }
-
-    /// Returns the seconds that the previous alarm had left, which is 0 only if there was none.
-    pub(super) fn alarm(&mut self, seconds: u32) -> u64 {
-        let (left, _) = self.clock.timer();
-        self.clock.set_timer(u64::from(seconds) * SECOND, 0);
-        ((left + 500 * MILLISECOND) / SECOND).max((left > 0).into())
-    }
-
-    pub(super) fn interval_timer(&mut self, which: i32, new: u64, old: u64) -> Reply {
-        if which != libc::ITIMER_REAL {
-            return unsupported("with a timer of processor time");
-        }
-        let (left, interval) = self.clock.timer();
-        if let Some(interval) = self.tracee.read_time(new, MICROSECOND)? {
-            let delay = self.tracee.read_time(new + 16, MICROSECOND)?.unwrap_or(0);
-            self.clock.set_timer(delay, interval);
-        }
-        self.tracee.put(old, Struct::default().time(interval, MICROSECOND).time(left, MICROSECOND))
-    }
-
-    /// Sends `SIGALRM` if it is due.
-    pub(crate) fn fire_alarm(&mut self) {
-        if let Some((_, interval)) = self.clock.alarm.filter(|(at, _)| *at <= self.clock.now) {
-            self.clock.set_timer(interval, interval);
-            self.send_signal(None, libc::SIGALRM).expect("a standard signal can always be sent");
-        }
     }
 }

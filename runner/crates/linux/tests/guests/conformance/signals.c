@@ -95,6 +95,24 @@ int main(void) {
     wakes[1] = p[1];
     SHOW(read(p[0], buffer, 1));
     tick(0);
+    SHOW(code);
+
+    int id;
+    siginfo_t info;
+    struct itimerspec setting;
+    sigemptyset(&set), sigaddset(&set, SIGVTALRM), sigprocmask(SIG_BLOCK, &set, NULL);
+    CALL(timer_create, CLOCK_MONOTONIC, &(struct sigevent){.sigev_value.sival_int = 7, .sigev_signo = SIGVTALRM}, &id);
+    CALL(timer_settime, id, 0, &(struct itimerspec){{5, 0}, {1000, 0}}, NULL);
+    SHOW((syscall(SYS_timer_gettime, id, &setting), setting.it_value.tv_sec > 500));
+    // This time is in the past.
+    CALL(timer_settime, id, TIMER_ABSTIME, &(struct itimerspec){{0, 0}, {0, 1}}, &setting);
+    SHOW(setting.it_interval.tv_sec);
+    CALL(rt_sigtimedwait, &set, &info, NULL, 8);
+    SHOW(info.si_code == SI_TIMER && info.si_timerid == id && info.si_value.sival_int == 7);
+    SHOW((syscall(SYS_timer_gettime, id, &setting), setting.it_value.tv_sec + setting.it_value.tv_nsec));
+    CALL(timer_delete, id);
+    CALL(timer_delete, id);
+    CALL(timer_create, 99, NULL, &id);
 
     fflush(stdout);
     raise(SIGTERM);

@@ -1,0 +1,165 @@
+//! Timers that send signals: that of `alarm` and `setitimer`, and those of `timer_create`.
+
+use std::collections::BTreeMap;
+
+use super::signals::{FIRST_REAL_TIME, signal_info};
+use crate::abi::{MICROSECOND, MILLISECOND, SECOND, Struct, field, int};
+use crate::end::{Reply, fail, unsupported};
+use crate::guest::Guest;
+
+/// The most timers that a process can create. Linux has such a limit too, `RLIMIT_SIGPENDING`.
+const MOST_TIMERS: usize = 1_000;
+
+/// The timers of a process.
+#[derive(Default)]
+pub(crate) struct Timers {
+    alarm: Countdown,
+    created: BTreeMap<i32, Timer>,
+    next_id: i32,
+}
+
+struct Timer {
+    countdown: Countdown,
+    clock: i32,
+    signal: i32,
+    /// The program's own value, which its handler receives.
+    value: u64,
+}
+
+#[derive(Default)]
+struct Countdown {
+    /// The time at which it expires, unless it is stopped.
+    due: Option<u64>,
+    /// The time between later expiries, or 0 if there are none.
+    interval: u64,
+}
+
+impl Countdown {
+    /// A countdown that is stopped if the delay is 0.
+    fn new(now: u64, delay: u64, interval: u64) -> Self {
+        let due = now.checked_add(delay).filter(|_| delay > 0);
+        Self { due, interval: due.map_or(0, |_| interval) }
+    }
+
+    fn left(&self, now: u64) -> u64 {
+        self.due.map_or(0, |due| due.saturating_sub(now))
+    }
+
+    /// An `itimerspec` if the unit is 1, and an `itimerval` if it is a microsecond.
+    fn describe(&self, now: u64, unit: u64) -> Struct {
+        Struct::default().time(self.interval, unit).time(self.left(now), unit)
+    }
+
+    /// Returns whether it expires now, and then starts its next interval.
+    fn expires(&mut self, now: u64) -> bool {
+        let is_due = self.due.is_some_and(|due| due <= now);
+        if is_due {
+            *self = Self::new(now, self.interval, self.interval);
+        }
+        is_due
+    }
+}
+
+impl Timers {
+    /// The time at which the next timer expires.
+    pub(crate) fn next(&self) -> Option<u64> {
+        self.created.values().filter_map(|timer| timer.countdown.due).chain(self.alarm.due).min()
+    }
+
+    /// A new program inherits only the alarm.
+    pub(crate) fn exec(&mut self) {
+        self.created.clear();
+    }
+
+    fn get(&mut self, id: i32) -> Reply<&mut Timer> {
+        self.created.get_mut(&id).map_or(fail(libc::EINVAL), Ok)
+    }
+}
+
+impl Guest {
+    /// Returns the seconds that the previous alarm had left, which is 0 only if there was none.
+    pub(super) fn alarm(&mut self, seconds: u32) -> u64 {
+        let new = Countdown::new(self.clock.now, u64::from(seconds) * SECOND, 0);
+        let left = std::mem::replace(&mut self.process.timers.alarm, new).left(self.clock.now);
+        ((left + 500 * MILLISECOND) / SECOND).max((left > 0).into())
+    }
+
+    pub(super) fn interval_timer(&mut self, which: i32, new: u64, old: u64) -> Reply {
+        if which != libc::ITIMER_REAL {
+            return unsupported("with a timer of processor time");
+        }
+        let before = self.process.timers.alarm.describe(self.clock.now, MICROSECOND);
+        if let Some([interval, delay]) = self.read_setting(new, MICROSECOND)? {
+            self.process.timers.alarm = Countdown::new(self.clock.now, delay, interval);
+        }
+        self.tracee.put(old, before)
+    }
+
+    pub(super) fn create_timer(&mut self, clock: i32, event: u64, to: u64) -> Reply {
+        self.clock.read(clock)?;
+        if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
+            return unsupported(format!("with the clock {clock}"));
+        }
+        let id = self.process.timers.next_id;
+        let (value, signal, how) = if event == 0 {
+            (id as u64, libc::SIGALRM, libc::SIGEV_SIGNAL)
+        } else {
+            let event = self.tracee.read(event, 16)?;
+            (field(&event, 0, 8), int(field(&event, 8, 4)), int(field(&event, 12, 4)))
+        };
+        if how != libc::SIGEV_SIGNAL || !(1..FIRST_REAL_TIME).contains(&signal) {
+            return unsupported("for anything but a standard signal to the process");
+        }
+        if self.process.timers.created.len() >= MOST_TIMERS || id == i32::MAX {
+            return fail(libc::EAGAIN);
+        }
+        self.tracee.write(to, &id.to_le_bytes())?;
+        let timer = Timer { countdown: Countdown::default(), clock, signal, value };
+        self.process.timers.created.insert(id, timer);
+        self.process.timers.next_id += 1;
+        Ok(0)
+    }
+
+    pub(super) fn set_timer(&mut self, id: i32, flags: i32, new: u64, old: u64) -> Reply {
+        let Some([interval, mut delay]) = self.read_setting(new, 1)? else {
+            return fail(libc::EINVAL);
+        };
+        let timer = self.process.timers.get(id)?;
+        if flags & libc::TIMER_ABSTIME != 0 && delay > 0 {
+            // A time in the past expires at once.
+            delay = delay.saturating_sub(self.clock.read(timer.clock)?).max(1);
+        }
+        let new = Countdown::new(self.clock.now, delay, interval);
+        self.tracee
+            .put(old, std::mem::replace(&mut timer.countdown, new).describe(self.clock.now, 1))
+    }
+
+    pub(super) fn get_timer(&mut self, id: i32, to: u64) -> Reply {
+        self.tracee.put(to, self.process.timers.get(id)?.countdown.describe(self.clock.now, 1))
+    }
+
+    pub(super) fn delete_timer(&mut self, id: i32) -> Reply {
+        self.process.timers.created.remove(&id).map_or(fail(libc::EINVAL), |_| Ok(0))
+    }
+
+    /// Sends the signals of the timers that are due.
+    pub(crate) fn fire_timers(&mut self) {
+        let (timers, signals) = (&mut self.process.timers, &mut self.process.signals);
+        if timers.alarm.expires(self.clock.now) {
+            signals.send_from_timer(libc::SIGALRM, signal_info(libc::SIGALRM, libc::SI_KERNEL));
+        }
+        for (id, timer) in &mut timers.created {
+            if timer.countdown.expires(self.clock.now) {
+                let overruns = 0;
+                let info = signal_info(timer.signal, libc::SI_TIMER).u32(id.cast_unsigned());
+                signals.send_from_timer(timer.signal, info.u32(overruns).u64(timer.value));
+            }
+        }
+    }
+
+    /// Reads the interval and the delay of a timer, unless the pointer is null.
+    fn read_setting(&self, address: u64, unit: u64) -> Reply<Option<[u64; 2]>> {
+        let Some(interval) = self.tracee.read_time(address, unit)? else { return Ok(None) };
+        Ok(Some([interval, self.tracee.read_time(address + 16, unit)?.unwrap_or(0)]))
+    }
+}
