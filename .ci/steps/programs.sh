@@ -190,6 +190,24 @@ verify_exercises() { # the language, its file extension, and the number of seeds
     done
 }
 
+# `--mark` runs Python as a Linux program only when it is asked to.
+check_marking_python() {
+    mkdir -p "$scratch/handed-in"
+    cp runner/learn/exercises/same-id/reference.py "$scratch/handed-in/solution.py"
+    local mark=(learn same-id --mark "$scratch/handed-in" --seeds 1)
+    SIM_PYTHON='' expect_sim 2 SIM_PYTHON "${mark[@]}"
+    SIM_PYTHON='' expect_sim 0 '"failed":null,"error":null' "${mark[@]}" --python native
+}
+
+lint_python() {
+    if ! python3 -m pip install --quiet --target "$tools/lint" ruff mypy >/dev/null 2>&1; then
+        skip "linting Python: Ruff and mypy cannot be installed"
+        return
+    fi
+    show "$tools/lint/bin/ruff" check --no-cache "$@"
+    PYTHONPATH=$tools/lint show python3 -m mypy --strict --cache-dir /dev/null "$@"
+}
+
 step_learn() {
     needs_release_build
     # The known mistakes are written in Rust, so that language takes longest, and the others run beside it.
@@ -197,9 +215,11 @@ step_learn() {
         if has_go; then verify_exercises go go 1; else skip "the exercises in Go: Go cannot be installed"; fi
         if runs_linux_programs; then
             verify_exercises python py 1
+            check_marking_python
         else
             skip "the exercises in Python as Linux programs: this machine cannot run those"
         fi
+        lint_python runner/learn/python/bundle.py
         local only=()
         is_nightly || only=(same-id)
         if has_python; then
