@@ -30,7 +30,7 @@ impl Handle {
         try_with(|_| Self(())).ok_or(TryCurrentError(()))
     }
 
-    /// As [`spawn`](crate::spawn).
+    /// As [`spawn`].
     pub fn spawn<F>(&self, future: F) -> JoinHandle<F::Output>
     where
         F: Future + Send + 'static,
@@ -39,7 +39,7 @@ impl Handle {
         spawn(future)
     }
 
-    /// As [`spawn_blocking`](crate::task::spawn_blocking).
+    /// As [`spawn_blocking`].
     pub fn spawn_blocking<F, T>(&self, work: F) -> JoinHandle<T>
     where
         F: FnOnce() -> T + Send + 'static,
@@ -118,7 +118,7 @@ macro_rules! runtimes {
                     &self.0
                 }
 
-                /// As [`spawn_blocking`](crate::task::spawn_blocking).
+                /// As [`spawn_blocking`].
                 pub fn spawn_blocking<F, T>(&self, work: F) -> JoinHandle<T>
                 where
                     F: FnOnce() -> T + Send + 'static,
@@ -153,7 +153,7 @@ macro_rules! runtimes {
 runtimes!(Runtime "A runtime.", LocalRuntime "A runtime for tasks that are not `Send`.");
 
 impl Runtime {
-    /// As [`spawn`](crate::spawn).
+    /// As [`spawn`].
     pub fn spawn<F>(&self, future: F) -> JoinHandle<F::Output>
     where
         F: Future + Send + 'static,
@@ -164,7 +164,7 @@ impl Runtime {
 }
 
 impl LocalRuntime {
-    /// As [`spawn_local`](crate::task::spawn_local).
+    /// As [`spawn_local`].
     pub fn spawn_local<F: Future<Output: 'static> + 'static>(
         &self,
         future: F,
