@@ -74,6 +74,8 @@ fn the_user_can_name_a_control() {
     assert!(said.contains("control passes on 20 seeds with config.flaw=none"), "{said}");
     let said = shrunk("--control-set=config.flaw=vote_not_durable");
     assert!(said.contains("either, so this scenario may not show the bug"), "{said}");
+    let said = place.sim(&["shrink", "small.yaml", "--control-program=good"]).ends_with(2);
+    assert!(said.err.contains("replaces `config.program`"), "{}", said.err);
     let unknown = ["shrink", "small.yaml", "--control-set=config.fixed=true"];
     let said = place.sim(&unknown).ends_with(2);
     assert!(

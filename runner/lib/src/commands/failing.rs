@@ -122,6 +122,12 @@ impl Run {
             let source = Source::new(self.source.path.clone(), self.text.clone());
             let prepared = source.with_overrides(overrides).and_then(|it| catalogue.prepare(&it));
             if let Err(errors) = prepared {
+                anyhow::ensure!(
+                    !args.names_a_program() || self.source.has(&["config", "program"]),
+                    "--control-program replaces `config.program`, which this scenario does not \
+                     set. To compare with a corrected Rust protocol, give it a setting that \
+                     switches the bug off, and pass that with --control-set"
+                );
                 anyhow::bail!("the scenario is invalid with the control:\n{errors}");
             }
         }

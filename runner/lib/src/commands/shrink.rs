@@ -143,7 +143,7 @@ pub(super) fn control_report(control: &Control, result: &ControlResult) -> Strin
         Control::WithoutFlaw | Control::None => "without the flaw".into(),
     };
     let advice = "no correct implementation has run this scenario. To check that one passes it, \
-                  use --control-set or --control-program";
+                  use --control-set, or --control-program if the nodes are programs";
     match result {
         ControlResult::Absent => format!("none: {advice}"),
         ControlResult::Unsuitable => {

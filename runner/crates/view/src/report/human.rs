@@ -298,7 +298,11 @@ fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
         ("on cut links", totals.cut),
         ("at crashed nodes", totals.to_the_down),
     ];
-    lines.extend(paragraph("dropped", &breakdown("messages, including client traffic", &dropped)));
+    let what = match dropped.iter().map(|(_, count)| count).sum::<u64>() {
+        1 => "message, including client traffic",
+        _ => "messages, including client traffic",
+    };
+    lines.extend(paragraph("dropped", &breakdown(what, &dropped)));
     let others =
         [("duplicated", "", totals.duplicated), ("held back", " on stalled links", totals.held)];
     for (label, place, count) in others.into_iter().filter(|(.., count)| *count > 0) {

@@ -28,6 +28,11 @@ pub(crate) struct ControlArgs {
 }
 
 impl ControlArgs {
+    /// Whether the control is another program.
+    pub(crate) const fn names_a_program(&self) -> bool {
+        self.control_program.is_some()
+    }
+
     /// The control for the scenario with this text.
     pub(crate) fn of(&self, scenario: &str) -> Control {
         let program = self.control_program.iter().map(|file| {
