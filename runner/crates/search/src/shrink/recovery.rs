@@ -107,7 +107,7 @@ pub(super) fn with_timeout(draft: &Draft, least: Duration) -> Option<Draft> {
 
 /// The same scenario in which the faults without an end stop at this time.
 fn healed(draft: &Draft, at: u64) -> Draft {
-    const CAN_END: [&str; 4] = ["crash", "partition", "cut", "link"];
+    const CAN_END: [&str; 5] = ["crash", "kill", "partition", "cut", "link"];
     let mut faults = draft.list("faults").to_vec();
     let is_endless = |fault: &Node| {
         let has_begun = length(fault.get("at")).is_none_or(|begins| begins.as_nanos() < at);
