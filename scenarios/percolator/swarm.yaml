@@ -3,6 +3,8 @@ about: >
   is atomic and reads from one snapshot, and no key stays locked once the faults end.
 protocol: percolator
 nodes: [A, B, C]
+clients:
+  mix: { read: 40%, append: 40%, append_locking: 20% }
 swarm:
   extends: all
   node_count: [1, 2, 3, 4, 5]

@@ -6,6 +6,7 @@ protocol: raft
 nodes: [A, B, C]
 config: { pre_vote: true, reads: lease, noop: true }
 clients:
+  until: 8s             # so that no later request completes a change that a new leader has inherited
   mix: { put: 34%, get: 38%, cas: 8%, delete: 4%, transfer: 5%, add: 3%, remove: 2%, learn: 3%, members: 3% }
 swarm:
   extends: all

@@ -117,8 +117,7 @@ fn mistakes_are_reported() {
 #[test]
 fn seeds_differ_in_their_tactics() {
     let texts = written(&source("raft", &[]), 400);
-    // A quarter of 400 is 100, with a standard deviation of 9.
-    assert!((64..136).contains(&count(&texts, "eventually:")));
+    assert_eq!(count(&texts, "eventually:"), 400 / 8);
     for part in ["step: persisted", "reached:", "role:", "delay:", "drop:", "members:"] {
         assert!(count(&texts, part) > 0, "no seed drew `{part}`");
     }
@@ -164,4 +163,36 @@ fn what_a_swarm_never_varies_is_listed() {
         "no `watch` request",
     ];
     assert_eq!(unvaried(&narrow), fixed);
+}
+
+#[test]
+fn early_warnings_are_checked_only_where_they_are_named() {
+    let violated = |protocol, overrides: &[&str]| -> Vec<&str> {
+        sweep(&source(protocol, overrides), 2_000).failures.into_keys().collect()
+    };
+    let flaw = "config.flaw=vote_not_durable";
+    assert_eq!(violated("raft", &[flaw]), ["state_is_durable"]);
+    assert_eq!(violated("raft", &[flaw, "expect.always=all"]), ["one_vote_per_term"]);
+    assert_eq!(violated("paxos", &["config.flaw=stale_promises_counted"]), ["replies_are_fresh"]);
+}
+
+#[test]
+fn an_embedded_raft_keeps_its_flaws_invariants_and_messages() {
+    for (protocol, message) in [
+        ("kraft", "Quorum.RequestVote"),
+        ("lock_service", "RequestVote"),
+        ("transfers", "Raft.RequestVote"),
+    ] {
+        let flawed = ["config.flaw=unsynced_tail", "expect.always=[counts_its_own_term]"];
+        let summary = sweep(&source(protocol, &flawed), 2_000);
+        assert!(summary.failures.contains_key("counts_its_own_term"), "{protocol}");
+
+        let text = format!(
+            "protocol: {protocol}\nnodes: 6\nfaults: [{{ drop: true, when: {{ message: {message} }} }}]\n\
+             run: {{ for: 2s }}\nexpect: {{ always: all, sometimes: [split_vote] }}\n"
+        );
+        let summary = sweep(&Source::new("no_votes.yaml", text), 3);
+        assert!(!summary.has_failed(), "{protocol}");
+        assert!(summary.totals.faults[Family::Drop as usize] > 0, "{protocol}");
+    }
 }

@@ -302,7 +302,7 @@ impl Compiled {
     pub fn world_of(&self, seed: u64) -> World {
         let (base, keys) = (&self.outline.world, Keys::new(seed));
         let mut world = match (&self.outline.swarm, &self.tactics) {
-            (Some(swarm), Some(tactics)) => tactics.draw(swarm, base, &keys),
+            (Some(swarm), Some(tactics)) => tactics.draw(swarm, base, seed),
             (Some(swarm), None) => swarm.draw(base, &keys),
             (None, _) => base.clone(),
         };

@@ -231,7 +231,7 @@ impl Defaults<'_> {
             && [Hazard::Partitions, Hazard::Pauses].iter().all(|it| self.model.tolerates(*it))
             && ["partition", "pause", "crash"].iter().all(|kind| self.keeps_fault(kind));
         map_of([
-            ("keep_each", Some(scalar("50%"))),
+            ("keep_each", Some(scalar("70%"))),
             ("node_count", Some(words(self.sizes()))),
             ("network", Some(network)),
             ("disk", Some(disk)),

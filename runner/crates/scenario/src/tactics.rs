@@ -23,7 +23,7 @@ use crate::Expect;
 use crate::swarm_all::{at, percent, weight};
 
 /// The length of the chaos in a run that checks only safety, in percent of the scenario's.
-const LENGTHS: [u64; 3] = [100, 50, 25];
+const LENGTHS: [u64; 4] = [100, 50, 50, 25];
 /// The intervals between faults, in percent of the swarm's ranges.
 const INTERVALS: [u64; 4] = [100, 100, 30, 10];
 /// The durations of faults, in percent of the swarm's ranges.
@@ -91,16 +91,18 @@ impl Tactics {
     }
 
     /// The world of one seed.
-    pub(crate) fn draw(&self, swarm: &Swarm, base: &World, keys: &Keys) -> World {
+    pub(crate) fn draw(&self, swarm: &Swarm, base: &World, seed: u64) -> World {
+        let keys = &Keys::new(seed);
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
-        let safety_only = self.checks_safety && !about("liveness").chance(liveness_share(&base));
+        let safety_only = self.checks_safety && !seed.is_multiple_of(liveness_period(&base));
         if safety_only {
             self.drop_liveness(&mut swarm, &mut base, &mut about("length"));
         }
         // Most bugs need both reads and writes, and so does the progress that a liveness property looks for.
         swarm.some_operations &= safety_only && about("operations").below(3) == 0;
         set_pace(&mut swarm, &mut about("pace"));
+        prefer_small_clusters(&mut swarm, &mut about("size"));
         if !self.may_trap_nodes {
             swarm.traps = None;
         }
@@ -214,11 +216,20 @@ impl Tactics {
 /// The shortest length of time.
 const INSTANT: Duration = Duration::from_nanos(1);
 
-/// The share of runs that check liveness: a quarter, or down to a tenth where the calm phase is very long. That phase takes
-/// most of the time of a run, and finds few safety bugs.
-fn liveness_share(world: &World) -> Chance {
-    let percent = u128::from(world.chaos.as_nanos()) * 75 / u128::from(world.end.as_nanos());
-    Chance::from_percent(u32::try_from(percent.clamp(10, 25)).expect("at most 25"))
+/// Every seed that is a multiple of this number checks liveness: every eighth, or down to every 32nd where the calm phase
+/// is very long. That phase takes most of the time of a run, and finds few safety bugs. With a period instead of a draw,
+/// a short sweep cannot miss the liveness checks by chance.
+fn liveness_period(world: &World) -> u64 {
+    let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
+    times_the_chaos.saturating_mul(2).clamp(8, 32)
+}
+
+/// In half of the runs, leaves out the larger half of the cluster sizes. Few bugs need them, and they take longer.
+fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut Draw) {
+    if draw.below(2) == 0 {
+        swarm.node_count.sort_unstable();
+        swarm.node_count.truncate(swarm.node_count.len().div_ceil(2));
+    }
 }
 
 /// Makes the faults of a run more frequent or shorter, and its clients busier, than the swarm's ranges say.

@@ -21,7 +21,7 @@ fn prepared(source: &Source) -> Box<dyn Prepared> {
 
 /// The swarm with every kind of fault, and three seconds of chaos.
 fn short_swarm() -> Box<dyn Prepared> {
-    let source = source("raft/swarm_everything.yaml");
+    let source = source("../runner/tests/every_fault.yaml");
     let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
     prepared(&source.with_overrides(&short).expect("a length"))
 }

@@ -11,6 +11,7 @@ use sim_core::subject::Point;
 
 use super::{ZooOptions, path_of};
 use crate::threads::in_parallel;
+use sim_core::check::builtin::NO_PANIC;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::{Catalogue, Entry};
 use sim_record::run::prepared::Prepared;
@@ -104,7 +105,8 @@ impl Swapped {
             (None, 0) if *runs >= ENOUGH => Some(format!(
                 "no property of {protocol} checks the replies to `{kind}`: {runs} were replaced with wrong ones, and none was detected"
             )),
-            (Some(_), 1..) => Some(format!(
+            // A client that panics at a wrong reply does not check it.
+            (Some(_), 1..) if self.by != Some(NO_PANIC) => Some(format!(
                 "{protocol} declares that the replies to `{kind}` cannot be checked, but a property does check them"
             )),
             _ => None,

@@ -29,7 +29,7 @@ fn runs() -> Vec<Chronicle> {
     vec![
         run("raft/flaws/no_read_index.yaml", 0),
         run("raft/flaws/duplicate_votes_counted.yaml", 0),
-        run("raft/swarm_everything.yaml", 7),
+        run("../runner/tests/every_fault.yaml", 7),
         run("raft/slow_disk.yaml", 0),
     ]
 }
