@@ -196,3 +196,51 @@ fn an_embedded_raft_keeps_its_flaws_invariants_and_messages() {
         assert!(summary.totals.faults[Family::Drop as usize] > 0, "{protocol}");
     }
 }
+
+mod unshared {
+    use sim_workloads::counter::{self, Reply, Request, State};
+    use sim_workloads::prelude::*;
+
+    /// A counter whose nodes never exchange their additions.
+    #[derive(Debug, Subject)]
+    #[subject(workload = counter, guarantees = [converges])]
+    pub(super) struct Unshared(State, u64);
+
+    impl Protocol for Unshared {
+        type Config = ();
+        type Message = Never;
+        type Timer = Never;
+        type Request = Request;
+        type Reply = Reply;
+        type Record = Never;
+
+        fn new(_: NodeId, _: &Cluster<()>) -> Self {
+            Self(State::default(), 0)
+        }
+
+        fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
+            if let Request::Add(amount) = request {
+                self.1 += amount;
+            }
+            cx.reply(id, self.0.apply(id, &request));
+        }
+
+        fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Never) {}
+    }
+
+    impl Replica for Unshared {
+        type Value = u64;
+
+        fn value(&self) -> u64 {
+            self.1
+        }
+    }
+}
+
+#[test]
+fn replicas_that_never_converge_are_found_before_the_run_ends() {
+    let catalogue = Catalogue::empty().with::<unshared::Unshared>();
+    let prepared = catalogue.prepare(&source("unshared", &[]));
+    let summary = run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..16, 1, true);
+    assert!(summary.failures.contains_key("converges"), "{:?}", summary.verdict());
+}

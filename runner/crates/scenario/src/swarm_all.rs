@@ -193,6 +193,10 @@ impl Defaults<'_> {
         }
         for property in &self.facts.properties {
             match (property.tense == Tense::Eventually, is_guaranteed(property.name)) {
+                // The time limit of the workloads' `converges` counts from the last request, and must end within the run.
+                (true, true) if property.name == "converges" => {
+                    goals.push((property.name, scalar(percent(calm, 55).to_string())));
+                }
                 (true, true) => goals.push((property.name, scalar(percent(calm, 90).to_string()))),
                 (false, false) => always.push(format!("not {}", property.name)),
                 (false, true) if builtin::EARLY_WARNINGS.contains(&property.name) => {
