@@ -4,6 +4,7 @@
 
 use std::ops::ControlFlow;
 
+use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::Scripted;
 use sim_core::explore::{Alone, Budget, Ending, Exploration, Found, Limits, Model};
 use sim_core::subject::{Check, ConfigOf, Subject};
@@ -26,7 +27,8 @@ fn search<S: Subject>(
         let task = (S::OPERATIONS.parse)(asks, &named).expect("it can be asked");
         Scripted { at: Time::ZERO, through: NodeId(through), task, expect: None }
     }));
-    for property in S::PROPERTIES {
+    // These are the invariants of `always: all`.
+    for property in S::PROPERTIES.iter().filter(|it| !EARLY_WARNINGS.contains(&it.name)) {
         if let Check::Invariant(make) = &property.check {
             model.invariants.push((property.name, make(cluster)));
         }

@@ -7,21 +7,34 @@ use super::{Attempt, Message, Node, Record, Rows, Run, Sum, Total};
 
 /// `outputs_exist`: the coordinator selects only task outputs that the exchange node has stored.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OutputsExist(BTreeMap<Run, BTreeSet<Attempt>>);
+pub struct OutputsExist {
+    stored: BTreeMap<Run, BTreeSet<Attempt>>,
+    /// The latest incarnation of the exchange that has finished a step.
+    incarnation: u32,
+}
 
 impl Invariant<Node> for OutputsExist {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
+        // A write that a crash cut short may have reached the disk, which only the next process shows.
+        if let Some(Node::Exchange(exchange)) = step.state
+            && std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation
+        {
+            for (&run, outputs) in &exchange.outputs {
+                let attempts = outputs.keys().map(|&(task, number)| Attempt { run, task, number });
+                self.stored.entry(run).or_default().extend(attempts);
+            }
+        }
         for record in step.records() {
             match record {
                 Record::Output(attempt, _) => {
-                    self.0.entry(attempt.run).or_default().insert(*attempt);
+                    self.stored.entry(attempt.run).or_default().insert(*attempt);
                 }
-                Record::Forgotten(run) => drop(self.0.remove(run)),
+                Record::Forgotten(run) => drop(self.stored.remove(run)),
             }
         }
         for message in step.messages() {
             let Message::Collect(run, selected) = message else { continue };
-            let stored = self.0.get(run);
+            let stored = self.stored.get(run);
             let is_missing = |it: &&Attempt| !stored.is_some_and(|stored| stored.contains(it));
             if let Some(attempt) = selected.iter().find(is_missing) {
                 return Err(format!(

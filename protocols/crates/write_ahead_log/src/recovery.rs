@@ -22,6 +22,8 @@ impl WriteAheadLog {
         // A crash may have brought back segments that the last checkpoint removed.
         self.truncate(cx, self.snapshot);
         self.remove_rest(cx);
+        // The last segment ends sooner if an empty one behind a gap has just been removed.
+        self.truncate(cx, self.snapshot);
         self.begin_segment(cx);
         // Without this, a process that always crashes before its next checkpoint would have an ever
         // longer log.
@@ -119,6 +121,16 @@ mod tests {
         assert_eq!(store, "{x: 3, y: 2}");
         assert_eq!(files.read("log.3").map(<[u8]>::len), Some(BLOCK), "one entry is left");
         assert_eq!(found(files).0, store, "and again");
+    }
+
+    #[test]
+    fn a_covered_segment_is_removed_although_a_later_one_begins_behind_a_gap() {
+        let mut files = left();
+        files.apply(&Call::Remove { file: "log.3".into() });
+        files.apply(&Call::Write { file: "log.1".into(), at: 0, bytes: vec![7; 2 * BLOCK] });
+        files.apply(&Call::Write { file: "log.4".into(), at: 0, bytes: Vec::new() });
+        let (store, files) = found(files);
+        assert_eq!((&*store, files.read("log.1")), ("{x: 1, y: 2}", None));
     }
 
     #[test]
