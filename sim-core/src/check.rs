@@ -138,6 +138,39 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 }
 
 /// A step whose handler is about to be called: see [`Invariant::before_step`].
+///
+/// ```
+/// use sim_core::Simulation;
+/// use sim_core::check::{Invariant, Step, Upcoming};
+/// # use sim_core::example::{Highest, asking};
+///
+/// /// No step raises a node's number by more than 5. Holds each node's number before its step.
+/// #[derive(Default)]
+/// struct SmallSteps(std::collections::BTreeMap<sim_core::NodeId, u64>);
+///
+/// impl Invariant<Highest> for SmallSteps {
+///     fn observes_inputs(&self) -> bool {
+///         true
+///     }
+///     fn before_step(&mut self, step: &Upcoming<'_, Highest>) {
+///         self.0.insert(step.node, step.state.seen);
+///     }
+///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
+///         match (self.0.get(&step.node), step.state) {
+///             (Some(before), Some(after)) if after.seen > before + 5 => {
+///                 Err(format!("a number jumped to {}", after.seen))
+///             }
+///             _ => Ok(()),
+///         }
+///     }
+/// }
+///
+/// # let mut setup = asking(&[3, 9]);
+/// setup.invariants.push(("small_steps", Box::new(SmallSteps::default())));
+/// let mut run = Simulation::new(setup);
+/// run.run();
+/// assert_eq!(run.violation().expect("9 follows 3").message, "a number jumped to 9");
+/// ```
 #[non_exhaustive]
 pub struct Upcoming<'a, P: Protocol> {
     /// The seat of the process.
