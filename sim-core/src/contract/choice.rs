@@ -6,6 +6,7 @@ use crate::contract::decide::SharedDecider;
 use crate::values::chance::Chance;
 use crate::values::id::Seat;
 use crate::values::rng::{Draw, Key};
+use crate::values::time::Duration;
 
 /// One choice of a handler.
 ///
@@ -168,6 +169,12 @@ impl Choices {
         };
         self.made.push(Choice { of: 2, picked: u64::from(fires) });
         fires
+    }
+
+    /// Lets the decider override a duration that the process has drawn itself, like the length of a timer.
+    pub(crate) fn duration(&self, timer: &str, drawn: Duration) -> Duration {
+        let Source::Decided { seat, decider } = &self.source else { return drawn };
+        decider.borrow_mut().timer(*seat, &format_args!("{timer}"), drawn)
     }
 
     pub(crate) fn entropy(&mut self) -> u64 {

@@ -74,6 +74,8 @@
 //! A future can be neither copied nor compared, so a program cannot be [explored](crate::explore), which needs both.
 
 mod channel;
+#[doc(hidden)]
+pub mod host;
 mod mailbox;
 mod node;
 mod race;

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::contract::decide::{Decider, Left, MidStepCrash, Sent, StepBegun, StepCause};
+use crate::contract::process::host::TASK_DELAY;
 use crate::contract::protocol::Kind;
 use crate::values::fate::Fate;
 use crate::values::id::{ClientId, Seat};
@@ -204,6 +205,8 @@ pub struct Schedule {
     taken: Vec<bool>,
     /// Buffer for printing the names of timers.
     name: String,
+    /// Whether tasks are only delayed where the schedule says so.
+    fixes_task_delays: bool,
 }
 
 /// The decisions for occurrences that are counted together.
@@ -269,6 +272,12 @@ impl Schedule {
         schedule
     }
 
+    /// Cancels every delay of a task that the schedule does not list.
+    #[doc(hidden)]
+    pub const fn fix_task_delays(&mut self) {
+        self.fixes_task_delays = true;
+    }
+
     /// For each decision, in order, whether it was applied. It was not if its anchor never
     /// occurred, or had nothing to decide.
     #[must_use]
@@ -302,9 +311,16 @@ impl Decider for Schedule {
     }
 
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        let Some(timers) = self.timers.get_mut(&seat) else { return drawn };
+        let timers = self.timers.get_mut(&seat);
+        if timers.is_none() && !self.fixes_task_delays {
+            return drawn;
+        }
         print(&mut self.name, timer);
-        timers.get_mut(&self.name).and_then(Lane::next).map_or(drawn, |it| self.take(it))
+        match timers.and_then(|timers| timers.get_mut(&self.name)).and_then(Lane::next) {
+            Some(chosen) => self.take(chosen),
+            None if self.fixes_task_delays && self.name == TASK_DELAY => Duration::ZERO,
+            None => drawn,
+        }
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {

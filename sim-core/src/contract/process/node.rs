@@ -9,6 +9,7 @@ use std::task::Poll;
 use rand_chacha::ChaCha8Rng;
 
 use super::Program;
+use super::host::TASK_DELAY;
 use super::mailbox::Taking;
 use super::shared::Shared;
 use super::sleepers::Sleeping;
@@ -19,7 +20,7 @@ use crate::contract::signed::Signed;
 use crate::values::chance::{Chance, Delay};
 use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
 use crate::values::rng::Key;
-use crate::values::time::Time;
+use crate::values::time::{Duration, Time};
 
 /// The handle of a [`Program`] to its node: it reads, waits and acts through this. Clones are handles of the same node, for its tasks.
 ///
@@ -317,6 +318,13 @@ impl<A: Program> Node<A> {
     #[must_use]
     pub fn buggify(&self, site: &'static str) -> bool {
         self.shared.cx().buggify(site)
+    }
+
+    /// The delay of a task: the drawn one, unless a schedule or a recording overrides it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn task_delay(&self, drawn: Duration) -> Duration {
+        self.shared.cx().choices_mut().duration(TASK_DELAY, drawn)
     }
 }
 

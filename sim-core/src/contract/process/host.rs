@@ -1,0 +1,81 @@
+//! What a service's runtime and the code that runs its simulation tell each other.
+//!
+//! This bypasses the effects of a step, because output and warnings must not change a run's fingerprint. It is internal to
+//! `sim-tokio` and the runner, and not part of the stable API.
+
+use std::cell::RefCell;
+use std::fmt;
+use std::rc::Rc;
+
+thread_local! {
+    static CURRENT: RefCell<Option<Rc<Host>>> = const { RefCell::new(None) };
+}
+
+/// The code that runs a simulation of a service.
+///
+/// ```
+/// use sim_core::process::host::Host;
+///
+/// let host = Host { seed: Some(7), ..Host::default() };
+/// host.run(&mut || assert_eq!(Host::current().and_then(|host| host.seed), Some(7)));
+/// assert!(Host::current().is_none());
+/// ```
+#[derive(Default, Debug)]
+pub struct Host {
+    /// The seed of the run, for error messages.
+    pub seed: Option<u64>,
+    /// Whether the runtime may delay tasks.
+    pub delays_tasks: bool,
+    /// Whether the service's standard output and error are kept from the real ones.
+    pub captures_output: bool,
+    /// Adds a line to the trace, if the run has one.
+    pub note: Option<fn(fmt::Arguments<'_>)>,
+    /// What the service did outside the simulation.
+    pub caveats: RefCell<Vec<Caveat>>,
+}
+
+/// Something that a verdict must mention.
+///
+/// ```
+/// use sim_core::process::host::{Caveat, Host};
+///
+/// let text = String::from("the service blocks: it called `sleep`");
+/// let caveat = Caveat { text, can_hide_violation: false, can_cause_violation: false };
+/// let mut report = || Host::current().unwrap().caveats.borrow_mut().push(caveat.clone());
+/// assert_eq!(Host::default().run(&mut report), [caveat]);
+/// ```
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Caveat {
+    /// `SUBJECT: DETAILS`. A sweep reports only the first caveat with each subject.
+    pub text: String,
+    /// Whether an incorrect service could pass because of it.
+    pub can_hide_violation: bool,
+    /// Whether a correct service could fail because of it.
+    pub can_cause_violation: bool,
+}
+
+impl Host {
+    /// The host of the simulation on this thread.
+    #[must_use]
+    pub fn current() -> Option<Rc<Self>> {
+        CURRENT.with_borrow(Option::clone)
+    }
+
+    /// Hosts the simulation that `run` performs on this thread, and returns its caveats.
+    pub fn run(self, run: &mut dyn FnMut()) -> Vec<Caveat> {
+        struct Restore(Option<Rc<Host>>);
+        impl Drop for Restore {
+            fn drop(&mut self) {
+                CURRENT.set(self.0.take());
+            }
+        }
+        let host = Rc::new(self);
+        let _outer = Restore(CURRENT.replace(Some(Rc::clone(&host))));
+        run();
+        host.caveats.take()
+    }
+}
+
+/// The timer under which deciders and schedules know the delays of tasks. It is a case of [`Sleep`](super::Sleep), so a
+/// subject need not declare it.
+pub const TASK_DELAY: &str = "Sleep(TaskDelay)";
