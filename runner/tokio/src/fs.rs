@@ -25,7 +25,7 @@ pub use self::directory::{
 };
 pub(crate) use self::disk::mount;
 use self::disk::{at, on_disk, text};
-pub use self::file::File;
+pub use self::file::{File, FileTimes};
 pub use self::metadata::{
     FileType, Metadata, metadata, set_permissions, symlink_metadata, try_exists,
 };

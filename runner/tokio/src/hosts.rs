@@ -32,6 +32,7 @@ use std::cell::RefCell;
 use std::fmt;
 use std::future::Future;
 use std::ops::Range;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
@@ -39,6 +40,7 @@ use std::time::Duration;
 use sim_core::chance::{Chance, Delay};
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::files::Call;
+use sim_core::process::host::Host;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Medium, Never};
 use sim_core::world::{Endpoint, World};
@@ -199,7 +201,7 @@ impl Sim {
     /// Runs until all clients have finished.
     ///
     /// # Errors
-    /// The first error that a host returns, or a client that has not finished in time.
+    /// The first error that a host returns, a client that has not finished in time, or an [escape](crate::escape).
     ///
     /// # Panics
     /// If a host panics, or a fault names an unknown host.
@@ -220,10 +222,19 @@ impl Sim {
         };
         let cluster = Cluster::new(self.hosts.iter().map(config).collect());
         let mut run = Simulation::new(Setup::new(self.settings.seed, world, cluster));
-        let mut result = Ok(());
-        on_new_thread(&mut || result = self.finish(&mut run));
+        let mut result = Ok(Ok(()));
+        let mut caveats = Vec::new();
+        on_new_thread(&mut || {
+            let host = Host { seed: Some(self.settings.seed), ..Host::default() };
+            caveats =
+                host.run(&mut || result = catch_unwind(AssertUnwindSafe(|| self.finish(&mut run))));
+        });
         self.fingerprint = run.fingerprint();
-        result
+        if let Some(caveat) = caveats.iter().find(|caveat| caveat.can_hide_violation) {
+            return Err(format!("sim cannot simulate this service, because {}", caveat.text).into());
+        }
+        caveats.iter().for_each(|caveat| eprintln!("warning: {}", caveat.text));
+        result.unwrap_or_else(|panic| resume_unwind(panic))
     }
 
     /// The hash over all events of [`run`](Self::run). It is the same in every run of a seed, in debug and in release.

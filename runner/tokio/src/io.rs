@@ -30,11 +30,11 @@ impl AsyncRead for Stdin {
 macro_rules! outputs {
     ($($type:ident $name:ident $about:literal),+) => {
         $(
-            #[doc = concat!("The standard ", $about, " of the simulation, which all nodes share.")]
+            #[doc = concat!("The standard ", $about, " of a node, which goes into the trace.")]
             #[derive(Debug)]
             pub struct $type(());
 
-            #[doc = concat!("The standard ", $about, " of the simulation.")]
+            #[doc = concat!("The standard ", $about, " of a node.")]
             #[must_use]
             pub const fn $name() -> $type {
                 $type(())
@@ -46,7 +46,8 @@ macro_rules! outputs {
                     _: &mut Context<'_>,
                     bytes: &[u8],
                 ) -> Poll<std::io::Result<usize>> {
-                    Poll::Ready(std::io::$name().write(bytes))
+                    let is_taken = crate::kernel::try_with(|kernel| kernel.guard.takes_output(bytes)) == Some(true);
+                    Poll::Ready(if is_taken { Ok(bytes.len()) } else { std::io::$name().write(bytes) })
                 }
 
                 fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<std::io::Result<()>> {

@@ -8,25 +8,32 @@ use std::collections::BTreeMap;
 use std::future::Future;
 #[cfg(unix)]
 use std::os::fd::RawFd;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
 
+use futures_util::FutureExt as _;
 use pin_project_lite::pin_project;
 use sim_core::files::Call;
 use sim_core::hash::content;
 use sim_core::process::{DiskFailed, Node, Program};
 use sim_core::rng::Key;
-use sim_core::{NodeId, Time};
+use sim_core::{Duration, NodeId, Time};
 use sim_os::net::Network;
 use slab::Slab;
 
+use crate::escape::Guard;
 use crate::net::{Driver, Packet, TcpStream, interrupts};
 use crate::system::Answers;
+use crate::task::Id;
+use crate::task::delay::{Delays, Suspension};
 
 thread_local! {
     /// The kernel of the node that runs.
     static CURRENT: RefCell<Option<Rc<Kernel>>> = const { RefCell::new(None) };
+    /// Whether a node runs. Unlike `CURRENT`, this can be read in a signal handler or an allocator.
+    static IS_IN_NODE: Cell<bool> = const { Cell::new(false) };
     /// How many this thread has booted.
     static BOOTED: Cell<u64> = const { Cell::new(0) };
 }
@@ -43,7 +50,7 @@ where
 {
     let kernel = Kernel::boot(&node, hosts);
     drop(node.spawn(interrupts(node.clone(), Rc::clone(&kernel))));
-    Within { kernel, future: Some(program) }.await
+    Within::new(kernel, None, program).await
 }
 
 /// A node as the kernel uses it, whatever its program.
@@ -58,6 +65,8 @@ pub(crate) trait Machine {
     fn write(&self, call: Call);
     fn sync(&self) -> Waiting<Result<(), DiskFailed>>;
     fn flush(&self);
+    fn halt(&self);
+    fn task_delay(&self, drawn: Duration) -> Duration;
 }
 
 pub(crate) type Waiting<T> = Box<dyn Future<Output = T> + Unpin>;
@@ -90,6 +99,13 @@ impl<A: Program<Message = Packet, Record = Call>> Machine for Node<A> {
     fn flush(&self) {
         Self::flush(self);
     }
+    fn halt(&self) {
+        // The first poll ends the process.
+        Self::halt(self).now_or_never();
+    }
+    fn task_delay(&self, drawn: Duration) -> Duration {
+        Self::task_delay(self, drawn)
+    }
 }
 
 pub(crate) struct Kernel {
@@ -105,10 +121,14 @@ pub(crate) struct Kernel {
     /// Its files. The rest of that machine, such as pipes, is not used.
     pub(crate) files: RefCell<sim_os::Machine>,
     pub(crate) answers: Answers,
+    pub(crate) guard: Guard,
+    pub(crate) delays: Delays,
     /// How many tasks were spawned.
     pub(crate) spawned: Cell<u64>,
+    /// How many of them have not ended.
+    pub(crate) alive: Cell<usize>,
     /// The task that runs, if it was spawned.
-    pub(crate) task: Cell<Option<crate::task::Id>>,
+    pub(crate) task: Cell<Option<Id>>,
     /// Decides what the seed decides without a draw of the engine.
     salt: u64,
     drawn: Cell<u64>,
@@ -125,7 +145,12 @@ impl Kernel {
         let nodes = 1 + node.peers().len() as u32;
         let disk: Vec<Call> = node.recover().records().collect();
         let answers = Answers::new(content(&(salt, "answers")), (node.now(), node.wall()));
+        let name = hosts.get(node.me().index()).map(|name| format!("`{name}`"));
+        let guard = Guard::new(name.unwrap_or_else(|| crate::address(node.me()).to_string()));
+        let has_delays = guard.host().is_some_and(|host| host.delays_tasks);
         Rc::new(Self {
+            guard,
+            delays: Delays::new(Key::new(content(&(salt, "delays"))), node.now(), has_delays),
             number,
             machine: Box::new(node.clone()),
             sleeps: RefCell::default(),
@@ -136,6 +161,7 @@ impl Kernel {
             files: RefCell::new(crate::fs::mount(&disk, answers.first_date())),
             answers,
             spawned: Cell::new(0),
+            alive: Cell::new(0),
             task: Cell::new(None),
             salt,
             drawn: Cell::new(0),
@@ -166,6 +192,10 @@ pub(crate) fn with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> T {
 pub(crate) fn try_with<T>(act: impl FnOnce(&Rc<Kernel>) -> T) -> Option<T> {
     // A thread that ends still reads clocks, in the destructors of its variables.
     CURRENT.try_with(|current| current.borrow().as_ref().map(act)).ok().flatten()
+}
+
+pub(crate) fn is_in_node() -> bool {
+    IS_IN_NODE.get()
 }
 
 /// Something that a kernel owns: the program has only its number.
@@ -213,17 +243,25 @@ pub fn first_branch(branches: usize) -> usize {
 pin_project! {
     /// A future that finds its kernel whenever it runs, and also when a crash drops it.
     pub(crate) struct Within<F> {
-        pub(crate) kernel: Rc<Kernel>,
+        kernel: Rc<Kernel>,
+        task: Option<Id>,
+        suspension: Suspension,
         #[pin]
-        pub(crate) future: Option<F>,
+        future: Option<F>,
     }
 
     impl<F> PinnedDrop for Within<F> {
         fn drop(this: Pin<&mut Self>) {
             let mut this = this.project();
             let _entered = Entered::new(this.kernel);
-            this.future.set(None);
+            this.kernel.guard.clean_up(|| this.future.set(None));
         }
+    }
+}
+
+impl<F> Within<F> {
+    pub(crate) fn new(kernel: Rc<Kernel>, task: Option<Id>, future: F) -> Self {
+        Self { kernel, task, suspension: Suspension::default(), future: Some(future) }
     }
 }
 
@@ -233,12 +271,28 @@ impl<F: Future> Future for Within<F> {
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<F::Output> {
         let mut this = self.project();
         let _entered = Entered::new(this.kernel);
-        let polled =
-            this.future.as_mut().as_pin_mut().expect("the future has not completed").poll(cx);
-        if polled.is_ready() {
-            this.future.set(None);
+        let kernel = &**this.kernel;
+        let poll = |cx: &mut Context<'_>| {
+            let polled =
+                this.future.as_mut().as_pin_mut().expect("the future has not completed").poll(cx);
+            if polled.is_ready() {
+                this.future.set(None);
+            }
+            polled
+        };
+        kernel.task.set(*this.task);
+        let polled = catch_unwind(AssertUnwindSafe(|| this.suspension.poll(kernel, cx, poll)));
+        kernel.task.set(None);
+        match polled {
+            Ok(polled) => {
+                kernel.guard.after_poll();
+                polled
+            }
+            Err(panic) => {
+                kernel.guard.after_panic(panic);
+                Poll::Pending
+            }
         }
-        polled
     }
 }
 
@@ -248,12 +302,14 @@ struct Entered(Option<Rc<Kernel>>);
 impl Entered {
     fn new(kernel: &Rc<Kernel>) -> Self {
         kernel.answers.set_clocks(kernel.machine.clocks());
+        IS_IN_NODE.set(true);
         Self(CURRENT.replace(Some(Rc::clone(kernel))))
     }
 }
 
 impl Drop for Entered {
     fn drop(&mut self) {
+        IS_IN_NODE.set(self.0.is_some());
         // The kernel that is left may be dropped here, and its program reads clocks.
         drop(CURRENT.replace(self.0.take()));
     }

@@ -62,19 +62,19 @@
 //!
 //! | module | |
 //! |---|---|
-//! | [`io`], [`sync`] | tokio's own: they need no runtime |
+//! | [`io`], [`sync`] | tokio's own, because they need no runtime; the seed may delay a task at a lock or a channel |
 //! | [`time`], [`task`], [`select!`] | simulated time and tasks on the executor of [`sim_core::process`]; the seed decides which branch of `select!` is tried first |
 //! | [`net`] | TCP and UDP in packets between the nodes; addresses are `10.0.0.1` for the first node, and so on |
 //! | [`fs`] | the node's simulated disk, which loses what was not synced |
 //! | [`signal`] | no signal ever arrives |
+//! | [`escape`] | detects calls that leave the simulation |
 //! | [`hosts`] | simulations that a test writes as closures, without a protocol or a scenario |
 //!
 //! A panic in a task is a violation that ends the run, and does not become a `JoinError`.
 
-#![forbid(unsafe_code)]
-
 pub mod clients;
 mod error;
+pub mod escape;
 pub mod fs;
 pub mod hosts;
 pub mod io;
@@ -85,12 +85,13 @@ pub mod net;
 pub mod process;
 pub mod runtime;
 pub mod signal;
+pub mod sync;
 mod system;
 pub mod task;
 pub mod time;
 
 #[doc(no_inline)]
-pub use tokio::{pin, sync};
+pub use tokio::pin;
 pub use tokio_macros::{main, test};
 
 pub use self::kernel::run;
@@ -108,4 +109,5 @@ pub mod private {
     pub use tokio_macros::select_priv_clean_pattern;
 
     pub use crate::kernel::first_branch;
+    pub use crate::task::delay::is_delayed;
 }

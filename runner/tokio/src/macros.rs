@@ -42,6 +42,9 @@ macro_rules! select {
                     $(
                         if $enabled && (place < first) == is_before {
                             match $crate::private::Future::poll($future.as_mut(), cx) {
+                                $crate::private::Poll::Pending if $crate::private::is_delayed(cx) => {
+                                    return $crate::private::Poll::Pending;
+                                }
                                 $crate::private::Poll::Pending => is_pending = true,
                                 $crate::private::Poll::Ready(output) => {
                                     $enabled = false;

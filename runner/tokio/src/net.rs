@@ -5,6 +5,8 @@
 //! like silence, a restarted node answers old streams with a reset, and a reader that does not read stops the writer.
 
 mod driver;
+mod options;
+mod raw;
 mod resolve;
 mod socket;
 mod stream;
@@ -49,7 +51,7 @@ pub use self::socket::{TcpListener, TcpSocket};
 pub use self::stream::TcpStream;
 pub use self::udp::UdpSocket;
 #[cfg(unix)]
-pub use self::unix::{UnixListener, UnixStream};
+pub use self::unix::{UnixListener, UnixSocket, UnixStream};
 /// That of the real tokio, so that libraries compile. In a simulation it panics.
 #[cfg(unix)]
 #[doc(no_inline)]

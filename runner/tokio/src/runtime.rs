@@ -5,7 +5,7 @@ use std::future::Future;
 use std::io;
 use std::time::Duration;
 
-use crate::kernel::try_with;
+use crate::kernel::{is_in_node, try_with, with};
 use crate::task::{JoinHandle, spawn, spawn_blocking, spawn_local};
 
 /// The runtime of the node that runs.
@@ -55,26 +55,46 @@ impl Handle {
         RuntimeFlavor::MultiThread
     }
 
+    /// Identifies the node's runtime.
+    #[must_use]
+    pub fn id(&self) -> Id {
+        Id(with(|kernel| kernel.machine.me().0 + 1))
+    }
+
+    /// The name of the runtime. That of a node has none.
+    #[must_use]
+    pub const fn name(&self) -> Option<&str> {
+        None
+    }
+
+    /// The metrics of the node's runtime.
+    #[must_use]
+    pub const fn metrics(&self) -> RuntimeMetrics {
+        RuntimeMetrics(())
+    }
+
     /// Does nothing: the node is always entered.
     #[must_use]
     pub const fn enter(&self) -> EnterGuard<'_> {
         EnterGuard(std::marker::PhantomData)
     }
 
-    /// Refuses: a node that blocks would stop the simulation.
+    /// Returns the output of a future that is ready at once. If it has to wait, the run is inconclusive.
     ///
     /// # Panics
-    /// Always.
-    pub fn block_on<F: Future>(&self, _: F) -> F::Output {
-        refuse()
+    /// Outside of a node.
+    pub fn block_on<F: Future>(&self, future: F) -> F::Output {
+        block_on(future)
     }
 }
 
-fn refuse() -> ! {
-    panic!(
+fn block_on<F: Future>(future: F) -> F::Output {
+    assert!(
+        is_in_node(),
         "block_on is not supported in a simulation, because every node is already async: move the body \
          of your main into an async function, and pass its future to sim_tokio::run"
-    )
+    );
+    crate::escape::block_on("block_on", future)
 }
 
 /// Does nothing.
@@ -93,6 +113,84 @@ impl fmt::Display for TryCurrentError {
 
 impl std::error::Error for TryCurrentError {}
 
+impl TryCurrentError {
+    /// Whether no runtime was entered, which is the only cause in a simulation.
+    #[must_use]
+    pub const fn is_missing_context(&self) -> bool {
+        true
+    }
+
+    /// The opposite of [`is_missing_context`](Self::is_missing_context).
+    #[must_use]
+    pub const fn is_thread_local_destroyed(&self) -> bool {
+        false
+    }
+}
+
+/// Whether an error means that the runtime has shut down. That of a node never does.
+#[must_use]
+pub const fn is_rt_shutdown_err(_: &io::Error) -> bool {
+    false
+}
+
+/// The index of the current worker. A node has one.
+#[must_use]
+pub fn worker_index() -> Option<usize> {
+    is_in_node().then_some(0)
+}
+
+/// Identifies the runtime of a node.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Id(u32);
+
+impl fmt::Display for Id {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+/// The metrics of a node's runtime, which has one worker and no thread.
+#[derive(Clone, Debug)]
+pub struct RuntimeMetrics(());
+
+impl RuntimeMetrics {
+    /// The number of spawned tasks that have not ended.
+    #[must_use]
+    pub fn num_alive_tasks(&self) -> usize {
+        with(|kernel| kernel.alive.get())
+    }
+
+    /// One.
+    #[must_use]
+    pub const fn num_workers(&self) -> usize {
+        1
+    }
+
+    /// Zero, because all tasks are in the worker's own queue.
+    #[must_use]
+    pub const fn global_queue_depth(&self) -> usize {
+        0
+    }
+
+    /// Zero, because there is no thread to park.
+    #[must_use]
+    pub const fn worker_park_count(&self, _: usize) -> u64 {
+        0
+    }
+
+    /// Zero, because there is no thread to park.
+    #[must_use]
+    pub const fn worker_park_unpark_count(&self, _: usize) -> u64 {
+        0
+    }
+
+    /// Zero, because computing takes no simulated time.
+    #[must_use]
+    pub const fn worker_total_busy_duration(&self, _: usize) -> Duration {
+        Duration::ZERO
+    }
+}
+
 macro_rules! runtimes {
     ($($type:ident $about:literal),+) => {
         $(
@@ -110,6 +208,12 @@ macro_rules! runtimes {
                 /// None.
                 pub const fn new() -> io::Result<Self> {
                     Ok(Self(Handle(())))
+                }
+
+                /// As [`Handle::metrics`].
+                #[must_use]
+                pub const fn metrics(&self) -> RuntimeMetrics {
+                    self.0.metrics()
                 }
 
                 /// Its handle.
@@ -133,12 +237,12 @@ macro_rules! runtimes {
                     self.0.enter()
                 }
 
-                /// Refuses: a node that blocks would stop the simulation.
+                /// Returns the output of a future that is ready at once. If it has to wait, the run is inconclusive.
                 ///
                 /// # Panics
-                /// Always.
-                pub fn block_on<F: Future>(&self, _: F) -> F::Output {
-                    refuse()
+                /// Outside of a node.
+                pub fn block_on<F: Future>(&self, future: F) -> F::Output {
+                    block_on(future)
                 }
 
                 /// Does nothing.
@@ -224,6 +328,11 @@ impl Builder {
     }
 
     /// Has no effect.
+    pub fn name(&mut self, name: impl Into<String>) -> &mut Self {
+        self.thread_name(name)
+    }
+
+    /// Has no effect.
     pub fn thread_name(&mut self, name: impl Into<String>) -> &mut Self {
         drop(name.into());
         self
@@ -262,6 +371,7 @@ settings!(
     global_queue_interval(u32),
     event_interval(u32),
     max_io_events_per_tick(usize),
+    max_io_events_per_busy_tick(usize),
     start_paused(bool),
 );
 

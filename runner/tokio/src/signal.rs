@@ -36,7 +36,9 @@ pub mod unix {
         pipe = 13,
         alarm = 14,
         terminate = 15,
-        child = 17
+        child = 17,
+        window_change = 28,
+        io = 29
     );
 
     impl SignalKind {
@@ -50,6 +52,18 @@ pub mod unix {
         #[must_use]
         pub const fn as_raw_value(&self) -> i32 {
             self.0
+        }
+    }
+
+    impl From<i32> for SignalKind {
+        fn from(number: i32) -> Self {
+            Self(number)
+        }
+    }
+
+    impl From<SignalKind> for i32 {
+        fn from(kind: SignalKind) -> Self {
+            kind.0
         }
     }
 

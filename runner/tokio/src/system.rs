@@ -9,9 +9,9 @@ use std::time::{Duration, SystemTime};
 use sim_core::Time;
 use sim_core::process::give_threads;
 use sim_core::rng::Key;
-use sim_tokio_system::{Clock, System, answer_with, on_new_thread};
+use sim_tokio_system::{Clock, Escape, Fatal, System, answer_with, on_new_thread};
 
-use crate::kernel::try_with;
+use crate::kernel::{is_in_node, try_with};
 
 /// The wall clock at the beginning of every run: 1 January 2026, 0:00 UTC.
 const DATE: Duration = Duration::from_secs(1_767_225_600);
@@ -123,6 +123,30 @@ impl System for Nodes {
             };
             addresses.filter_map(v4).collect()
         })
+    }
+
+    fn is_simulating(&self) -> bool {
+        is_in_node()
+    }
+
+    fn allows(&self, function: &'static str, escape: Escape<'_>) -> bool {
+        try_with(|kernel| kernel.guard.allows(function, escape)).unwrap_or(true)
+    }
+
+    fn skip(&self, time: Duration) {
+        try_with(|kernel| kernel.answers.waited.update(|waited| waited + time.min(UPTIME)));
+    }
+
+    fn takes_output(&self, bytes: &[u8]) -> bool {
+        try_with(|kernel| kernel.guard.takes_output(bytes)).unwrap_or(false)
+    }
+
+    fn exit(&self, code: i32) {
+        try_with(|kernel| kernel.guard.exit(code, || kernel.machine.halt()));
+    }
+
+    fn fail(&self, call: Fatal) {
+        try_with(|kernel| kernel.guard.fail(call));
     }
 }
 

@@ -1,8 +1,10 @@
-//! Tasks of a node. They run one at a time, in the order in which they were woken.
+//! Tasks of a node. They run one at a time, in the order in which they were woken, unless the seed [delays](set_delays) one.
 
+pub(crate) mod delay;
 mod join_set;
 mod local;
 mod local_set;
+mod output;
 
 use std::fmt;
 use std::future::Future;
@@ -14,9 +16,11 @@ use std::task::{Context, Poll, Waker};
 
 use pin_project_lite::pin_project;
 
+pub use self::delay::set_delays;
 pub use self::join_set::JoinSet;
 pub use self::local::{AccessError, LocalKey};
 pub use self::local_set::{LocalEnterGuard, LocalSet};
+use self::output::{Reader, Slot};
 use crate::kernel::{Within, try_with, with};
 
 /// The number of a task: no other of its process has it.
@@ -93,12 +97,14 @@ fn start<F: Future<Output: 'static> + 'static>(future: F) -> JoinHandle<F::Outpu
     with(|kernel| {
         let id = Id(kernel.spawned.get() + 1);
         kernel.spawned.set(id.0);
+        kernel.alive.update(|alive| alive + 1);
         let control =
             Arc::new(Control { id, is_aborted: AtomicBool::new(false), state: Mutex::default() });
         let result = Arc::new(Mutex::new(None));
-        let handle = JoinHandle { control: Arc::clone(&control), result: Arc::clone(&result) };
+        let handle =
+            JoinHandle { control: Arc::clone(&control), result: Reader::new(Arc::clone(&result)) };
         let job = Job { control, result, is_known: false, future: Some(future) };
-        let task = Within { kernel: Rc::clone(kernel), future: Some(job) };
+        let task = Within::new(Rc::clone(kernel), Some(id), job);
         kernel.machine.spawn(Box::pin(task));
         handle
     })
@@ -131,13 +137,11 @@ impl Control {
     }
 }
 
-type Outcome<T> = Arc<Mutex<Option<Result<T, JoinError>>>>;
-
 pin_project! {
     /// A task with its handles.
     struct Job<F: Future> {
         control: Arc<Control>,
-        result: Outcome<F::Output>,
+        result: Arc<Slot<Result<F::Output, JoinError>>>,
         // Whether its handles can wake it.
         is_known: bool,
         #[pin]
@@ -157,13 +161,11 @@ impl<F: Future> Future for Job<F> {
             Err(JoinError { id: this.control.id })
         } else {
             let future = this.future.as_mut().as_pin_mut().expect("the future has not completed");
-            let outside = with(|kernel| kernel.task.replace(Some(this.control.id)));
-            let polled = future.poll(cx);
-            with(|kernel| kernel.task.set(outside));
-            let Poll::Ready(output) = polled else { return Poll::Pending };
+            let Poll::Ready(output) = future.poll(cx) else { return Poll::Pending };
             Ok(output)
         };
         this.future.set(None);
+        with(|kernel| kernel.alive.update(|alive| alive - 1));
         *this.result.lock().unwrap_or_else(PoisonError::into_inner) = Some(result);
         let mut state = this.control.state();
         state.is_finished = true;
@@ -177,7 +179,7 @@ impl<F: Future> Future for Job<F> {
 /// A task that was spawned. It resolves to what the task returns. A task whose handle is dropped runs on.
 pub struct JoinHandle<T> {
     control: Arc<Control>,
-    result: Outcome<T>,
+    result: Reader<Result<T, JoinError>>,
 }
 
 impl<T> JoinHandle<T> {
@@ -209,7 +211,7 @@ impl<T> Future for JoinHandle<T> {
     type Output = Result<T, JoinError>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
-        if let Some(result) = self.result.lock().unwrap_or_else(PoisonError::into_inner).take() {
+        if let Some(result) = self.result.take() {
             return Poll::Ready(result);
         }
         let mut state = self.control.state();
@@ -305,7 +307,7 @@ impl From<JoinError> for std::io::Error {
     }
 }
 
-pub use coop::{consume_budget, unconstrained};
+pub use coop::{Unconstrained, consume_budget, unconstrained};
 
 pub mod futures {
     //! Futures of tasks.
@@ -335,6 +337,12 @@ pub mod coop {
     pub const fn cooperative<F: Future>(future: F) -> F {
         future
     }
+
+    /// The result of [`unconstrained`].
+    pub type Unconstrained<F> = F;
+
+    /// The result of [`cooperative`].
+    pub type Coop<F> = F;
 
     /// Gives back the budget when it is dropped.
     #[derive(Debug)]

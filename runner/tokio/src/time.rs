@@ -14,6 +14,7 @@ pub use std::time::Duration;
 
 use crate::kernel::{Handle, try_with, with};
 use crate::system::beginning;
+use crate::task::delay::is_delayed;
 
 /// The beginning of every run, on the clock of the standard library.
 static START: LazyLock<std::time::Instant> = LazyLock::new(beginning);
@@ -258,6 +259,9 @@ impl<F: Future> Future for Timeout<F> {
         if let Poll::Ready(output) = this.future.poll(cx) {
             return Poll::Ready(Ok(output));
         }
+        if is_delayed(cx) {
+            return Poll::Pending;
+        }
         Pin::new(this.limit).poll(cx).map(|()| Err(error::Elapsed(())))
     }
 }
@@ -387,6 +391,26 @@ pub mod error {
     /// An error of a timer. There is none in a simulation.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub enum Error {}
+
+    impl Error {
+        /// Whether the timer has shut down.
+        #[must_use]
+        pub const fn is_shutdown(&self) -> bool {
+            match *self {}
+        }
+
+        /// Whether there are too many timers.
+        #[must_use]
+        pub const fn is_at_capacity(&self) -> bool {
+            match *self {}
+        }
+
+        /// Whether the duration is too long.
+        #[must_use]
+        pub const fn is_invalid(&self) -> bool {
+            match *self {}
+        }
+    }
 
     impl fmt::Display for Error {
         fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {

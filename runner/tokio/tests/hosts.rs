@@ -1,14 +1,15 @@
-//! Simulations of hosts that end in an error.
+//! Simulations of hosts: their errors, crashes and races.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use sim_tokio as tokio;
 use sim_tokio::hosts::{Builder, Result};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, timeout};
 
 fn run(client: impl Future<Output = Result> + 'static) -> String {
     let mut sim = Builder::new().simulation_duration(Duration::from_secs(5)).build();
@@ -108,4 +109,32 @@ fn a_race_during_a_sync_shows_without_a_setting() {
     let mut without = Builder::new();
     without.max_message_latency(Duration::from_millis(10)).fsync(Duration::ZERO..Duration::ZERO);
     assert_eq!(lost_additions(&mut without), 0, "a sync that takes no time hides it");
+}
+
+#[test]
+fn delays_are_bounded_and_never_make_a_free_lock_look_busy() {
+    let delayed = Arc::new(AtomicU8::new(0));
+    for seed in 0..20 {
+        let (mut sim, delayed) = (Builder::new().rng_seed(seed).build(), Arc::clone(&delayed));
+        let task = async move {
+            let (start, mutex) = (Instant::now(), tokio::sync::Mutex::new(()));
+            for _ in 0..200 {
+                assert!(mutex.lock().now_or_never().is_some());
+                assert!(timeout(Duration::ZERO, mutex.lock()).await.is_ok());
+                tokio::select! {
+                    biased;
+                    _ = mutex.lock() => {}
+                    () = async {} => panic!("the first branch is ready"),
+                }
+            }
+            assert!(start.elapsed() < Duration::from_millis(34), "30 ms and a tenth of the time");
+            delayed.fetch_add(u8::from(!start.elapsed().is_zero()), Ordering::Relaxed);
+        };
+        sim.client("client", async {
+            tokio::task::set_delays(true);
+            Ok(tokio::spawn(task).await?)
+        });
+        sim.run().expect("the task finishes");
+    }
+    assert!((1..20).contains(&delayed.load(Ordering::Relaxed)), "some seeds have delays");
 }

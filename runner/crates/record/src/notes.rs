@@ -59,6 +59,16 @@ pub(crate) fn take() -> Vec<Note> {
     NOTES.take()
 }
 
+/// A function that adds a note without going through `tracing`, if notes are being collected. A service's own subscriber
+/// would print such a note, and so produce another.
+pub(crate) fn writer() -> Option<fn(fmt::Arguments<'_>)> {
+    let is_listening = tracing::dispatcher::get_default(|current| current.is::<NoteLayer>());
+    is_listening.then_some(|text| {
+        let note = Note { level: Level::INFO, parts: vec![MarkedText::new(text)] };
+        NOTES.with_borrow_mut(|notes| notes.push(note));
+    })
+}
+
 /// Discards the notes.
 pub(crate) fn clear() {
     NOTES.with_borrow_mut(Vec::clear);

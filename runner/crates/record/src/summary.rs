@@ -21,6 +21,7 @@ use crate::estimate::Estimate;
 use crate::histogram::Histogram;
 use crate::measure::Measure;
 use crate::outcome::{Outcome, Served, Verdict};
+use crate::run::caveats::{Warnings, subject};
 use crate::signature::Signature;
 use sim_scenario::Least;
 use sim_scenario::quantity::Expected;
@@ -62,8 +63,10 @@ pub struct Expectations {
 pub(crate) struct Conditions {
     /// The properties that only `always: all` asks for, and that do not apply.
     pub(crate) inapplicable: Vec<&'static str>,
-    /// The settings that are not applied as written.
+    /// The settings that are not applied as written, followed by the warnings of the runs so far.
     pub(crate) warnings: Vec<String>,
+    /// The warnings of runs that are not counted yet.
+    pub(crate) run_warnings: Warnings,
     /// The family of each fault that has a fixed time.
     pub(crate) scheduled: Vec<Family>,
     /// Whether a coverage point can end a run.
@@ -268,7 +271,8 @@ impl Summary {
         Self { conditions, ..self }
     }
 
-    /// The settings of the scenario that are not applied as written, each as a sentence.
+    /// The settings of the scenario that are not applied as written, and the calls of a service that left the
+    /// simulation, each as a sentence.
     #[must_use]
     pub fn warnings(&self) -> &[String] {
         &self.conditions.warnings
@@ -283,6 +287,7 @@ impl Summary {
     /// Adds one run. Runs are added in the order of their seeds.
     pub fn add(&mut self, outcome: &Outcome) {
         self.ran += 1;
+        self.warn(self.conditions.run_warnings.take(outcome.seed));
         self.simulated_ns += u128::from(outcome.ended.as_nanos());
         self.absorb(outcome.seed, outcome.fingerprint);
         self.totals.add(&outcome.counters);
@@ -332,6 +337,15 @@ impl Summary {
     #[doc(hidden)]
     pub fn over_time(&self) -> Option<&OverTime> {
         Some(&self.over_time).filter(|it| it.runs() == self.ran && self.ran > 0)
+    }
+
+    /// Adds the warnings whose subjects are new.
+    fn warn(&mut self, warnings: Vec<String>) {
+        for warning in warnings {
+            if self.warnings().iter().all(|known| subject(known) != subject(&warning)) {
+                self.conditions.warnings.push(warning);
+            }
+        }
     }
 
     /// Adds the fingerprint of a run.

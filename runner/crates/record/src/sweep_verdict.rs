@@ -7,6 +7,7 @@ use sim_core::fault::Family;
 use super::checklist::{Checklist, Conclusion, Exemption, Status};
 use super::estimate::Estimate;
 use super::property_results::{PropertyResult, Standing, Tense, property_results};
+use super::run::caveats::ESCAPED;
 use super::summary::Summary;
 use sim_text::words::{grouped, many};
 
@@ -69,6 +70,13 @@ impl Summary {
     /// The same, with the results of the runs.
     pub(crate) fn checklist(&self) -> Checklist {
         let mut checklist = self.requested();
+        if let Some(why) = self.escape() {
+            checklist.doubt([why.clone()]);
+            for item in checklist.open() {
+                checklist.record(item, Status::NotChecked(why.clone()));
+            }
+            return checklist;
+        }
         checklist.doubt(self.nothing_exercised());
         match (self.conditions.is_schedule_optional, self.idle().count() as u64) {
             (true, idle @ 1..) => checklist
@@ -132,6 +140,12 @@ impl Summary {
         traps.filter(move |(trap, _)| !sprung(*trap)).map(|(_, (line, what))| {
             format!("the trap `{what}` (line {line} of the scenario) was never triggered")
         })
+    }
+
+    /// Why a service could not be simulated, if that is so in every run. Everything else that is missing follows from it.
+    fn escape(&self) -> Option<String> {
+        let undecided = self.undecided.get(builtin::NO_PANIC).filter(|it| it.count == self.ran)?;
+        undecided.lowest.first().map(|(_, why)| why.clone()).filter(|why| why.starts_with(ESCAPED))
     }
 
     fn status(&self, row: &PropertyResult) -> Status {

@@ -5,10 +5,12 @@
 
 mod files;
 mod select;
+mod sync;
 mod tasks;
 mod tcp;
 mod time;
 mod udp;
+mod unix;
 
 use std::fmt::{self, Display};
 use std::future::Future;
@@ -57,10 +59,12 @@ macro_rules! programs {
 programs! {
     files: directories, open_files_outlive_their_names, options, places, wrong_paths, names, holes;
     select: every_form, conditions_and_else, loses_nothing;
-    tasks: join_sets, ends_and_aborts, local_sets;
+    sync: sends_with_a_timeout, guards_know_their_locks;
+    tasks: join_sets, ends_and_aborts, local_sets, live_tasks;
     tcp: addresses, ends, errors_of_broken_connections, listeners_that_go, readiness, reads_without_waiting;
     time: intervals_that_were_missed, timeouts, whole_milliseconds;
     udp: peers, refusals;
+    unix: pairs;
 }
 
 /// The notes that tokio gives.

@@ -49,3 +49,15 @@ pub(crate) async fn local_sets(notes: Notes) {
     set.await;
     notes.add("after");
 }
+
+pub(crate) async fn live_tasks(notes: Notes) {
+    /// This only compiles if the handle is covariant.
+    fn shorten<'a>(task: task::JoinHandle<&'static str>) -> task::JoinHandle<&'a str> {
+        task
+    }
+    let metrics = tokio::runtime::Handle::current().metrics();
+    let task = shorten(tokio::spawn(async { "done" }));
+    notes.add(metrics.num_alive_tasks());
+    notes.add(task.await.expect("it returned"));
+    notes.add(metrics.num_alive_tasks());
+}

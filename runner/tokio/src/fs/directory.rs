@@ -112,10 +112,11 @@ pub async fn read_dir(path: impl AsRef<Path>) -> io::Result<ReadDir> {
         let directory = machine.fs().resolve(Ino::ROOT, path, true)?;
         entries(machine.fs(), directory)
     })?;
-    let entry = |sim_os::DirEntry { name, kind, .. }| DirEntry {
+    let entry = |sim_os::DirEntry { name, kind, number, .. }| DirEntry {
         path: path.as_ref().join(&name),
         name,
-        kind: FileType { is_directory: kind == Kind::Directory },
+        kind,
+        number,
     };
     Ok(ReadDir(found.into_iter().map(entry).collect()))
 }
@@ -145,7 +146,8 @@ impl ReadDir {
 pub struct DirEntry {
     name: String,
     path: PathBuf,
-    kind: FileType,
+    kind: Kind,
+    number: u64,
 }
 
 impl DirEntry {
@@ -161,13 +163,19 @@ impl DirEntry {
         self.name.clone().into()
     }
 
+    /// The number of its inode.
+    #[must_use]
+    pub const fn ino(&self) -> u64 {
+        self.number
+    }
+
     /// Its kind.
     ///
     /// # Errors
     /// None.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn file_type(&self) -> io::Result<FileType> {
-        Ok(self.kind)
+        metadata::file_type(self.kind)
     }
 
     /// Kind, length and time.

@@ -10,6 +10,7 @@ use sim_os::{FileSystem, Seek};
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf, SeekFrom};
 
 use super::disk::{Open, nanos};
+use super::metadata::convert;
 use super::{Metadata, OpenOptions, set_permissions};
 use crate::error::io_error;
 use crate::kernel::Handle;
@@ -97,7 +98,7 @@ impl File {
     /// None.
     #[expect(clippy::unused_async, reason = "as in tokio")]
     pub async fn metadata(&self) -> io::Result<Metadata> {
-        Ok(self.open.inode(|fs, ino| Metadata::of(fs, ino)))
+        convert(self.open.inode(|fs, ino| fs.metadata(ino)))
     }
 
     /// A second handle of the same open file: both read and write at one place.
@@ -155,6 +156,15 @@ impl File {
         self.open.inode(|fs, ino| fs.set_modified(ino, Some(nanos(time)))).map_err(io_error)
     }
 
+    /// Sets the time of the last write, if `times` has one.
+    ///
+    /// # Errors
+    /// None.
+    pub async fn set_times(&self, times: FileTimes) -> io::Result<()> {
+        let Some(time) = times.modified else { return Ok(()) };
+        self.set_modified(time).await
+    }
+
     /// The largest read or write: any.
     #[must_use]
     pub const fn max_buf_size(&self) -> usize {
@@ -163,6 +173,38 @@ impl File {
 
     /// Has no effect.
     pub const fn set_max_buf_size(&mut self, _: usize) {}
+}
+
+impl From<std::fs::File> for File {
+    fn from(file: std::fs::File) -> Self {
+        Self::from_std(file)
+    }
+}
+
+/// The times for [`File::set_times`].
+#[derive(Clone, Default, Debug)]
+pub struct FileTimes {
+    modified: Option<SystemTime>,
+}
+
+impl FileTimes {
+    /// Leaves all times as they are.
+    #[must_use]
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Has no effect: a simulated disk does not record reads.
+    #[must_use]
+    pub const fn set_accessed(self, _: SystemTime) -> Self {
+        self
+    }
+
+    /// Sets the time of the last write.
+    #[must_use]
+    pub const fn set_modified(self, time: SystemTime) -> Self {
+        Self { modified: Some(time) }
+    }
 }
 
 #[derive(Debug)]

@@ -1,114 +1,35 @@
 //! Kind, length and time of a file without its contents.
 
+#[cfg(not(all(target_os = "linux", target_env = "gnu")))]
+#[path = "metadata/portable.rs"]
+mod platform;
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+mod platform {
+    pub use std::fs::{FileType, Metadata};
+
+    pub(super) use sim_tokio_system::metadata as create;
+}
+
 use std::io;
 use std::path::Path;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
-use sim_os::{FileSystem, Ino, Kind};
+use sim_os::{Ino, Kind};
 
+pub use self::platform::{FileType, Metadata};
 use super::disk::at;
 
-/// Kind, length and time of a file or directory.
-#[derive(Clone, Debug)]
-pub struct Metadata {
-    length: Option<u64>,
-    written: SystemTime,
+pub(super) fn convert(metadata: sim_os::Metadata) -> io::Result<Metadata> {
+    let sim_os::Metadata { kind, number, length, modified, .. } = metadata;
+    platform::create(
+        number,
+        (kind != Kind::Directory).then_some(length),
+        Duration::from_nanos(modified),
+    )
 }
 
-impl Metadata {
-    pub(super) fn of(fs: &FileSystem, ino: Ino) -> Self {
-        let sim_os::Metadata { kind, length, modified, .. } = fs.metadata(ino);
-        let written = SystemTime::UNIX_EPOCH + Duration::from_nanos(modified);
-        Self { length: (kind != Kind::Directory).then_some(length), written }
-    }
-
-    /// Its length in bytes.
-    #[must_use]
-    #[expect(clippy::len_without_is_empty, reason = "as in the standard library")]
-    pub fn len(&self) -> u64 {
-        self.length.unwrap_or(0)
-    }
-
-    /// Whether it is a file.
-    #[must_use]
-    pub const fn is_file(&self) -> bool {
-        self.length.is_some()
-    }
-
-    /// Whether it is a directory.
-    #[must_use]
-    pub const fn is_dir(&self) -> bool {
-        self.length.is_none()
-    }
-
-    /// Whether it is a link: never.
-    #[must_use]
-    pub const fn is_symlink(&self) -> bool {
-        false
-    }
-
-    /// Its kind.
-    #[must_use]
-    pub const fn file_type(&self) -> FileType {
-        FileType { is_directory: self.is_dir() }
-    }
-
-    /// When it was written last, by the wall clock of the node. Of files from before a crash, the start of the process.
-    ///
-    /// # Errors
-    /// None.
-    pub const fn modified(&self) -> io::Result<SystemTime> {
-        Ok(self.written)
-    }
-
-    /// As [`modified`](Self::modified).
-    ///
-    /// # Errors
-    /// None.
-    pub const fn accessed(&self) -> io::Result<SystemTime> {
-        self.modified()
-    }
-
-    /// As [`modified`](Self::modified).
-    ///
-    /// # Errors
-    /// None.
-    pub const fn created(&self) -> io::Result<SystemTime> {
-        self.modified()
-    }
-
-    /// Those of a file that its owner can read and write.
-    #[cfg(unix)]
-    #[must_use]
-    pub fn permissions(&self) -> std::fs::Permissions {
-        std::os::unix::fs::PermissionsExt::from_mode(if self.is_dir() { 0o755 } else { 0o644 })
-    }
-}
-
-/// The kind of a file or directory.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct FileType {
-    pub(super) is_directory: bool,
-}
-
-impl FileType {
-    /// Whether it is a file.
-    #[must_use]
-    pub const fn is_file(&self) -> bool {
-        !self.is_directory
-    }
-
-    /// Whether it is a directory.
-    #[must_use]
-    pub const fn is_dir(&self) -> bool {
-        self.is_directory
-    }
-
-    /// Whether it is a link: never.
-    #[must_use]
-    pub const fn is_symlink(&self) -> bool {
-        false
-    }
+pub(super) fn file_type(kind: Kind) -> io::Result<FileType> {
+    Ok(platform::create(0, (kind != Kind::Directory).then_some(0), Duration::ZERO)?.file_type())
 }
 
 /// Kind and length of a file or directory.
@@ -118,8 +39,9 @@ impl FileType {
 pub async fn metadata(path: impl AsRef<Path>) -> io::Result<Metadata> {
     at(path.as_ref(), |machine, path| {
         let ino = machine.fs().resolve(Ino::ROOT, path, true)?;
-        Ok(Metadata::of(machine.fs(), ino))
+        Ok(machine.fs().metadata(ino))
     })
+    .and_then(convert)
 }
 
 /// As [`metadata`]: there are no symbolic links.

@@ -5,7 +5,6 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::OnceLock;
 use std::task::{Context, Poll, ready};
-use std::time::Duration;
 
 use sim_os::net::Binding;
 
@@ -181,37 +180,3 @@ impl TcpSocket {
         Ok(None)
     }
 }
-
-macro_rules! options {
-    ($($name:ident $set:ident: $type:ty = $value:expr),+ $(,)?) => {
-        impl TcpSocket {
-            $(
-                /// The value on a real machine. It has no effect in a simulation.
-                ///
-                /// # Errors
-                /// None.
-                pub const fn $name(&self) -> io::Result<$type> {
-                    Ok($value)
-                }
-
-                /// Has no effect in a simulation.
-                ///
-                /// # Errors
-                /// None.
-                pub const fn $set(&self, _: $type) -> io::Result<()> {
-                    Ok(())
-                }
-            )+
-        }
-    };
-}
-options!(
-    keepalive set_keepalive: bool = false,
-    nodelay set_nodelay: bool = true,
-    reuseaddr set_reuseaddr: bool = true,
-    reuseport set_reuseport: bool = false,
-    recv_buffer_size set_recv_buffer_size: u32 = 64 << 10,
-    send_buffer_size set_send_buffer_size: u32 = 64 << 10,
-    linger set_linger: Option<Duration> = None,
-    tos_v4 set_tos_v4: u32 = 0,
-);

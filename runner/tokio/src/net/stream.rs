@@ -5,7 +5,7 @@ use std::future::poll_fn;
 use std::io;
 use std::net::SocketAddr;
 #[cfg(unix)]
-use std::os::fd::{AsFd, AsRawFd, BorrowedFd, RawFd};
+use std::os::fd::AsRawFd;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker, ready};
@@ -57,6 +57,25 @@ impl TcpStream {
         })?;
         stream.writable().await?;
         stream.take_error()?.map_or(Ok(stream), Err)
+    }
+
+    /// Two streams of this node that are connected to each other.
+    #[cfg(unix)]
+    pub(super) fn pair() -> io::Result<(Self, Self)> {
+        /// No program can listen here, because a path has no zero bytes.
+        const PATH: &str = "pair\0";
+        let connect = |network: &mut Network| -> sim_os::Result<[Stream; 2]> {
+            let listener = network.listen_at_path(PATH)?;
+            let one = network.route_to_path(PATH).and_then(|peer| network.connect(0, peer));
+            while network.deliver_local_packet() {}
+            let other = network.accept(listener);
+            network.close_listener(listener);
+            Ok([one?, other?])
+        };
+        with(|kernel| {
+            let ids = kernel.net(connect).map_err(io_error)?;
+            Ok(ids.map(|id| Self { handle: Handle::new(kernel, 0), id }).into())
+        })
     }
 
     /// Polls a listener for a connection.
@@ -203,15 +222,6 @@ impl TcpStream {
     /// `WouldBlock` if there is none.
     pub fn try_write_vectored(&self, buffers: &[io::IoSlice<'_>]) -> io::Result<usize> {
         self.try_write(&joined(buffers))
-    }
-
-    /// Calls a closure that uses the socket itself. It finds the one of [`as_fd`](std::os::fd::AsFd), which is connected
-    /// to nothing.
-    ///
-    /// # Errors
-    /// That of the closure.
-    pub fn try_io<R>(&self, _: Interest, act: impl FnOnce() -> io::Result<R>) -> io::Result<R> {
-        act()
     }
 
     /// Copies what could be read next, and leaves it there.
@@ -379,28 +389,6 @@ pub(super) fn at_once<T>(polled: Poll<io::Result<T>>) -> io::Result<T> {
 impl Drop for TcpStream {
     fn drop(&mut self) {
         self.handle.release(|kernel, _| kernel.net(|network| network.close(self.id)));
-    }
-}
-
-/// Libraries set options of the kernel's sockets through this. It is a socket that is connected to nothing, and no
-/// option of it has an effect.
-#[cfg(unix)]
-impl AsFd for TcpStream {
-    fn as_fd(&self) -> BorrowedFd<'_> {
-        use std::sync::LazyLock;
-
-        static SOCKET: LazyLock<Socket> = LazyLock::new(|| {
-            Socket::new(Domain::IPV4, Type::STREAM, None)
-                .expect("the operating system can create a socket")
-        });
-        SOCKET.as_fd()
-    }
-}
-
-#[cfg(unix)]
-impl AsRawFd for TcpStream {
-    fn as_raw_fd(&self) -> RawFd {
-        self.as_fd().as_raw_fd()
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::future::poll_fn;
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::task::{Context, Poll, Waker};
 
 use bytes::BufMut;
@@ -386,46 +386,11 @@ impl UdpSocket {
         Ok(self.call(Network::take_udp_error).err().map(io_error))
     }
 
-    /// Refuses: a datagram goes to one node.
-    ///
-    /// # Errors
-    /// Always.
-    pub fn join_multicast_v4(&self, _: Ipv4Addr, _: Ipv4Addr) -> io::Result<()> {
-        let text = "the simulation does not support multicast: send to each node separately";
-        Err(io::Error::new(io::ErrorKind::Unsupported, text))
+    /// Polls for the sender of the next datagram, which stays there.
+    pub fn poll_peek_sender(&self, cx: &mut Context<'_>) -> Poll<io::Result<SocketAddr>> {
+        self.poll_peek_from(cx, &mut ReadBuf::new(&mut []))
     }
 }
-
-macro_rules! options {
-    ($($name:ident $set:ident: $type:ty = $value:expr),+ $(,)?) => {
-        impl UdpSocket {
-            $(
-                /// The value on a real machine. It has no effect in a simulation.
-                ///
-                /// # Errors
-                /// None.
-                pub const fn $name(&self) -> io::Result<$type> {
-                    Ok($value)
-                }
-
-                /// Has no effect in a simulation.
-                ///
-                /// # Errors
-                /// None.
-                pub const fn $set(&self, _: $type) -> io::Result<()> {
-                    Ok(())
-                }
-            )+
-        }
-    };
-}
-options!(
-    broadcast set_broadcast: bool = false,
-    multicast_loop_v4 set_multicast_loop_v4: bool = true,
-    multicast_ttl_v4 set_multicast_ttl_v4: u32 = 1,
-    ttl set_ttl: u32 = 64,
-    tos_v4 set_tos_v4: u32 = 0,
-);
 
 impl Drop for UdpSocket {
     fn drop(&mut self) {

@@ -5,14 +5,17 @@ use std::future::poll_fn;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
+use std::sync::OnceLock;
 use std::task::{Context, Poll};
 
 use bytes::BufMut;
 use sim_os::net::Binding;
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
+#[doc(no_inline)]
+pub use tokio::net::unix::{gid_t, pid_t, uid_t};
 
 use super::stream::TcpStream;
-pub use super::stream::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, WriteHalf};
+pub use super::stream::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, ReuniteError, WriteHalf};
 use crate::error::io_error;
 use crate::kernel::{Handle, with};
 
@@ -32,10 +35,27 @@ impl SocketAddr {
     pub fn as_pathname(&self) -> Option<&Path> {
         self.0.as_deref()
     }
+
+    /// Its name in Linux's abstract namespace, which a simulated socket never has.
+    #[must_use]
+    pub const fn as_abstract_name(&self) -> Option<&[u8]> {
+        None
+    }
+
+    fn path(&self) -> io::Result<&Path> {
+        let text = "a simulated Unix socket needs a path";
+        self.as_pathname().ok_or_else(|| io::Error::new(io::ErrorKind::Unsupported, text))
+    }
+}
+
+impl From<std::os::unix::net::SocketAddr> for SocketAddr {
+    fn from(address: std::os::unix::net::SocketAddr) -> Self {
+        Self(address.as_pathname().map(Path::to_owned))
+    }
 }
 
 /// The process at the other end of a Unix socket: the one program of the node, as its first user.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct UCred(());
 
 impl UCred {
@@ -75,6 +95,41 @@ impl UnixStream {
         let path = name(path.as_ref())?;
         let peer = with(|kernel| kernel.net(|network| network.route_to_path(path)));
         TcpStream::open(0, peer.map_err(io_error)?).await.map(Self)
+    }
+
+    /// As [`connect`](Self::connect), with the path of an address.
+    pub async fn connect_addr(address: &SocketAddr) -> io::Result<Self> {
+        Self::connect(address.path()?).await
+    }
+
+    /// Two streams that are connected to each other.
+    pub fn pair() -> io::Result<(Self, Self)> {
+        TcpStream::pair().map(|(one, other)| (Self(one), Self(other)))
+    }
+
+    /// As [`TcpStream::take_error`].
+    pub fn take_error(&self) -> io::Result<Option<io::Error>> {
+        self.0.take_error()
+    }
+
+    /// As [`TcpStream::poll_read_ready`].
+    pub fn poll_read_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.0.poll_read_ready(cx)
+    }
+
+    /// As [`TcpStream::poll_write_ready`].
+    pub fn poll_write_ready(&self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.0.poll_write_ready(cx)
+    }
+
+    /// As [`TcpStream::try_read_vectored`].
+    pub fn try_read_vectored(&self, into: &mut [io::IoSliceMut<'_>]) -> io::Result<usize> {
+        self.0.try_read_vectored(into)
+    }
+
+    /// As [`TcpStream::try_write_vectored`].
+    pub fn try_write_vectored(&self, buffers: &[io::IoSlice<'_>]) -> io::Result<usize> {
+        self.0.try_write_vectored(buffers)
     }
 
     /// The address of this end: it has no path.
@@ -161,6 +216,12 @@ impl UnixStream {
     }
 }
 
+impl AsRef<Self> for UnixStream {
+    fn as_ref(&self) -> &Self {
+        self
+    }
+}
+
 impl AsyncRead for UnixStream {
     fn poll_read(
         mut self: Pin<&mut Self>,
@@ -210,6 +271,16 @@ impl UnixListener {
         })
     }
 
+    /// As [`bind`](Self::bind), with the path of an address.
+    pub fn bind_addr(address: &SocketAddr) -> io::Result<Self> {
+        Self::bind(address.path()?)
+    }
+
+    /// The error of the socket. A listener never has one.
+    pub const fn take_error(&self) -> io::Result<Option<io::Error>> {
+        Ok(None)
+    }
+
     /// Waits for a connection.
     ///
     /// # Errors
@@ -242,5 +313,31 @@ impl fmt::Debug for UnixListener {
 impl Drop for UnixListener {
     fn drop(&mut self) {
         self.handle.release(|kernel, _| kernel.net(|network| network.close_listener(self.binding)));
+    }
+}
+
+/// A Unix socket that neither listens nor is connected.
+#[derive(Debug)]
+pub struct UnixSocket(OnceLock<PathBuf>);
+
+impl UnixSocket {
+    /// A socket for a stream.
+    pub const fn new_stream() -> io::Result<Self> {
+        Ok(Self(OnceLock::new()))
+    }
+
+    /// Chooses the path to listen at. Fails with `InvalidInput` if it has one.
+    pub fn bind(&self, path: impl AsRef<Path>) -> io::Result<()> {
+        self.0.set(path.as_ref().into()).map_err(|_| io::ErrorKind::InvalidInput.into())
+    }
+
+    /// As [`UnixListener::bind`]. The backlog has no effect.
+    pub fn listen(self, _backlog: u32) -> io::Result<UnixListener> {
+        UnixListener::bind(self.0.get().ok_or(io::ErrorKind::InvalidInput)?)
+    }
+
+    /// As [`UnixStream::connect`].
+    pub async fn connect(self, path: impl AsRef<Path>) -> io::Result<UnixStream> {
+        UnixStream::connect(path).await
     }
 }

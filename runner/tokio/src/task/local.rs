@@ -84,6 +84,17 @@ impl<T: 'static> LocalKey<T> {
     {
         self.with(T::clone)
     }
+
+    /// A copy of the value.
+    ///
+    /// # Errors
+    /// Outside of a scope of this variable.
+    pub fn try_get(&'static self) -> Result<T, AccessError>
+    where
+        T: Clone,
+    {
+        self.try_with(T::clone)
+    }
 }
 
 impl<T> fmt::Debug for LocalKey<T> {
@@ -140,5 +151,18 @@ impl<T: 'static, F: Future> Future for TaskLocalFuture<T, F> {
         let this = self.project();
         let _within = Within::new(this.key, this.value);
         this.future.poll(cx)
+    }
+}
+
+impl<T: 'static, F> TaskLocalFuture<T, F> {
+    /// Takes the value, so that the future continues without one.
+    pub fn take_value(self: Pin<&mut Self>) -> Option<T> {
+        self.project().value.take()
+    }
+}
+
+impl<T: fmt::Debug + 'static, F> fmt::Debug for TaskLocalFuture<T, F> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("TaskLocalFuture").field("value", &self.value).finish_non_exhaustive()
     }
 }

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use super::{AbortHandle, JoinHandle, start};
+use crate::runtime::{Handle, Id, Runtime};
 
 /// Runs tasks that are not `Send`. Every task of a node can be such a task, so they also run while nothing waits for the
 /// set. They end with it.
@@ -53,6 +54,17 @@ impl LocalSet {
     /// Runs a future, in which [`spawn_local`](super::spawn_local) works.
     pub async fn run_until<F: Future>(&self, future: F) -> F::Output {
         future.await
+    }
+
+    /// As [`Runtime::block_on`].
+    pub fn block_on<F: Future>(&self, runtime: &Runtime, future: F) -> F::Output {
+        runtime.block_on(future)
+    }
+
+    /// The ID of the node's runtime, which runs the tasks of this set.
+    #[must_use]
+    pub fn id(&self) -> Id {
+        Handle::current().id()
     }
 
     /// Runs a task.

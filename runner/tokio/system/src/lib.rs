@@ -13,21 +13,34 @@
 //! | `clock_gettime` | `Instant`, `SystemTime`, `chrono`, `jiff`, `time` | both |
 //! | `getaddrinfo` | `ToSocketAddrs`, HTTP clients | both |
 //!
+//! On Linux it also shows the [`System`] each [`Escape`] before it happens, passes on standard output and
+//! `std::process::exit`, and answers `time`, `gettimeofday` and the number of processors.
+//!
 //! Elsewhere, and where `libc` is a part of the program, as with musl, [`answer_with`] changes nothing. Nothing can
 //! answer the instructions of a processor that ask no system: `rdtsc`, `rdrand`, `syscall` itself.
 
+use std::cell::Cell;
 use std::net::Ipv4Addr;
 use std::panic::resume_unwind;
 use std::sync::OnceLock;
 use std::thread;
 use std::time::Duration;
 
+mod escape;
 #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
 mod libc_functions;
 
+pub use self::escape::{Address, Escape, Fatal};
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+pub use self::libc_functions::linux::metadata;
+
+/// Whether an [`Escape`] is detected on this platform.
+pub const DETECTS_ESCAPES: bool = cfg!(all(target_os = "linux", target_env = "gnu"));
+
 /// An operating system for the threads that it chooses. Each method returns `None` to leave the answer to the real one.
 ///
-/// The methods are called in place of functions of C, so a panic in them ends the process.
+/// The methods are called in place of functions of C, so a panic in them ends the process. Whatever they call
+/// themselves goes to the real system.
 pub trait System: Sync {
     /// The reading of a clock.
     fn clock(&self, clock: Clock) -> Option<Duration>;
@@ -35,6 +48,25 @@ pub trait System: Sync {
     fn random(&self) -> Option<[u8; 8]>;
     /// The addresses of a host; an empty list if there is no host of this name.
     fn addresses(&self, host: &str) -> Option<Vec<Ipv4Addr>>;
+
+    /// Whether this thread is running simulated code. The methods below are only called if it is.
+    fn is_simulating(&self) -> bool {
+        false
+    }
+    /// Whether a call to this function of C may act on the real machine. Otherwise it fails.
+    fn allows(&self, _function: &'static str, _escape: Escape<'_>) -> bool {
+        true
+    }
+    /// Advances the clocks to the end of a wait that was refused.
+    fn skip(&self, _time: Duration) {}
+    /// Offers bytes for the standard output or error, and returns whether they were taken.
+    fn takes_output(&self, _bytes: &[u8]) -> bool {
+        false
+    }
+    /// Handles `std::process::exit`. Unlike the other methods, it may unwind. If it returns, the call is [`Fatal`].
+    fn exit(&self, _code: i32) {}
+    /// Reports a fatal call. If it returns, the call goes ahead.
+    fn fail(&self, _call: Fatal) {}
 }
 
 /// A clock of the operating system.
@@ -94,9 +126,47 @@ pub fn answer_with(system: &'static dyn System) {
     SYSTEM.get_or_init(|| system);
 }
 
+/// Ends the process with a message, without taking any lock that a blocked thread could hold.
+pub fn terminate(message: &str, code: i32) -> ! {
+    print_error(message);
+    #[cfg(unix)]
+    // SAFETY: _exit(2) has no preconditions.
+    unsafe {
+        libc::_exit(code)
+    }
+    #[cfg(not(unix))]
+    std::process::exit(code)
+}
+
+/// Writes to the real standard error, even in a test whose output is captured.
+pub fn print_error(message: &str) {
+    #[cfg(unix)]
+    // SAFETY: the pointer and the length are those of one string.
+    unobserved(|| unsafe { libc::write(2, message.as_ptr().cast(), message.len()) });
+    #[cfg(not(unix))]
+    eprint!("{message}");
+}
+
+thread_local! {
+    static IS_UNOBSERVED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Calls a closure whose calls go to the real system.
+pub fn unobserved<T>(work: impl FnOnce() -> T) -> T {
+    struct Restore(bool);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            IS_UNOBSERVED.set(self.0);
+        }
+    }
+    let _outer = Restore(IS_UNOBSERVED.replace(true));
+    work()
+}
+
 #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
 fn ask<T>(question: impl FnOnce(&dyn System) -> Option<T>) -> Option<T> {
-    question(*SYSTEM.get()?)
+    let system = *SYSTEM.get().filter(|_| !IS_UNOBSERVED.get())?;
+    unobserved(|| question(system))
 }
 
 /// Calls a closure on a new thread, and returns when the closure has returned: for a run of a simulation.

@@ -4,6 +4,8 @@
 //! reason of every `unsafe` block that cites the page of its function.
 
 mod hosts;
+#[cfg(target_os = "linux")]
+pub(crate) mod linux;
 mod original;
 mod random;
 mod time;
@@ -19,14 +21,12 @@ pub(crate) fn link() {
         {
             random::linux::getrandom as *const ()
         },
-        #[cfg(target_os = "linux")]
-        {
-            random::linux::syscall as *const ()
-        },
         #[cfg(target_os = "macos")]
         {
             random::macos::CCRandomGenerateBytes as *const ()
         },
     ];
     std::hint::black_box(functions);
+    #[cfg(target_os = "linux")]
+    linux::link();
 }

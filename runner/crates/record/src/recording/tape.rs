@@ -10,6 +10,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use sim_core::decide::{Decider, Left, Parcel, Sent};
 use sim_core::id::{ClientId, NodeId, Seat};
+use sim_core::process::host::TASK_DELAY;
 use sim_core::rng::Key;
 use sim_core::schedule::Chosen;
 use sim_core::world::Endpoint;
@@ -41,6 +42,8 @@ pub(crate) struct Tape {
     changed: u64,
     /// Those of them that a schedule can express.
     entries: Vec<Entry>,
+    /// The replayed delays of tasks that this build draws too.
+    task_delays: Vec<Entry>,
 }
 
 /// A decision that was made.
@@ -65,6 +68,12 @@ enum Lane {
     Stream(ClientId),
 }
 
+impl Lane {
+    fn is_task_delay(&self) -> bool {
+        matches!(self, Self::Timer(_, timer) if timer == TASK_DELAY)
+    }
+}
+
 /// The decisions of one lane, and how many of them this run has made.
 #[derive(Default)]
 struct Strip {
@@ -84,6 +93,7 @@ impl Tape {
             wanted: BTreeMap::new(),
             changed: 0,
             entries: Vec::new(),
+            task_delays: Vec::new(),
         }
     }
 
@@ -109,6 +119,11 @@ impl Tape {
     /// Those of them that a schedule can express, as its entries.
     pub(crate) fn entries(&self) -> &[Entry] {
         &self.entries
+    }
+
+    /// The replayed delays of tasks that are not among the [`entries`](Self::entries).
+    pub(crate) fn task_delays(&self) -> &[Entry] {
+        &self.task_delays
     }
 
     /// The recorded decisions.
@@ -138,6 +153,9 @@ impl Tape {
         }
         let strip = self.lanes.get_mut(lane).expect("it was just put there");
         let noted = strip.tokens.get(strip.next).and_then(|token| T::parse(token));
+        // Earlier releases did not delay tasks, so their recordings lack that lane.
+        let noted =
+            if lane.is_task_delay() && strip.tokens.is_empty() { T::parse("0") } else { noted };
         strip.next += 1;
         let is = noted.unwrap_or(drawn);
         self.changed += u64::from(is != drawn);
@@ -201,7 +219,13 @@ impl Decider for Tape {
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let timer = || format!("{timer:?}");
         let chosen = |nth, is| Some(Chosen::Timer { seat, timer: timer(), nth, is });
-        self.decide_as(&Lane::Timer(seat, timer()), drawn, chosen)
+        let lane = Lane::Timer(seat, timer());
+        let is = self.decide_as(&lane, drawn, chosen);
+        if self.imposes && lane.is_task_delay() && is == drawn && is > Duration::ZERO {
+            let delay = chosen(self.lanes[&lane].next as u64, is);
+            self.task_delays.extend(delay.map(|it| entry_of(&it, &self.names, self.messages)));
+        }
+        is
     }
 
     fn fsync(&mut self, seat: Seat, drawn: Duration) -> Duration {

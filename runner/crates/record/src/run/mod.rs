@@ -4,6 +4,7 @@
 
 mod answers;
 pub mod catalogue;
+pub(crate) mod caveats;
 pub(crate) mod exploration;
 pub mod image;
 pub mod kept;

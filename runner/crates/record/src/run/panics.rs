@@ -65,16 +65,20 @@ pub fn quietly<T>(run: impl FnOnce() -> T) -> (T, Option<String>) {
 
 /// Marks that this thread runs a seed, until the result is dropped.
 pub(crate) fn about(seed: u64) -> About {
-    SEED.set(Some(seed));
-    About
+    About(SEED.replace(Some(seed)))
+}
+
+/// The seed that this thread runs.
+pub(crate) fn seed() -> Option<u64> {
+    SEED.get()
 }
 
 /// While this lives, the thread runs a seed.
-pub(crate) struct About;
+pub(crate) struct About(Option<u64>);
 
 impl Drop for About {
     fn drop(&mut self) {
-        SEED.set(None);
+        SEED.set(self.0);
     }
 }
 

@@ -42,7 +42,7 @@ impl<'a> Playable<'a> {
         (source, scenario): (&Source, &dyn Prepared),
         seed: u64,
     ) -> Self {
-        let text = scenario.as_scenario(&source.text, seed, None);
+        let text = scenario.as_editable_scenario(&source.text, seed);
         let recovery = scenario.expectations().eventually.iter().map(|(_, within)| *within).max();
         Self { catalogue, written: Source { text, ..source.clone() }, recovery, seed }
     }

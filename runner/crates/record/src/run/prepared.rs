@@ -87,6 +87,11 @@ pub trait Prepared: Send + Sync {
     /// This scenario, given its text, with the world of a seed written out; for a retraced run, also with the decisions
     /// that this build would draw differently.
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&Retraced>) -> String;
+    /// The same without a retraced run, such that adding a decision to its schedule leaves the earlier events as they are.
+    #[doc(hidden)]
+    fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
+        self.as_scenario(text, seed, None)
+    }
     /// Runs a seed; returns its random choices, as far as a script or a schedule can express them.
     fn spell_out(&self, seed: u64) -> SpeltOut;
     /// Runs a seed with the recorded decisions; returns where the run still differs from the recording.

@@ -4,7 +4,7 @@ mod outline;
 mod prepared;
 
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
@@ -13,13 +13,15 @@ use sim_core::check::builtin;
 use sim_core::engine::{Demand, Facts, Load, Plan, Simulator, TaskId, Tense, Terms};
 use sim_core::events::Follower;
 use sim_core::id::{NodeId, RequestId};
+use sim_core::process::host::Caveat;
 use sim_core::schedule::{Chosen, Schedule};
 use sim_core::world::{Pace, World};
 use tracing::Level;
 
+use super::caveats::{Warnings, subject};
 use super::seed_runner::SeedRunner;
 use super::spared::spare;
-use super::watch;
+use super::{panics, watch};
 use crate::measure::{Measure, Sort};
 use crate::named_world::NamedWorld;
 use crate::outcome::Outcome;
@@ -36,6 +38,7 @@ pub(crate) struct Runs {
     pub(crate) facts: Facts,
     /// The scripted tasks of each client.
     listed: Vec<Vec<TaskId>>,
+    pub(super) warnings: Warnings,
 }
 
 impl Runs {
@@ -46,7 +49,7 @@ impl Runs {
     ) -> Self {
         let asks = scenario.asks.iter();
         let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
-        Self { scenario, terms, facts, listed }
+        Self { scenario, terms, facts, listed, warnings: Warnings::default() }
     }
 
     pub(crate) const fn outline(&self) -> &Outline {
@@ -79,22 +82,37 @@ impl Runs {
 
     /// A simulator for its plans.
     pub(crate) fn simulator(&self) -> Box<dyn Simulator + '_> {
-        if self.terms.is_service() {
-            self.warm_up();
-        }
+        self.warm_up();
         self.terms.simulator()
     }
 
     /// Runs seed 0 before any other seed of a service. Crates fill their statics at the first use, with random bytes and
     /// the time, and statics outlive a run: so these are the same in every process, whatever seed it runs.
-    fn warm_up(&self) {
-        static WARM: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
-        let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
-        if warm.insert(self.facts.name) {
+    ///
+    /// Returns the caveats of that initialisation, such as a global timer thread. They apply to every later run.
+    pub(super) fn warm_up(&self) -> Vec<Caveat> {
+        static WARM: Mutex<BTreeMap<&str, Vec<Caveat>>> = Mutex::new(BTreeMap::new());
+        if !self.terms.is_service() {
+            return Vec::new();
+        }
+        let run = || {
+            let _about = panics::about(0);
             let mut simulation = self.terms.simulator();
             simulation.begin(self.plan(0));
-            watch::run(&mut *simulation);
-        }
+            watch::run(&mut *simulation).caveats
+        };
+        let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
+        let lasting = warm.entry(self.facts.name).or_insert_with(|| {
+            let mut first = run();
+            if !first.is_empty() {
+                let second = run();
+                first.retain(|it| {
+                    second.iter().all(|other| subject(&other.text) != subject(&it.text))
+                });
+            }
+            first
+        });
+        lasting.clone()
     }
 
     /// The plan for the run of a seed.
@@ -143,7 +161,17 @@ impl Runs {
     pub(crate) fn schedule_and(&self, more: &[Chosen]) -> Option<Rc<RefCell<Schedule>>> {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
-        outline::schedule_and(self.outline(), &times, more)
+        let schedule = outline::schedule_and(self.outline(), &times, more)?;
+        if self.terms.is_service() && !self.draws_task_delays() {
+            schedule.borrow_mut().fix_task_delays();
+        }
+        Some(schedule)
+    }
+
+    /// Whether the seed delays tasks. A scenario with a schedule describes one interleaving, and has only the delays that it
+    /// lists. So the shrinker removes a delay by removing its entry, and schedules of earlier releases keep their meaning.
+    fn draws_task_delays(&self) -> bool {
+        self.terms.is_service() && self.outline().schedule.is_empty()
     }
 
     /// A recorder of the trail of one run.
@@ -169,6 +197,7 @@ impl Runs {
         Conditions {
             inapplicable: self.inapplicable(),
             warnings: self.scenario.warnings.clone(),
+            run_warnings: self.warnings.clone(),
             scheduled: world.faults.iter().map(|fault| fault.kind.family()).collect(),
             may_end_early: !world.until.is_empty(),
             is_schedule_optional: self.scenario.is_schedule_optional,

@@ -10,10 +10,11 @@ use sim_core::engine::{Plan, Simulator};
 use sim_core::events::Follower;
 use sim_core::history::Outcome as Ending;
 use sim_core::id::Seat;
+use sim_core::process::host::Caveat;
 use sim_core::schedule::Schedule;
 
-use super::answers;
 use super::runs::Runs;
+use super::{answers, caveats};
 use crate::coverage::CoverageRecorder;
 use crate::in_turn::in_turn;
 use crate::outcome::{Operations, Outcome, Served, Verdict};
@@ -44,6 +45,8 @@ pub(crate) struct SeedRunner<'a> {
     kept: Vec<&'static str>,
     /// Further data to record about each run.
     notes: Notes,
+    /// The caveats that apply to every run.
+    caveats: Vec<Caveat>,
 }
 
 impl Worker for SeedRunner<'_> {
@@ -100,7 +103,18 @@ impl<'a> SeedRunner<'a> {
         let measure = runs.outline().measure.iter();
         let meters = measure.map(|name| Meter::of(name, &runs.facts)).collect();
         let (place, notes, round_trips) = (None, Notes::default(), Rc::default());
-        Self { runs, simulation, schedule: None, judged, meters, round_trips, kept, place, notes }
+        Self {
+            runs,
+            simulation,
+            schedule: None,
+            judged,
+            meters,
+            round_trips,
+            kept,
+            place,
+            notes,
+            caveats: runs.warm_up(),
+        }
     }
 
     /// The same runner with further data to record.
@@ -158,7 +172,8 @@ impl<'a> SeedRunner<'a> {
 
     pub(crate) fn finish(&mut self, seed: u64) -> Outcome {
         let simulation = &mut *self.simulation;
-        let place = watch::run(simulation);
+        let watch::Observed { place, mut caveats } = watch::run(simulation);
+        caveats.extend_from_slice(&self.caveats);
         // A run that ended early does not show what would have followed. A run that misses a goal did not end early:
         // that is known only at its end.
         let goals = &self.runs.outline().expect.eventually;
@@ -208,6 +223,14 @@ impl<'a> SeedRunner<'a> {
         };
         if let (Verdict::Passed, Some((property, why))) = (&verdict, simulation.unchecked_goal()) {
             verdict = Verdict::Inconclusive { property, why };
+        }
+        if let Some(inconclusive) = caveats::overrule(&verdict, &caveats) {
+            verdict = inconclusive;
+            judged.clear();
+        }
+        if !matches!(&verdict, Verdict::Inconclusive { why, .. } if why.starts_with(caveats::ESCAPED))
+        {
+            self.runs.warnings.put(seed, caveats);
         }
         let names = &self.runs.outline().names;
         let mut culprit = None;

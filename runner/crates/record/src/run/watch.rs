@@ -10,6 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 use sim_core::engine::Simulator;
+use sim_core::process::host::{Caveat, Host};
 use sim_core::process::on_own_thread;
 use sim_core::{Duration, Time};
 use tracing::dispatcher;
@@ -59,31 +60,38 @@ impl Pace {
 /// Unwinds from a run that was told to stop.
 struct Stopped;
 
-/// Runs a simulation to its end; returns the place of its panic, if there was one.
-pub(crate) fn run(simulation: &mut dyn Simulator) -> Option<String> {
+/// What a run has shown besides the state of its simulation.
+pub(crate) struct Observed {
+    /// The place of its panic, if there was one.
+    pub(crate) place: Option<String>,
+    pub(crate) caveats: Vec<Caveat>,
+}
+
+/// Runs a simulation to its end.
+pub(crate) fn run(simulation: &mut dyn Simulator) -> Observed {
     run_until(simulation, || false)
 }
 
 /// The same, but only until the caller has seen enough of the run.
-pub(crate) fn run_until(
-    simulation: &mut dyn Simulator,
-    is_enough: impl Fn() -> bool,
-) -> Option<String> {
+pub(crate) fn run_until(simulation: &mut dyn Simulator, is_enough: impl Fn() -> bool) -> Observed {
     let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
-    let mut place = None;
+    let (mut place, mut caveats) = (None, Vec::new());
     if simulation.is_service() {
         // The other thread hears of the run what this one would: notes of the service, and places of panics.
         let notes = dispatcher::get_default(Clone::clone);
+        let (seed, note) = (panics::seed(), crate::notes::writer());
         on_own_thread(&mut || {
-            place = dispatcher::with_default(&notes, || {
-                go(simulation, watch.as_ref(), &pace, &is_enough)
+            let host =
+                Host { seed, note, delays_tasks: true, captures_output: true, ..Host::default() };
+            caveats = dispatcher::with_default(&notes, || {
+                host.run(&mut || place = go(simulation, watch.as_ref(), &pace, &is_enough))
             });
         });
     } else {
         place = go(simulation, watch.as_ref(), &pace, is_enough);
     }
     PACE.set(pace.get());
-    place
+    Observed { place, caveats }
 }
 
 fn go(

@@ -42,6 +42,8 @@ pub struct Part {
     /// Shards of earlier releases lack it.
     #[serde(default)]
     over_time: OverTime,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
 }
 
 /// The data of a run that must be added in the order of the seeds.
@@ -143,6 +145,7 @@ impl Part {
                 .map(|(&name, found)| (Name(name), (found.count, found.lowest.clone())))
                 .collect(),
             over_time: summary.over_time.clone(),
+            warnings: summary.warnings().to_vec(),
         }
     }
 
@@ -191,6 +194,7 @@ impl Part {
         summary.served.of += self.served.of;
         summary.served.tenths += self.served.tenths;
         summary.over_time.merge(self.over_time);
+        summary.warn(self.warnings);
         for (Name(property), (count, lowest)) in self.undecided {
             let undecided = summary.undecided.entry(property).or_default();
             undecided.count += count;

@@ -34,7 +34,7 @@ impl Original {
 
 /// Calls the function of the system that has the name and the type of the one in which this stands.
 macro_rules! original {
-    ($name:ident($($argument:ident: $type:ty),+) -> $returns:ty) => {{
+    ($name:ident($($argument:ident: $type:ty),*) -> $returns:ty) => {{
         static ORIGINAL: $crate::libc_functions::original::Original =
             $crate::libc_functions::original::Original::named(
                 // The macro that makes names into C strings is not stable.
@@ -43,11 +43,11 @@ macro_rules! original {
                     Err(_) => panic!("the function name is not a valid C string"),
                 },
             );
-        type Function = unsafe extern "C" fn($($type),+) -> $returns;
+        type Function = unsafe extern "C" fn($($type),*) -> $returns;
         // SAFETY: the address is that of this function, whose type stands in its manual page.
         let function = unsafe { ::std::mem::transmute::<*mut ::std::ffi::c_void, Function>(ORIGINAL.address()) };
         // SAFETY: the arguments are those that the caller gave to this function.
-        unsafe { function($($argument),+) }
+        unsafe { function($($argument),*) }
     }};
 }
 pub(super) use original;

@@ -9,7 +9,7 @@ use crate::ask;
 ///
 /// # Safety
 /// So many bytes can be written there. They need not be initialised.
-unsafe fn fill(into: *mut c_void, length: usize) -> bool {
+pub(super) unsafe fn fill(into: *mut c_void, length: usize) -> bool {
     let into = into.cast::<u8>();
     let mut filled = 0;
     // Libraries ask for no bytes to learn whether the function works, and that draws none.
@@ -37,7 +37,7 @@ pub(super) unsafe extern "C" fn getentropy(into: *mut c_void, length: usize) -> 
 
 #[cfg(target_os = "linux")]
 pub(super) mod linux {
-    use std::ffi::{c_long, c_uint, c_void};
+    use std::ffi::{c_uint, c_void};
 
     use super::{fill, original};
 
@@ -53,29 +53,6 @@ pub(super) mod linux {
             return length as isize;
         }
         original!(getrandom(into: *mut c_void, length: usize, flags: c_uint) -> isize)
-    }
-
-    /// syscall(2), by which `getrandom` 0.2 asks for random bytes.
-    ///
-    /// It takes up to six arguments. A function with a variable number of them cannot be defined in Rust; one with all
-    /// six finds each in the same register. Those that a caller leaves out are never read.
-    #[unsafe(no_mangle)]
-    pub(in super::super) unsafe extern "C" fn syscall(
-        number: c_long,
-        a: c_long,
-        b: c_long,
-        c: c_long,
-        d: c_long,
-        e: c_long,
-        f: c_long,
-    ) -> c_long {
-        // SAFETY: the arguments of this call are those of getrandom(2).
-        if number == libc::SYS_getrandom && unsafe { fill(a as *mut c_void, b as usize) } {
-            return b;
-        }
-        original!(syscall(
-            number: c_long, a: c_long, b: c_long, c: c_long, d: c_long, e: c_long, f: c_long
-        ) -> c_long)
     }
 }
 

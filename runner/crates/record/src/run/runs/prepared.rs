@@ -9,6 +9,7 @@ use sim_core::check::builtin;
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{Simulator, Tense};
 use sim_core::explore::{Counterexample, Exploration};
+use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::Chosen;
 
 use crate::chronicle::{Chronicle, Excerpt, Lines, Recorder};
@@ -107,6 +108,17 @@ impl Prepared for Runs {
         sim_scenario::explicit(text, words, worlds, seed, entries)
     }
 
+    fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
+        let decisions =
+            self.draws_task_delays().then(|| self.decisions(seed, &Variation::default()));
+        let delays = decisions.iter().flatten().map(|decision| &decision.chosen).filter(|chosen| {
+            matches!(chosen, Chosen::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
+        });
+        let entries: Vec<_> = delays.map(|delay| self.entry(delay)).collect();
+        let worlds = (&self.outline().world, &self.world_of(seed));
+        sim_scenario::explicit(text, (self.names(), &self.facts), worlds, seed, &entries)
+    }
+
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {
         let _about = panics::about(seed);
         let tape = Rc::new(RefCell::new(self.tape()));
@@ -165,7 +177,11 @@ impl Prepared for Runs {
         );
         let departure = recording.departure(recorder.events())?;
         let tape = tape.borrow();
-        let (changed, entries) = (tape.changed(), tape.entries().to_vec());
+        let (changed, mut entries) = (tape.changed(), tape.entries().to_vec());
+        if self.draws_task_delays() && !entries.is_empty() {
+            // As a schedule, the entries would cancel the delays that they do not list.
+            entries.extend_from_slice(tape.task_delays());
+        }
         Ok(Retraced { outcome, departure, changed, entries })
     }
 

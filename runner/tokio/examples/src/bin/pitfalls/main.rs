@@ -1,0 +1,81 @@
+//! A key-value store that leaves the simulation, or has a race, in the way that `config.pitfall` selects.
+//!
+//! ```text
+//! cargo run --bin pitfalls -- run examples/scenarios/pitfalls.yaml --set config.pitfall=std_fs
+//! ```
+
+mod service;
+
+use std::process::ExitCode;
+
+use serde::Deserialize;
+use sim_core::NodeId;
+use sim_core::client::OneReply;
+use sim_core::files::Call;
+use sim_core::process::{Node, Process, Program};
+use sim_core::protocol::{Kind, Medium};
+use sim_core::subject::{OperationsOf, Property, Subject};
+use sim_protocol_parts::kv::{self, Command, Kv, Output};
+use sim_runner::Catalogue;
+use sim_tokio::{Packet, clients, escape};
+
+use crate::service::{Pitfall, Store};
+
+#[derive(Clone, Default, Debug, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct Config {
+    pitfall: Option<Pitfall>,
+    /// Whether to behave as without the feature `strict`.
+    lenient: bool,
+    /// A real path that the store may write.
+    allow: Option<String>,
+    no_delays: bool,
+}
+
+struct Simulated;
+
+impl Program for Simulated {
+    type Config = Config;
+    type Message = Packet;
+    type Request = Command;
+    type Reply = Output;
+    type Record = Call;
+    type State = ();
+    const DISK: Medium<Call> = Medium::FILES;
+
+    async fn run(node: Node<Self>) {
+        let program = async {
+            let config = node.config();
+            escape::set_strict(!config.lenient);
+            config.allow.iter().for_each(escape::allow_path);
+            if config.no_delays {
+                sim_tokio::task::set_delays(false);
+            }
+            let store = Store::new(config.pitfall);
+            clients::answer(&node, |_| NodeId(0), move |_, command| store.clone().handle(command));
+        };
+        sim_tokio::run(node.clone(), &["store"], program).await;
+    }
+
+    fn kind(packet: &Packet) -> Kind {
+        packet.kind()
+    }
+}
+
+impl Subject for Simulated {
+    type Protocol = Process<Self>;
+    type Client = OneReply<Process<Self>>;
+
+    const NAME: &'static str = "pitfalls";
+    const PROMISE: &'static str =
+        "every operation takes effect atomically between its request and its reply";
+    const MESSAGES: &'static [&'static str] = Packet::KINDS;
+    const TIMERS: &'static [&'static str] = &["Sleep"];
+    const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
+    const PROPERTIES: &'static [Property<Self>] =
+        &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
+}
+
+fn main() -> ExitCode {
+    sim_runner::main(Catalogue::empty().with::<Simulated>())
+}

@@ -1,0 +1,58 @@
+//! The descriptions of escapes, each with a suggested fix.
+
+use std::fmt;
+
+use super::caller::caller;
+
+pub(super) const UNDETECTED: &str = "real files, sockets and threads are not detected on this platform: \
+     run the simulation on Linux with glibc to check for them";
+
+pub(super) const REAL_TOKIO: &str = "it uses the real tokio: either it uses `UnixDatagram` or `AsyncFd`, \
+     which are not simulated, or Cargo has linked a crate to the wrong tokio. Run `cargo update -p NAME` \
+     for each crate other than sim-tokio that `cargo tree --depth 1 -i tokio@1.54.2` lists";
+
+/// A way of leaving the simulation.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Kind {
+    File,
+    Listener,
+    Socket,
+    Thread,
+    Process,
+    Blocking,
+    Exit,
+    FatalExit,
+}
+
+impl Kind {
+    /// Describes the call that this thread is making.
+    pub(super) fn describe(self, node: &str, call: fmt::Arguments<'_>) -> String {
+        let (action, fix) = match self {
+            Self::File => (
+                "writes to the real disk",
+                "Use `tokio::fs`, or `sim_tokio::escape::allow_path` for a log",
+            ),
+            Self::Listener => ("opens a real port", "Use `tokio::net`"),
+            Self::Socket => ("uses a real socket", "Use `tokio::net`"),
+            Self::Thread => ("starts a thread", "Use `tokio::spawn` and `tokio::time`"),
+            Self::Process => ("starts a process", "Do that work in a task"),
+            Self::Blocking => (
+                "blocks the thread that runs all nodes",
+                "Use `.await` with `tokio::sync` or `tokio::time`, also in place of `spawn_blocking`",
+            ),
+            Self::FatalExit => {
+                ("exits where its task cannot be unwound", "Return an error instead")
+            }
+            Self::Exit => {
+                return format!(
+                    "{} exits: node {node} called {call}, and stayed down unless the scenario restarted it",
+                    caller()
+                );
+            }
+        };
+        format!(
+            "{} {action}: node {node} called {call}. {fix}, or run the service as a Linux executable",
+            caller()
+        )
+    }
+}

@@ -1,0 +1,120 @@
+//! The parts of tokio's API that expose a socket of the operating system, which a simulated socket does not have.
+//!
+//! Libraries mostly use them to set options. They get a placeholder that is connected to nothing, and sending through it is
+//! an [escape](crate::escape).
+
+use std::io;
+
+use tokio::io::Interest;
+
+use super::{TcpListener, TcpStream, UdpSocket};
+
+fn unsupported<T>() -> io::Result<T> {
+    let text =
+        "a socket of the standard library is outside the simulation: use only those of tokio::net";
+    Err(io::Error::new(io::ErrorKind::Unsupported, text))
+}
+
+impl UdpSocket {
+    /// Fails with `Unsupported`.
+    pub fn into_std(self) -> io::Result<std::net::UdpSocket> {
+        unsupported()
+    }
+}
+
+macro_rules! conversions {
+    ($($real:ty => $socket:ty),+) => {
+        $(impl TryFrom<$real> for $socket {
+            type Error = io::Error;
+
+            fn try_from(socket: $real) -> io::Result<Self> {
+                Self::from_std(socket)
+            }
+        })+
+    };
+}
+conversions!(std::net::TcpListener => TcpListener, std::net::UdpSocket => UdpSocket);
+
+macro_rules! direct_io {
+    ($($socket:ty),+) => {
+        $(impl $socket {
+            /// Calls a closure that uses the descriptor, which is connected to nothing.
+            pub fn try_io<R>(&self, _: Interest, act: impl FnOnce() -> io::Result<R>) -> io::Result<R> {
+                act()
+            }
+
+            /// The same, once the socket is ready. If the closure would block, this fails with `Unsupported`.
+            pub async fn async_io<R>(
+                &self,
+                interest: Interest,
+                mut act: impl FnMut() -> io::Result<R>,
+            ) -> io::Result<R> {
+                self.ready(interest).await?;
+                match act() {
+                    Err(error) if error.kind() == io::ErrorKind::WouldBlock => unsupported(),
+                    result => result,
+                }
+            }
+        })+
+    };
+}
+direct_io!(TcpStream, UdpSocket);
+
+#[cfg(unix)]
+mod unix {
+    use std::os::fd::{AsFd, AsRawFd, BorrowedFd, RawFd};
+    use std::os::unix::net;
+    use std::sync::LazyLock;
+
+    use socket2::{Domain, Socket, Type};
+
+    use super::{Interest, TcpListener, TcpStream, UdpSocket, io, unsupported};
+    use crate::net::{TcpSocket, UnixListener, UnixSocket, UnixStream};
+
+    direct_io!(UnixStream);
+    conversions!(std::net::TcpStream => TcpStream, net::UnixStream => UnixStream, net::UnixListener => UnixListener);
+
+    macro_rules! refusals {
+        ($($socket:ident),+) => {
+            $(impl $socket {
+                /// Fails with `Unsupported`.
+                pub fn from_std(_: net::$socket) -> io::Result<Self> {
+                    unsupported()
+                }
+
+                /// Fails with `Unsupported`.
+                pub fn into_std(self) -> io::Result<net::$socket> {
+                    unsupported()
+                }
+            })+
+        };
+    }
+    refusals!(UnixStream, UnixListener);
+
+    fn placeholder(domain: Domain, kind: Type) -> Socket {
+        let socket =
+            Socket::new(domain, kind, None).expect("the operating system can create a socket");
+        socket.set_nonblocking(true).expect("the socket is open");
+        socket
+    }
+
+    macro_rules! descriptors {
+        ($domain:ident $kind:ident: $($socket:ty),+) => {$(
+            impl AsFd for $socket {
+                fn as_fd(&self) -> BorrowedFd<'_> {
+                    static SOCKET: LazyLock<Socket> = LazyLock::new(|| placeholder(Domain::$domain, Type::$kind));
+                    SOCKET.as_fd()
+                }
+            }
+
+            impl AsRawFd for $socket {
+                fn as_raw_fd(&self) -> RawFd {
+                    self.as_fd().as_raw_fd()
+                }
+            }
+        )+};
+    }
+    descriptors!(IPV4 STREAM: TcpStream, TcpListener, TcpSocket);
+    descriptors!(IPV4 DGRAM: UdpSocket);
+    descriptors!(UNIX STREAM: UnixStream, UnixListener, UnixSocket);
+}

@@ -1,0 +1,39 @@
+//! Carries the output of a task to its handle.
+
+#![expect(unsafe_code, reason = "erasing the type hides that it is `Send`")]
+
+use std::any::Any;
+use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::sync::{Arc, Mutex, PoisonError};
+
+pub(super) type Slot<T> = Mutex<Option<T>>;
+
+/// Can only take from a [`Slot`]. It is therefore covariant in `T`, as tokio's `JoinHandle` is.
+pub(super) struct Reader<T> {
+    slot: Arc<dyn Any>,
+    take: fn(&dyn Any) -> Option<T>,
+}
+
+impl<T> Reader<T> {
+    pub(super) fn new(slot: Arc<Slot<T>>) -> Self
+    where
+        T: 'static,
+    {
+        let take = |slot: &dyn Any| {
+            let slot: &Slot<T> = slot.downcast_ref().expect("it was created with this type");
+            slot.lock().unwrap_or_else(PoisonError::into_inner).take()
+        };
+        Self { slot, take }
+    }
+
+    pub(super) fn take(&self) -> Option<T> {
+        (self.take)(&*self.slot)
+    }
+}
+
+// SAFETY: the slot is an `Arc<Mutex<Option<T>>>`, which is `Send` and `Sync` if `T` is `Send`.
+unsafe impl<T: Send> Send for Reader<T> {}
+// SAFETY: as above.
+unsafe impl<T: Send> Sync for Reader<T> {}
+impl<T> UnwindSafe for Reader<T> {}
+impl<T> RefUnwindSafe for Reader<T> {}

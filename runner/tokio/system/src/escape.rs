@@ -1,0 +1,55 @@
+//! Calls with which a program would act on the real machine.
+
+use std::net::SocketAddr;
+use std::path::Path;
+
+/// What a call would do on the real machine.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum Escape<'a> {
+    /// Open a file for reading.
+    Read(&'a Path),
+    /// Create, change or remove a file or directory.
+    Write(&'a Path),
+    /// Give a socket a local address.
+    Bind(&'a Address),
+    /// Connect or send to an address.
+    Send(&'a Address),
+    /// Start a thread.
+    Thread,
+    /// Start a process, with its program if the call names one.
+    Process(Option<&'a Path>),
+    /// Block the thread for a limited time. If this is refused, the time is over at once.
+    Sleep,
+}
+
+/// The address of a real socket.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Address {
+    /// An IP address and a port.
+    Internet(SocketAddr),
+    /// The path of a Unix socket, or a description of another kind of address.
+    Other(String),
+}
+
+impl std::fmt::Display for Address {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Internet(address) => address.fmt(f),
+            Self::Other(text) => text.fmt(f),
+        }
+    }
+}
+
+/// A call after which the simulation cannot continue, because a function of C cannot unwind.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum Fatal {
+    /// The thread has waited this long for another one, in real time.
+    Blocked(std::time::Duration),
+    /// It called the function `exit` of C with this code.
+    Exit(i32),
+    /// It called `abort`.
+    Abort,
+}

@@ -1,0 +1,81 @@
+//! Calls that end the process.
+
+use std::ffi::c_int;
+
+use crate::libc_functions::original::original;
+use crate::{Fatal, ask};
+
+pub(super) fn link() {
+    std::hint::black_box([exit as *const (), abort as *const ()]);
+    #[cfg(all(target_arch = "x86_64", panic = "unwind"))]
+    {
+        static REDIRECTED: std::sync::Once = std::sync::Once::new();
+        REDIRECTED.call_once(standard::redirect);
+    }
+}
+
+/// exit(3)
+#[unsafe(no_mangle)]
+extern "C" fn exit(code: c_int) -> ! {
+    report(Fatal::Exit(code));
+    original!(exit(code: c_int) -> !)
+}
+
+/// abort(3)
+#[unsafe(no_mangle)]
+extern "C" fn abort() -> ! {
+    report(Fatal::Abort);
+    original!(abort() -> !)
+}
+
+fn report(call: Fatal) {
+    ask(|system| system.is_simulating().then(|| system.fail(call)));
+}
+
+/// Replaces `std::process::exit`.
+///
+/// By the time that function calls `exit` of C, it is too late to continue: the call must not unwind, and the standard
+/// library has noted that this thread is exiting, so it would park the next one forever. Its symbol cannot be overridden
+/// either. So its first instruction becomes a jump to a function with the same signature.
+#[cfg(all(target_arch = "x86_64", panic = "unwind"))]
+mod standard {
+    use std::io::Write as _;
+
+    use libc::{PROT_EXEC, PROT_READ, PROT_WRITE};
+
+    const PAGE: usize = 4096;
+    /// The opcode of `jmp`, followed by a 32-bit distance from the end of the instruction.
+    const JUMP: u8 = 0xe9;
+    const JUMP_LENGTH: usize = 5;
+
+    /// If this fails, or link-time optimisation has inlined the function, a call is reported as fatal instead.
+    pub(super) fn redirect() {
+        let functions: [fn(i32) -> !; 2] = [std::process::exit, replacement];
+        let [from, to] = std::hint::black_box(functions).map(|function| function as usize);
+        let Ok(distance) = i32::try_from(to.wrapping_sub(from + JUMP_LENGTH).cast_signed()) else {
+            return;
+        };
+        let [a, b, c, d] = distance.to_le_bytes();
+        let protect = |access| {
+            // SAFETY: the pages stay readable and executable, so other threads can keep running in them.
+            unsafe {
+                libc::mprotect((from - from % PAGE) as *mut _, from % PAGE + JUMP_LENGTH, access)
+                    == 0
+            }
+        };
+        if protect(PROT_READ | PROT_EXEC | PROT_WRITE) {
+            // SAFETY: the function makes two calls, so it is longer than the jump. A thread that is executing it is
+            // already ending the process.
+            unsafe { (from as *mut [u8; JUMP_LENGTH]).write_volatile([JUMP, a, b, c, d]) };
+            protect(PROT_READ | PROT_EXEC);
+        }
+    }
+
+    fn replacement(code: i32) -> ! {
+        match crate::SYSTEM.get().filter(|system| system.is_simulating()) {
+            Some(system) => system.exit(code),
+            None => drop(std::io::stdout().flush()),
+        }
+        super::exit(code)
+    }
+}

@@ -1,0 +1,55 @@
+//! Real sockets. Creating one is harmless, and HTTP clients do so to set options: only using an address is an escape.
+
+use std::ffi::{c_int, c_void};
+use std::net::IpAddr;
+
+use libc::{msghdr, socklen_t};
+
+use super::refusal;
+use crate::{Address, Escape};
+
+replace! {
+    fn bind(socket: c_int, at: *const c_void, length: socklen_t) -> c_int {
+        // SAFETY: bind(2) wants an address of this length.
+        unsafe { address(at, length) }.and_then(|at| refusal(NAME, Escape::Bind(&at)))
+    }
+    fn connect(socket: c_int, to: *const c_void, length: socklen_t) -> c_int {
+        // SAFETY: connect(2) wants an address of this length.
+        unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to)))
+    }
+    fn sendto(
+        socket: c_int, bytes: *const c_void, count: usize, flags: c_int, to: *const c_void, length: socklen_t
+    ) -> isize {
+        // SAFETY: sendto(2) wants an address of this length, or null.
+        unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
+    }
+    fn sendmsg(socket: c_int, message: Option<&msghdr>, flags: c_int) -> isize {
+        // SAFETY: sendmsg(2) wants an address of this length, or null.
+        let to = message.and_then(|it| unsafe { address(it.msg_name, it.msg_namelen) });
+        to.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
+    }
+}
+
+/// Decodes a `sockaddr`: see ip(7), ipv6(7) and unix(7).
+///
+/// # Safety
+/// The pointer is null, or this many bytes can be read there.
+unsafe fn address(pointer: *const c_void, length: socklen_t) -> Option<Address> {
+    if pointer.is_null() {
+        return None;
+    }
+    // SAFETY: the caller guarantees it.
+    let bytes: &[u8] = unsafe { std::slice::from_raw_parts(pointer.cast(), length as usize) };
+    let (family, rest) = bytes.split_first_chunk()?;
+    let ip = match c_int::from(u16::from_ne_bytes(*family)) {
+        libc::AF_INET => IpAddr::from(*rest.get(2..)?.first_chunk::<4>()?),
+        libc::AF_INET6 => IpAddr::from(*rest.get(6..)?.first_chunk::<16>()?),
+        libc::AF_UNIX => {
+            let path = rest.split(|byte| *byte == 0).find(|part| !part.is_empty());
+            return Some(Address::Other(String::from_utf8_lossy(path.unwrap_or_default()).into()));
+        }
+        libc::AF_NETLINK => return Some(Address::Other("a netlink address".into())),
+        family => return Some(Address::Other(format!("an address of family {family}"))),
+    };
+    Some(Address::Internet((ip, u16::from_be_bytes(*rest.first_chunk()?)).into()))
+}

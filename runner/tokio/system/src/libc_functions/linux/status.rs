@@ -1,0 +1,53 @@
+//! Creates a `std::fs::Metadata`. It has no constructor, so the standard library is made to ask `statx` for it.
+
+use std::cell::Cell;
+use std::ffi::{c_int, c_uint};
+use std::time::Duration;
+use std::{fs, io};
+
+use super::Text;
+
+thread_local! {
+    /// The result of the next call to `statx`.
+    static NEXT: Cell<Option<libc::statx>> = const { Cell::new(None) };
+}
+
+replace! {
+    fn statx(base: c_int, path: Text, flags: c_int, mask: c_uint, into: *mut libc::statx) -> c_int {
+        // The standard library may pass null to find out whether the call exists.
+        let next = if into.is_null() { None } else { NEXT.take() };
+        next.map(|status| {
+            // SAFETY: statx(2) wants a place for the result.
+            unsafe { into.write(status) };
+            0
+        })
+    }
+}
+
+/// The metadata of a simulated file of this length, or of a directory if there is none. `modified` counts from 1970.
+///
+/// # Errors
+/// If the thread is not running simulated code, or a sandbox has made the standard library give up on `statx`.
+pub fn metadata(inode: u64, length: Option<u64>, modified: Duration) -> io::Result<fs::Metadata> {
+    // SAFETY: the structure consists of integers.
+    let mut status: libc::statx = unsafe { std::mem::zeroed() };
+    status.stx_mask = libc::STATX_BASIC_STATS | libc::STATX_BTIME;
+    status.stx_mode =
+        if length.is_some() { libc::S_IFREG | 0o644 } else { libc::S_IFDIR | 0o755 } as u16;
+    status.stx_ino = inode;
+    status.stx_nlink = 1;
+    status.stx_size = length.unwrap_or(0);
+    status.stx_blksize = 4096;
+    status.stx_blocks = status.stx_size.div_ceil(512);
+    status.stx_mtime.tv_sec = modified.as_secs().cast_signed();
+    status.stx_mtime.tv_nsec = modified.subsec_nanos();
+    [status.stx_atime, status.stx_btime, status.stx_ctime] = [status.stx_mtime; 3];
+    NEXT.set(Some(status));
+    let metadata = fs::metadata("");
+    match NEXT.take() {
+        None => metadata,
+        Some(_) => {
+            Err(io::Error::other("the metadata of simulated files needs the system call statx"))
+        }
+    }
+}

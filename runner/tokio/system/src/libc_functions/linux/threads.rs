@@ -1,0 +1,120 @@
+//! Threads, processes, and calls that block.
+
+use std::ffi::{c_int, c_long, c_uint, c_void};
+use std::time::Duration;
+use std::{io, ptr};
+
+use libc::timespec;
+
+use super::{Text, failure, is_simulating, refusal};
+use crate::libc_functions::original::original;
+use crate::libc_functions::random::fill;
+use crate::{Clock, Escape, Fatal, ask, unobserved};
+
+/// An argument that is only passed on.
+type Opaque = *mut c_void;
+
+/// A wait without a timeout may be for a lock that a parallel run holds briefly. After this long, it counts as endless.
+const PATIENCE: Duration = Duration::from_secs(10);
+
+replace! {
+    fn pthread_create(thread: Opaque, options: Opaque, start: Opaque, argument: Opaque) -> c_int {
+        refusal(NAME, Escape::Thread).map(|_| libc::EPERM)
+    }
+    fn fork() -> libc::pid_t { refusal(NAME, Escape::Process(None)) }
+    fn posix_spawn | posix_spawnp(
+        id: Opaque, program: Text, actions: Opaque, options: Opaque, arguments: Opaque, variables: Opaque
+    ) -> c_int {
+        starts(NAME, program).map(|_| libc::EPERM)
+    }
+    fn execv | execvp(program: Text, arguments: Opaque) -> c_int { starts(NAME, program) }
+    fn system(command: Text) -> c_int { starts(NAME, command) }
+    fn popen(command: Text, mode: Text) -> Opaque { starts(NAME, command).map(|_| ptr::null_mut()) }
+
+    fn sleep(seconds: c_uint) -> c_uint { refusal(NAME, Escape::Sleep).map(|_| 0) }
+    fn usleep(microseconds: c_uint) -> c_int { refusal(NAME, Escape::Sleep).map(|_| 0) }
+    fn nanosleep(time: Opaque, left: Opaque) -> c_int { refusal(NAME, Escape::Sleep).map(|_| 0) }
+    fn clock_nanosleep(clock: c_int, flags: c_int, time: Opaque, left: Opaque) -> c_int {
+        refusal(NAME, Escape::Sleep).map(|_| 0)
+    }
+}
+
+fn starts(function: &'static str, program: Text) -> Option<c_int> {
+    refusal(function, Escape::Process(Some(program.path())))
+}
+
+/// syscall(2), through which `getrandom` 0.2 asks for random bytes, and locks and channels wait.
+#[unsafe(no_mangle)]
+pub(super) unsafe extern "C" fn syscall(
+    number: c_long,
+    a: c_long,
+    b: c_long,
+    c: c_long,
+    d: c_long,
+    e: c_long,
+    f: c_long,
+) -> c_long {
+    let call = |d| {
+        original!(syscall(
+            number: c_long, a: c_long, b: c_long, c: c_long, d: c_long, e: c_long, f: c_long
+        ) -> c_long)
+    };
+    // SAFETY: the arguments of this call are those of getrandom(2).
+    if number == libc::SYS_getrandom && unsafe { fill(a as *mut c_void, b as usize) } {
+        return b;
+    }
+    let waits =
+        matches!(b as c_int & libc::FUTEX_CMD_MASK, libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET);
+    if number == libc::SYS_futex && waits && is_simulating() {
+        // SAFETY: futex(2) wants a timeout here, or null.
+        let timeout = unsafe { (d as *const timespec).as_ref() };
+        return wait(b as c_int, timeout, |timeout| call(ptr::from_ref(timeout) as c_long));
+    }
+    call(d)
+}
+
+/// Waits for a futex, but never forever.
+fn wait(
+    operation: c_int,
+    timeout: Option<&timespec>,
+    call: impl FnOnce(&timespec) -> c_long,
+) -> c_long {
+    // futex(2): the timeout of `FUTEX_WAIT` is a duration, and that of `FUTEX_WAIT_BITSET` is a reading of a clock.
+    let (simulated_start, real_start) = match operation & libc::FUTEX_CMD_MASK {
+        libc::FUTEX_WAIT => Default::default(),
+        _ if operation & libc::FUTEX_CLOCK_REALTIME != 0 => {
+            readings(Clock::Wall, libc::CLOCK_REALTIME)
+        }
+        _ => readings(Clock::Monotonic, libc::CLOCK_MONOTONIC),
+    };
+    let limit = timeout.map(|timeout| duration(timeout).saturating_sub(simulated_start));
+    if limit.is_none() || refusal("futex", Escape::Sleep).is_none() {
+        let end = real_start + limit.map_or(PATIENCE, |limit| limit.min(PATIENCE));
+        let result =
+            call(&timespec { tv_sec: end.as_secs() as _, tv_nsec: end.subsec_nanos() as _ });
+        if result != -1 || io::Error::last_os_error().raw_os_error() != Some(libc::ETIMEDOUT) {
+            return result;
+        }
+    }
+    ask(|system| {
+        match limit {
+            Some(limit) => system.skip(limit),
+            None => system.fail(Fatal::Blocked(PATIENCE)),
+        }
+        Some(())
+    });
+    failure(if limit.is_some() { libc::ETIMEDOUT } else { libc::EINTR }).into()
+}
+
+/// The simulated and the real reading of a clock.
+fn readings(clock: Clock, id: libc::clockid_t) -> (Duration, Duration) {
+    let mut real = timespec { tv_sec: 0, tv_nsec: 0 };
+    // SAFETY: clock_gettime(2) wants a place for a time.
+    unobserved(|| unsafe { libc::clock_gettime(id, &raw mut real) });
+    let real = duration(&real);
+    (ask(|system| system.clock(clock)).unwrap_or(real), real)
+}
+
+fn duration(time: &timespec) -> Duration {
+    Duration::new(time.tv_sec.try_into().unwrap_or(0), time.tv_nsec.try_into().unwrap_or(0))
+}
