@@ -96,6 +96,7 @@ const SERVICE: &[(&str, &str)] = &[
     ("Cargo.toml", include_str!("../examples/service/manifest.toml")),
     (".gitignore", "/target/\n/results/\n"),
     ("README.md", include_str!("../examples/service/crate.md")),
+    ("build.rs", include_str!("../examples/service/check_lock.rs")),
     ("scenarios/faults.yaml", include_str!("../examples/service/scenarios/faults.yaml")),
     ("scenarios/swarm.yaml", include_str!("../examples/service/scenarios/swarm.yaml")),
     ("src/client.rs", include_str!("../examples/service/client.rs")),

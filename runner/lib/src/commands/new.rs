@@ -2,6 +2,7 @@
 
 mod service;
 mod source;
+mod versions;
 
 use std::fs;
 use std::io::{ErrorKind, Write as _};

@@ -1,12 +1,14 @@
 //! `sim new --tokio`: writes `simulation/` beside a service, with its nodes, clients, scenarios and tests.
 
+use std::fs;
 use std::io::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, bail};
 use serde::Deserialize;
 
+use super::versions::{Patches, without_tokio};
 use super::{Source, check_vacant};
 use crate::assets::Assets;
 use crate::commands::args::New;
@@ -17,18 +19,32 @@ use sim_view::terminal::{Color, Out};
 
 pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u8> {
     let service = args.folder.as_path();
-    let package = Package::at(service)?;
+    let (package, workspace) = Package::at(service)?;
     let folder = service.join("simulation");
     let folder = folder.strip_prefix(".").unwrap_or(&folder);
     check_vacant(folder)?;
     let files = assets.service_starter.context("this build does not include the starter crates")?;
     let source = Source::find(args, assets.origin)?;
+    let read = |path: &Path| {
+        fs::read_to_string(path).with_context(|| format!("cannot read {}", shown(path)))
+    };
+    let (manifest, lock) = (workspace.join("Cargo.toml"), workspace.join("Cargo.lock"));
+    // The simulation's folder is as deep as the service's manifest.
+    let root = match Path::new(&package.manifest_path).strip_prefix(&workspace) {
+        Ok(inside) => inside.components().map(|_| "..").collect(),
+        Err(_) => workspace,
+    };
+    let patches = Patches::read(&read(&manifest)?, &root)
+        .with_context(|| format!("cannot copy the patches in {}", shown(&manifest)))?;
+    if lock.exists() {
+        files::place_text(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
+    }
     for &(path, text) in files {
         let text = match path {
             "Cargo.toml" => {
                 let text =
                     text.replacen("service = { path", &format!("{} = {{ path", package.name), 1);
-                source.fill_in(&text)
+                patches.add_to(source.fill_in(&text))
             }
             "README.md" => text.replacen("a service", &package.name, 1),
             _ => text.to_owned(),
@@ -53,6 +69,18 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
              a function in src/lib.rs."
         )?;
     }
+    if !lock.exists() {
+        writeln!(
+            out,
+            "Your service has no Cargo.lock, so the simulation uses the newest dependencies."
+        )?;
+    }
+    if patches.has_tokio {
+        writeln!(
+            out,
+            "Your patch of tokio was not copied, because the simulated tokio replaces it."
+        )?;
+    }
     out.flush()?;
     Ok(0)
 }
@@ -71,11 +99,12 @@ struct Target {
 }
 
 impl Package {
-    /// The package in a folder.
-    fn at(folder: &Path) -> anyhow::Result<Self> {
+    /// The package in a folder, and the root of its workspace.
+    fn at(folder: &Path) -> anyhow::Result<(Self, PathBuf)> {
         #[derive(Deserialize)]
         struct Metadata {
             packages: Vec<Package>,
+            workspace_root: PathBuf,
         }
         let manifest = absolute(&folder.join("Cargo.toml"));
         if !manifest.is_file() {
@@ -95,7 +124,8 @@ impl Package {
         }
         let metadata: Metadata = serde_json::from_slice(&output.stdout)?;
         let mut packages = metadata.packages.into_iter();
-        packages.find(|package| Path::new(&package.manifest_path) == manifest).with_context(|| {
+        let package = packages.find(|package| Path::new(&package.manifest_path) == manifest);
+        package.map(|package| (package, metadata.workspace_root)).with_context(|| {
             format!("{} is a workspace: name the folder of your service's package", shown(folder))
         })
     }

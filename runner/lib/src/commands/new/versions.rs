@@ -1,0 +1,122 @@
+//! Gives the simulation of a service the same versions of its dependencies as the service's own workspace.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::path::Path;
+
+use anyhow::Context as _;
+use toml::de::{DeTable, DeValue};
+
+use sim_text::paths::shown;
+
+/// The line of the template that the service's own patches of that registry follow.
+const HEADER: &str = "[patch.crates-io]\n";
+
+/// The `[patch]` sections of a workspace.
+#[derive(Default)]
+pub(super) struct Patches {
+    /// The lines for each source.
+    sections: BTreeMap<String, String>,
+    /// Whether a patch of tokio was left out.
+    pub(super) has_tokio: bool,
+}
+
+impl Patches {
+    /// Reads a workspace's manifest. `root` leads from the simulation to that workspace.
+    pub(super) fn read(manifest: &str, root: &Path) -> anyhow::Result<Self> {
+        let document = DeTable::parse(manifest)?;
+        let mut patches = Self::default();
+        let sources = document.get_ref().get("patch").map(|it| it.get_ref());
+        for (source, crates) in sources.into_iter().flat_map(entries) {
+            for (name, patch) in entries(crates) {
+                let package = patch.get("package").and_then(|it| it.get_ref().as_str());
+                if source == "crates-io" && package.unwrap_or(name) == "tokio" {
+                    patches.has_tokio = true;
+                    continue;
+                }
+                let value = inline(patch, root)
+                    .with_context(|| format!("the patch of {name} is invalid"))?;
+                writeln!(patches.sections.entry(source.into()).or_default(), "{name} = {value}")?;
+            }
+        }
+        Ok(patches)
+    }
+
+    /// The simulation's manifest with these patches.
+    pub(super) fn add_to(&self, mut manifest: String) -> String {
+        for (source, lines) in &self.sections {
+            manifest = match source.as_str() {
+                "crates-io" => manifest.replacen(HEADER, &format!("{HEADER}{lines}"), 1),
+                _ => format!("{manifest}\n[patch.{}]\n{lines}", string(source)),
+            };
+        }
+        manifest
+    }
+}
+
+fn entries<'a>(table: &'a DeValue<'a>) -> impl Iterator<Item = (&'a str, &'a DeValue<'a>)> {
+    table.as_table().into_iter().flatten().map(|(key, value)| (&**key.get_ref(), value.get_ref()))
+}
+
+/// A dependency in one line, with its path starting at `root`.
+fn inline(value: &DeValue<'_>, root: &Path) -> Option<String> {
+    Some(match value {
+        DeValue::String(text) => string(text),
+        DeValue::Boolean(flag) => flag.to_string(),
+        DeValue::Array(items) => {
+            let items = items.iter().map(|item| inline(item.get_ref(), root));
+            format!("[{}]", items.collect::<Option<Vec<_>>>()?.join(", "))
+        }
+        DeValue::Table(_) => {
+            let keys = entries(value).map(|(key, value)| match key {
+                "path" => Some(format!("path = {}", string(&shown(&root.join(value.as_str()?))))),
+                _ => Some(format!("{key} = {}", inline(value, root)?)),
+            });
+            format!("{{ {} }}", keys.collect::<Option<Vec<_>>>()?.join(", "))
+        }
+        _ => return None,
+    })
+}
+
+/// A JSON string is also a TOML string.
+fn string(text: &str) -> String {
+    serde_json::Value::from(text).to_string()
+}
+
+/// A lock file without tokio 1, which Cargo would prefer to the patch. Cargo repairs the references to it.
+pub(super) fn without_tokio(lock: &str) -> String {
+    const ENTRY: &str = "[[package]]\n";
+    let lock = lock.replace("\r\n", "\n");
+    let kept = lock.split(ENTRY).filter(|it| !it.starts_with("name = \"tokio\"\nversion = \"1."));
+    kept.collect::<Vec<_>>().join(ENTRY)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn patches_in_any_notation_are_copied_except_that_of_tokio() {
+        let manifest = "patch.crates-io.a.path = 'vendor/a'
+            patch.crates-io.fork = { package = 'tokio', path = 'fork' }
+            [patch.'file:///b'.b]
+            git = 'file:///c'
+            features = ['x']";
+        let patches = Patches::read(manifest, Path::new("../..")).unwrap();
+        assert!(patches.has_tokio);
+        assert_eq!(
+            patches.add_to(HEADER.into()).replace('"', "'"),
+            "[patch.crates-io]\na = { path = '../../vendor/a' }\n\n\
+             [patch.'file:///b']\nb = { features = ['x'], git = 'file:///c' }\n"
+        );
+    }
+
+    #[test]
+    fn only_tokio_1_is_unlocked() {
+        let entry =
+            |name, version| format!("[[package]]\nname = \"{name}\"\nversion = \"{version}\"\n\n");
+        let [old, new, other] =
+            [entry("tokio", "0.2.0"), entry("tokio", "1.40.0"), entry("tokio-x", "1.0.0")];
+        assert_eq!(without_tokio(&format!("{old}{new}{other}")), old + &other);
+    }
+}

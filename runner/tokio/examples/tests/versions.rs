@@ -1,0 +1,43 @@
+//! A new simulation uses the versions of its service, and only the simulated tokio.
+
+use std::fs;
+use std::process::Command;
+
+const LOCK: &str = include_str!("../../Cargo.lock");
+
+#[test]
+fn the_lock_file_and_the_patches_of_the_workspace_are_copied() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = |path| folder.path().join(path);
+    fs::create_dir_all(at("shop/src")).unwrap();
+    for (path, text) in [
+        ("Cargo.toml", "workspace.members = ['shop']\npatch.crates-io.slab.path = 'vendor/slab'"),
+        ("Cargo.lock", LOCK),
+        ("shop/Cargo.toml", "package.name = 'shop'"),
+        ("shop/src/lib.rs", ""),
+    ] {
+        fs::write(at(path), text).unwrap();
+    }
+    let mut new = Command::new(env!("CARGO_BIN_EXE_starter"));
+    new.args(["new", "--tokio", "--path", concat!(env!("CARGO_MANIFEST_DIR"), "/../../..")]);
+    let output = new.current_dir(at("shop")).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let manifest = fs::read_to_string(at("shop/simulation/Cargo.toml")).unwrap();
+    assert!(manifest.contains("slab = { path = \"../../vendor/slab\" }"), "{manifest}");
+    let lock = fs::read_to_string(at("shop/simulation/Cargo.lock")).unwrap();
+    assert!(lock.contains("name = \"axum\"") && !lock.contains("name = \"tokio\""));
+    assert!(at("shop/simulation/build.rs").exists());
+}
+
+#[test]
+fn a_crate_on_the_real_tokio_stops_the_build() {
+    let check = |lock: &str| {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("Cargo.lock"), lock).unwrap();
+        Command::new(env!("CARGO_BIN_EXE_check_lock")).current_dir(&folder).output().unwrap()
+    };
+    assert!(check(LOCK).status.success());
+    let output = check(&LOCK.replace("\"tokio 1.999.0\"", "\"tokio 1.54.2\""));
+    let text = String::from_utf8_lossy(&output.stderr);
+    assert!(!output.status.success() && text.contains("cargo update axum@0.8"), "{text}");
+}
