@@ -3,32 +3,39 @@
 use sim_protocol_parts::machine::Machine;
 use sim_protocol_parts::prelude::*;
 
-use crate::Raft;
 use crate::log::Term;
 use crate::wire::Message;
+use crate::{Raft, Reads};
 
 /// `lease_is_exclusive`: while a leader serves reads under its lease, no later term has a leader.
 ///
 /// See dissertation §6.4.1. It is judged by true time, not by the clocks of nodes. A leader that tells another node to
-/// stand for election has no lease any more.
+/// stand for election has no lease for the rest of its term, because that message may arrive at any time.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseIsExclusive {
     latest: Option<(Term, NodeId)>,
+    /// The leader that last told another node to stand for election.
+    handed_over: Option<(Term, NodeId)>,
 }
 
 impl<M: Machine> Invariant<Raft<M>> for LeaseIsExclusive {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return Ok(()) };
-        if state.reads.has_lease() && step.messages().any(is_call) {
-            let node = step.node;
-            return Err(format!(
-                "{node} told another node to take over while it still held a lease"
-            ));
+        let node = step.node;
+        if state.config.reads == Reads::Lease && step.messages().any(is_call) {
+            if state.reads.has_lease() {
+                return Err(format!(
+                    "{node} told another node to take over while it still held a lease"
+                ));
+            }
+            self.handed_over = Some((state.term, node));
+        } else if state.reads.has_lease() && self.handed_over == Some((state.term, node)) {
+            return Err(format!("{node} acquired a lease after it told another node to take over"));
         }
         match self.latest {
             Some((term, leader)) if term > state.term => {
                 if step.effects.iter().any(is_read) {
-                    let (node, own) = (step.node, state.term);
+                    let own = state.term;
                     return Err(format!(
                         "{node} serves reads under its lease from term {own}, but \
                          {leader} is leader of term {term}"
@@ -73,5 +80,23 @@ mod tests {
             "n0 serves reads under its lease from term 1, but n1 is leader of term 2"
         );
         assert_eq!(see(&mut check, 1, 0, &leader(2, &[1]), read), Ok(()));
+    }
+
+    #[test]
+    fn a_leader_that_has_handed_over_gets_no_lease_until_its_next_term() {
+        let leading = |term, lease| {
+            let mut state = leader(term, &[1]);
+            (state.config.reads, state.reads.lease) = (Reads::Lease, lease);
+            state
+        };
+        let mut check = LeaseIsExclusive::default();
+        let message = Message::TimeoutNow { term: Term(1) };
+        let call = [Effect::Send { to: Destination::One(NodeId(1)), message }];
+        assert_eq!(see(&mut check, 0, 0, &leading(1, None), &call), Ok(()));
+        assert_eq!(
+            see(&mut check, 0, 0, &leading(1, Some(Time::ZERO)), &[]),
+            Err("n0 acquired a lease after it told another node to take over".into())
+        );
+        assert_eq!(see(&mut check, 0, 0, &leading(2, Some(Time::ZERO)), &[]), Ok(()));
     }
 }
