@@ -74,6 +74,22 @@ step_tokio() {
     ! is_nightly || profile=(--release)
     (cd runner/tokio && show cargo test --workspace "${profile[@]}")
     (cd runner/tokio/conformance/real && show cargo test)
+    if is_nightly; then
+        (cd runner/tokio && show cargo test --workspace --release --test pitfalls -- --ignored)
+        tokio_ecosystem
+    fi
+}
+
+# Large published crates on the simulated tokio, and its API against that of the real one.
+tokio_ecosystem() {
+    (cd runner/tokio/ecosystem && show cargo fmt --check)
+    (cd runner/tokio/ecosystem && show cargo check -p sim-tokio-compiles)
+    (cd runner/tokio/ecosystem && show cargo test)
+    if rustup run nightly rustdoc --version >/dev/null 2>&1; then
+        (cd runner/tokio/conformance/real && show cargo test --features api --test api -- --nocapture)
+    else
+        skip "the comparison with tokio's API: a nightly toolchain is not installed"
+    fi
 }
 
 step_libraries() {

@@ -1,0 +1,106 @@
+//! A key-value store on one SlateDB writer, whose bucket survives its crashes.
+
+use std::cell::RefCell;
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde::Deserialize;
+use sim_core::NodeId;
+use sim_core::client::OneReply;
+use sim_core::files::Call;
+use sim_core::process::{Node, Process, Program};
+use sim_core::protocol::{Kind, Medium};
+use sim_core::subject::{Operations, OperationsOf, Property, Subject};
+use sim_protocol_parts::kv::{self, Command, Kv, Output};
+use sim_runner::Catalogue;
+use sim_tokio::{Packet, clients};
+
+use crate::slatedb::Db;
+use crate::slatedb::config::{DurabilityLevel, ReadOptions};
+use crate::slatedb::object_store::ObjectStore;
+use crate::slatedb::object_store::memory::InMemory;
+use crate::slatedb::object_store::throttle::{ThrottleConfig, ThrottledStore};
+
+thread_local! {
+    /// Each run has its own thread. The bucket is outside the simulated network, so no network fault reaches it.
+    static BUCKET: RefCell<Arc<InMemory>> = RefCell::default();
+}
+
+#[derive(Clone, Default, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Config {
+    /// The size at which a memtable is flushed.
+    memtable_bytes: usize,
+}
+
+async fn serve(node: Node<Simulated>) {
+    if !node.has_crashed() {
+        BUCKET.take();
+    }
+    let wait_put_per_call = Duration::from_millis(5 + node.choose(60));
+    let latency = ThrottleConfig { wait_put_per_call, ..ThrottleConfig::default() };
+    let bucket: Arc<dyn ObjectStore> = BUCKET.with_borrow(Arc::<InMemory>::clone);
+    let bucket = Arc::new(ThrottledStore::new(bucket, latency));
+    let mut settings = crate::settings();
+    settings.l0_sst_size_bytes = node.config().memtable_bytes;
+    settings.l0_flush_parallelism = 1;
+    settings.flush_interval = Some(Duration::from_millis(20));
+    let db = Db::builder("db", bucket).with_settings(settings).build().await;
+    let db = db.expect("the bucket never fails");
+    clients::answer(&node, |_| NodeId(0), move |_, command| handle(db.clone(), command));
+}
+
+async fn handle(db: Db, command: Command) -> Option<Output> {
+    let key = format!("{:?}", command.key());
+    match command {
+        Command::Put { value, .. } => {
+            crate::put_durably(&db, &key, &value.to_be_bytes()).await.ok().map(|()| Output::Done)
+        }
+        Command::Get { .. } => {
+            let durable = ReadOptions::default().with_durability_filter(DurabilityLevel::Remote);
+            let Some(bytes) = db.get_with_options(key, &durable).await.ok()? else {
+                return Some(Output::Absent);
+            };
+            Some(Output::Value(u64::from_be_bytes(
+                bytes[..].try_into().expect("a value has 8 bytes"),
+            )))
+        }
+        _ => None,
+    }
+}
+
+struct Simulated;
+
+impl Program for Simulated {
+    type Config = Config;
+    type Message = Packet;
+    type Request = Command;
+    type Reply = Output;
+    type Record = Call;
+    type State = ();
+    const DISK: Medium<Call> = Medium::FILES;
+
+    async fn run(node: Node<Self>) {
+        sim_tokio::run(node.clone(), &["writer"], serve(node)).await;
+    }
+
+    fn kind(packet: &Packet) -> Kind {
+        packet.kind()
+    }
+}
+
+impl Subject for Simulated {
+    type Protocol = Process<Self>;
+    type Client = OneReply<Process<Self>>;
+
+    const NAME: &'static str = "slatedb";
+    const PROMISE: &'static str = "a durable write is never lost";
+    const MESSAGES: &'static [&'static str] = Packet::KINDS;
+    const TIMERS: &'static [&'static str] = &["Sleep"];
+    const OPERATIONS: OperationsOf<Self> = Operations { names: &["put", "get"], ..kv::OPERATIONS };
+    const PROPERTIES: &'static [Property<Self>] = &[kv::linearizability(Kv::linearizable)];
+}
+
+pub(crate) fn catalogue() -> Catalogue {
+    Catalogue::empty().with::<Simulated>()
+}
