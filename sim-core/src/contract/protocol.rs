@@ -58,6 +58,13 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
     /// A process without any volatile state.
     fn new(me: NodeId, cluster: &Cluster<Self::Config>) -> Self;
 
+    /// The records that are already durable on a node's disk when it first starts, such as the files
+    /// of an installed database. If there are any, the first process [restores](Self::restore) them.
+    fn initial_disk(me: NodeId, cluster: &Cluster<Self::Config>) -> Vec<Self::Record> {
+        let _ = (me, cluster);
+        Vec::new()
+    }
+
     /// Recovers from the records that an earlier process of this node left on disk, oldest first.
     /// Called after a crash, before [`on_start`](Self::on_start).
     fn restore(&mut self, found: Recovered<Self::Record>) {

@@ -11,9 +11,10 @@ use self::log::{Log, Written};
 pub use self::settings::DiskSettings;
 use self::volume::{Leave, Volume};
 use crate::contract::decide::Left;
-use crate::contract::protocol::{Found, Protocol, Recovered};
+use crate::contract::protocol::{Cluster, Found, Protocol, Recovered};
 use crate::environment::fault::Ailment;
 use crate::values::chance::{Chance, Delay};
+use crate::values::id::NodeId;
 use crate::values::rng::Draw;
 
 #[derive(Clone)]
@@ -82,6 +83,27 @@ impl<P: Protocol> Disk<P> {
     pub(crate) fn clear(&mut self) {
         self.wipe();
         self.faults.clear();
+    }
+
+    /// Stores the [initial records](Protocol::initial_disk) of a node, and returns what its first
+    /// process finds if there are any.
+    pub(crate) fn install(
+        &mut self,
+        node: NodeId,
+        cluster: &Cluster<P::Config>,
+    ) -> Option<Recovered<P::Record>> {
+        let records = P::initial_disk(node, cluster);
+        if records.is_empty() {
+            return None;
+        }
+        match P::DISK.files {
+            None => {
+                self.buffered.extend(records.into_iter().map(Written::Record));
+                self.settle(self.written());
+            }
+            Some(files) => records.iter().for_each(|it| self.volume.install((files.call)(it))),
+        }
+        Some(self.read())
     }
 
     /// Loses all data.

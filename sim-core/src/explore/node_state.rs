@@ -285,6 +285,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Execution<'_, P, C> {
             let mut process = P::new(local.me, self.cluster);
             if local.incarnation > 0 {
                 process.restore(local.disk.read());
+            } else if let Some(found) = local.disk.install(local.me, self.cluster) {
+                process.restore(found);
             }
             local.process = Some(process);
         }

@@ -41,6 +41,8 @@ pub struct FaultModel {
     pub recovery: Option<Duration>,
     /// See [`answers_within`](Self::answers_within).
     pub timeout: Option<Duration>,
+    /// See [`starts_within`](Self::starts_within).
+    pub startup: Duration,
 }
 
 /// A kind of fault that a protocol may tolerate.
@@ -120,6 +122,7 @@ impl FaultModel {
         latency: Duration::from_millis(100),
         recovery: None,
         timeout: None,
+        startup: Duration::ZERO,
     };
 
     /// Whether the protocol keeps its guarantees under this kind of fault.
@@ -205,6 +208,13 @@ impl FaultModel {
     #[must_use]
     pub const fn answers_within(self, time: Duration) -> Self {
         Self { timeout: Some(time), ..self }
+    }
+
+    /// The time that a node needs from its start until it answers requests: none by default. Faults
+    /// begin after this time, and are rare enough that a restarted node often gets as long.
+    #[must_use]
+    pub const fn starts_within(self, time: Duration) -> Self {
+        Self { startup: time, ..self }
     }
 }
 

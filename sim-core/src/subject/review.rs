@@ -88,6 +88,13 @@ pub enum Finding {
         /// The smallest number of nodes.
         least: u32,
     },
+    /// The node cannot start with this setting. The scenario is refused.
+    Unusable {
+        /// The key under `config`.
+        key: &'static str,
+        /// What the user can do about it.
+        fix: String,
+    },
 }
 
 impl<'a, C> Review<'a, C> {

@@ -238,8 +238,9 @@ pub(super) type NodeList = OneOrMore<At<Listed>>;
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmSpec {
     /// `swarm_all` reads it, and adds the keys that it stands for.
-    #[serde(rename = "extends")]
-    _extends: Maybe<String>,
+    pub(super) extends: Maybe<String>,
+    /// `Tactics` reads it.
+    pub(super) startup: Maybe<Duration>,
     pub(super) keep_each: Maybe<Chance>,
     /// `Knobs` reads it, and `config::Reader` its values.
     pub(super) config: Option<IgnoredAny>,

@@ -275,7 +275,8 @@ impl Defaults<'_> {
         map_of([
             ("think", (is_free("think") && is_free("rate")).then(|| self.range(5, 200))),
             ("keys", is_free("keys").then(|| words([1, 2, 3, 10, 30]))),
-            ("mix", Some(scalar("some"))),
+            // Where nodes are slow to start, a run is too expensive to spend on writes that nobody reads.
+            ("mix", self.model.startup.is_zero().then(|| scalar("some"))),
         ])
     }
 

@@ -36,6 +36,8 @@ const THINK_TIMES: [u64; 3] = [100, 100, 20];
 pub(crate) struct Tactics {
     /// The model's longest usual latency, of which all durations here are multiples.
     latency: Duration,
+    /// The time that a node needs to start.
+    startup: Duration,
     deaths: Deaths,
     /// The number of kinds of messages.
     messages: usize,
@@ -68,9 +70,11 @@ impl Tactics {
             .map(|(index, _)| (index, weight(facts, index)));
         let violates_a_goal = expect.violated.iter().any(|name| expect.within(name).is_some());
         let has_invariants = !expect.always.is_empty() || !expect.violated.is_empty();
+        let startup = at(written, &["swarm", "startup"]).and_then(|it| it.text()?.parse().ok());
         let plans = [&["script"][..], &["faults"], &["schedule"], &["clients", "from"]];
         Self {
             latency: model.latency,
+            startup: startup.unwrap_or(model.startup),
             deaths: model.deaths,
             messages: facts.messages.len(),
             all_messages: facts.messages.len() + facts.embedded_messages.len(),
@@ -102,6 +106,9 @@ impl Tactics {
         // Most bugs need both reads and writes, and so does the progress that a liveness property looks for.
         swarm.some_operations &= safety_only && about("operations").below(3) == 0;
         set_pace(&mut swarm, &mut about("pace"));
+        if let Some(Outages { every, .. }) = &mut swarm.crash {
+            *every = (every.0.max(percent(self.startup, 20)), every.1.max(self.startup));
+        }
         prefer_small_clusters(&mut swarm, &mut about("size"));
         if !self.may_trap_nodes {
             swarm.traps = None;
@@ -115,6 +122,7 @@ impl Tactics {
         self.tamper(&swarm, &mut world, &mut about("tampering"));
         self.kill_a_node(&swarm, &mut world, &mut about("death"));
         self.silence_clients(&mut world, &mut about("silence"));
+        self.leave_time_to_start(&base, &mut world);
         world
     }
 
@@ -122,14 +130,40 @@ impl Tactics {
     fn drop_liveness(&self, swarm: &mut Swarm, base: &mut World, draw: &mut Draw) {
         swarm.remains = Chance::NEVER;
         if self.may_end_early {
-            let chaos = percent(swarm.chaos.since(Time::ZERO), pick(&LENGTHS, draw)).max(INSTANT);
+            let whole = swarm.chaos.since(Time::ZERO);
+            let startup = self.startup.min(whole);
+            let chaos = (startup + percent(whole - startup, pick(&LENGTHS, draw))).max(INSTANT);
             swarm.chaos = Time::ZERO + chaos;
             // A short recovery shows what the last faults have destroyed.
-            base.end = base.end.min(swarm.chaos + percent(chaos, 15).max(INSTANT));
+            base.end = base.end.min(swarm.chaos + self.startup + percent(chaos, 15).max(INSTANT));
         }
         if base.clients.count > 0 && draw.below(3) > 0 {
             for &(operation, weight) in &self.unanswered {
                 base.clients.mix[operation] = weight;
+            }
+        }
+    }
+
+    /// Drops the drawn faults that would end a node's first start, and keeps traps from ending every later one. A node
+    /// that never gets to serve a request has nothing to lose.
+    fn leave_time_to_start(&self, written: &World, world: &mut World) {
+        if self.startup.is_zero() {
+            return;
+        }
+        let started = Time::ZERO + self.startup.min(percent(world.chaos.since(Time::ZERO), 75));
+        let is_outage = |fault: &Fault| {
+            matches!(
+                fault.kind,
+                FaultKind::Crash { .. } | FaultKind::Pause { .. } | FaultKind::Partition { .. }
+            )
+        };
+        world.faults.retain(|fault| {
+            fault.at >= started || !is_outage(fault) || written.faults.contains(fault)
+        });
+        for trap in world.traps.iter_mut().skip(written.traps.len()) {
+            trap.from = trap.from.max(started).min(trap.until);
+            if !matches!(trap.blow, Blow::Tamper(_)) {
+                trap.rest = trap.rest.max(self.startup);
             }
         }
     }

@@ -8,6 +8,9 @@ use sim_yaml::Node;
 use crate::Outline;
 use crate::tactics::Tactics;
 
+/// The most kinds of requests that are listed by name. Programs have dozens, which belong to other workloads.
+const MOST_LISTED: usize = 15;
+
 /// The conditions that a swarm never varies, in words; empty for a scenario without a swarm.
 pub(crate) fn unvaried(
     tree: &Node,
@@ -48,12 +51,17 @@ pub(crate) fn unvaried(
         tasks.any(|task| name.split(' ').all(|word| task.split(' ').any(|part| part == word)))
     };
     let is_random = world.clients.count > 0 && lines.iter().all(|line| line.get("by").is_none());
+    let mut unsent = Vec::new();
     for (index, name) in facts.operations.iter().enumerate() {
         let is_mixed = world.clients.mix.get(index).is_some_and(|weight| *weight > 0)
             || tactics.is_some_and(|tactics| tactics.sends(index));
         if !(is_random && is_mixed || is_scripted(name)) {
-            fixed.push(format!("no `{name}` request"));
+            unsent.push(format!("no `{name}` request"));
         }
     }
+    if unsent.len() > MOST_LISTED {
+        unsent = vec![format!("no request of the {} other kinds", unsent.len())];
+    }
+    fixed.extend(unsent);
     fixed
 }

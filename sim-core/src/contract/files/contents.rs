@@ -80,7 +80,8 @@ impl Contents {
     }
 
     /// Calls that create a file with these contents: a write for each run of pages between holes.
-    pub(crate) fn calls(&self, name: &str) -> Vec<Call> {
+    #[must_use]
+    pub fn calls(&self, name: &str) -> Vec<Call> {
         let mut runs = vec![(0, Vec::new())];
         for (&number, page) in &self.pages {
             if runs.last().is_some_and(|(at, bytes)| at + bytes.len() < number * PAGE) {

@@ -150,6 +150,19 @@ impl Volume {
         }
     }
 
+    /// Executes a call durably. Its bytes bypass the cache, because an installation can be large.
+    pub(super) fn install(&mut self, call: &Call) {
+        if let Call::Write { file, at, bytes } = call {
+            self.write(file, *at, &[]);
+            self.contents.entry(self.cached[file]).or_default().write(*at, bytes);
+        } else {
+            self.call(call, &mut |_| Left::ALL, None);
+        }
+        while let Some(&file) = self.dirty.keys().next() {
+            self.sync(file, &mut |_| Left::ALL, None);
+        }
+    }
+
     fn write(&mut self, name: &str, mut at: usize, mut bytes: &[u8]) {
         let file = self.cached.get(name).copied().unwrap_or_else(|| {
             self.files += 1;

@@ -43,6 +43,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let mut process = P::new(node.identity, &self.cluster);
         if node.incarnation > 0 {
             process.restore(node.disk.read());
+        } else if let Some(found) = node.disk.install(node.identity, &self.cluster) {
+            process.restore(found);
         }
         node.process = Some(process);
         self.input(seat, || Input::Start);

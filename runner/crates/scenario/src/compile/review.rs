@@ -117,6 +117,13 @@ impl<'a> Reporter<'a, '_> {
                     self.check.error(&nodes.span, what, help);
                 }
             }
+            Finding::Unusable { key, fix } => {
+                let value =
+                    own(key).or_else(|| inherited(key)).or_else(|| self.tree.get("protocol"));
+                if let Some(value) = value.filter(|it| self.is_new(it)) {
+                    self.check.error(&value.span, reason, fix.as_str());
+                }
+            }
             // A kind of finding that a later sim-core adds.
             _ => self.check.warn(&self.tree.span, reason, "check the values under `config`"),
         }

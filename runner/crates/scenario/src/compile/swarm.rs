@@ -28,6 +28,10 @@ pub(super) fn swarm(
     let at = document.swarm.as_ref()?;
     let spec = at.value.as_ref()?;
     let keep_each = keep_each(check, at, spec);
+    if let (Some(startup), None) = (&spec.startup, &spec.extends) {
+        let what = "`startup` only applies to a swarm that extends `all`";
+        check.error(&startup.span, what, "add `extends: all`, or remove this key");
+    }
     let network = section(&spec.network);
     let none = SwarmFaults::default();
     let faults = section(&spec.faults).unwrap_or(&none);
