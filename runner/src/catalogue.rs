@@ -35,7 +35,7 @@ impl Catalogue {
     pub fn standard() -> Self {
         let protocols = sim_protocols::engines().into_iter();
         #[cfg(feature = "programs")]
-        let protocols = protocols.chain([sim_programs::engine()]);
+        let protocols = protocols.chain([sim_programs::engine(), sim_programs::server_engine()]);
         protocols.fold(Self::empty(), Self::with_engine)
     }
 

@@ -88,7 +88,8 @@ fn built_in(name: &str) -> Source {
 #[ignore = "needs Chromium and the built page; .ci/run site has both"]
 fn every_protocol_gives_the_fingerprints_of_a_sweep() {
     let catalogue = Catalogue::standard();
-    let of_protocols = catalogue.entries().map(|entry| entry.flaws()[0].scenario);
+    let of_protocols =
+        catalogue.entries().filter_map(|entry| Some(entry.flaws().first()?.scenario));
     let mut site = Site::new();
     // With a bandwidth, the sizes of messages decide their delays.
     for name in of_protocols.chain(["raft/connections"]) {

@@ -150,7 +150,8 @@ fn round_trip((scenario, fates): Case, verdict: &str) {
 
 #[test]
 fn the_export_of_a_correct_run_passes_or_gets_no_verdict() {
-    for entry in sim_runner::Catalogue::standard().entries() {
+    // `linux` needs an installed server, so `.ci/run servers` checks its export.
+    for entry in sim_runner::Catalogue::standard().entries().filter(|it| it.name() != "linux") {
         let folder = format!("{}/", entry.name());
         let is_covered = CORRECT.iter().any(|(scenario, _)| scenario.starts_with(&folder));
         assert!(is_covered, "add a scenario from {folder} to CORRECT");

@@ -47,7 +47,8 @@ pub(super) fn run(
 #[test]
 fn the_number_of_threads_changes_nothing() {
     let scenarios = scenarios();
-    for entry in Catalogue::standard().entries() {
+    // `linux` needs an installed server, so `.ci/run servers` compares its sweeps.
+    for entry in Catalogue::standard().entries().filter(|it| it.name() != "linux") {
         let flaw = entry.flaws().first();
         let flaw = flaw.unwrap_or_else(|| panic!("{} has no flaw to be found", entry.name()));
         let name = flaw.name;

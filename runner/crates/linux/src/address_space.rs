@@ -4,6 +4,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use sim_os::Ino;
+
+use crate::thread::Tid;
 use crate::tracee::GUEST_END;
 
 const MIB: u64 = 1 << 20;
@@ -20,8 +23,41 @@ const MAPPINGS: Range<u64> = 0x1_0000..STACK.start - MIB;
 /// The address of an executable that is position-independent.
 pub(crate) const PROGRAM_BASE: u64 = 0x1555_5555_4000;
 
-#[derive(Default)]
+/// What a range of memory belongs to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Backing {
+    /// One process.
+    Private(Tid),
+    /// The shared anonymous mapping with this number.
+    Anonymous(u64),
+    /// A System V segment.
+    Segment(i32),
+    File(Ino),
+}
+
+/// A byte of memory, whichever addresses it has in different processes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct Place {
+    pub(crate) backing: Backing,
+    pub(crate) offset: u64,
+}
+
+/// A range that other processes can map too.
+#[derive(Clone)]
+pub(crate) struct SharedRange {
+    pub(crate) addresses: Range<u64>,
+    pub(crate) first: Place,
+}
+
+impl SharedRange {
+    pub(crate) const fn place(&self, address: u64) -> Place {
+        Place { offset: self.first.offset + (address - self.addresses.start), ..self.first }
+    }
+}
+
+#[derive(Clone, Default)]
 pub(crate) struct AddressSpace {
+    pub(crate) shared: Vec<SharedRange>,
     /// The end of each mapped range, by its start. Adjacent ranges are merged.
     mapped: BTreeMap<u64, u64>,
     /// The heap of `brk`.
@@ -48,6 +84,21 @@ impl AddressSpace {
         top.checked_sub(length).filter(|start| *start >= MAPPINGS.start)
     }
 
+    /// The shared ranges that overlap this one.
+    pub(crate) fn shared_within(
+        &self,
+        start: u64,
+        length: u64,
+    ) -> impl Iterator<Item = &SharedRange> {
+        let end = start.saturating_add(length);
+        self.shared.iter().filter(move |it| it.addresses.start < end && start < it.addresses.end)
+    }
+
+    pub(crate) fn insert_shared(&mut self, start: u64, length: u64, first: Place) {
+        self.insert(start, length);
+        self.shared.push(SharedRange { addresses: start..start + length, first });
+    }
+
     pub(crate) fn insert(&mut self, mut start: u64, length: u64) {
         self.remove(start, length);
         let end = self.mapped.remove(&(start + length)).unwrap_or(start + length);
@@ -60,6 +111,14 @@ impl AddressSpace {
 
     pub(crate) fn remove(&mut self, start: u64, length: u64) {
         let end = start + length;
+        for old in std::mem::take(&mut self.shared) {
+            let Range { start: from, end: to } = old.addresses;
+            let parts =
+                [from..to.min(start), from.max(end)..to].into_iter().filter(|it| !it.is_empty());
+            self.shared.extend(
+                parts.map(|addresses| SharedRange { first: old.place(addresses.start), addresses }),
+            );
+        }
         while let Some((&from, &to)) =
             self.mapped.range(..end).next_back().filter(|it| *it.1 > start)
         {

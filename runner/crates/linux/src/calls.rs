@@ -4,10 +4,15 @@
 //! some kernels, or it ends the guest as unsupported. The same goes for each option of a call.
 
 mod descriptors;
+pub(crate) mod event_files;
+mod futex;
 mod io;
+mod locks;
 pub(crate) mod memory;
 mod paths;
 mod polling;
+mod processes;
+pub(crate) mod segments;
 pub(crate) mod signals;
 mod sockets;
 mod status;
@@ -20,19 +25,18 @@ use libc::{
     AT_EMPTY_PATH, AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW, O_CREAT, O_TRUNC, O_WRONLY,
 };
 use nix::errno::Errno;
-use sim_os::Handle;
+use sim_os::{FileSystem, Handle};
 use syscalls::Sysno;
 
 use self::io::Buffers;
 use crate::abi::{MICROSECOND, MILLISECOND, int};
 use crate::end::{Abort, End, Reply, fail, unsupported};
-use crate::guest::{Guest, PID, USER};
+use crate::guest::{Guest, USER};
 
 /// The calls that fail with `ENOSYS`. Each is missing from kernels that are still in use, or is
 /// blocked by common sandboxes, so runtimes try it and then fall back to a call that we implement.
-const PROBES: [Sysno; 16] = [
+const PROBES: [Sysno; 15] = [
     Sysno::clone3,
-    Sysno::close_range,
     Sysno::copy_file_range,
     Sysno::faccessat2,
     Sysno::fchmodat2,
@@ -74,12 +78,18 @@ impl Guest {
             Sysno::preadv2 => self.read(a, Buffers::Many(b, c), (d != u64::MAX).then_some(d)),
             Sysno::pwritev2 => self.write(a, Buffers::Many(b, c), (d != u64::MAX).then_some(d)),
             Sysno::lseek => self.seek(a, b, c),
-            Sysno::fsync | Sysno::fdatasync => self.sync(self.handle(a)?).map(|()| 0),
+            Sysno::fsync | Sysno::fdatasync => self.sync(self.handle(a)?),
+            Sysno::sync => self.sync_with(FileSystem::sync_all),
+            Sysno::syncfs => self.handle(a).and_then(|_| self.sync_with(FileSystem::sync_all)),
             Sysno::ftruncate => self.truncate_descriptor(a, b),
             Sysno::fallocate => self.allocate(a, b, c, d),
-            Sysno::fadvise64 => self.handle(a).map(|_| 0),
+            // sync_file_range(2) guarantees nothing about a crash, so it is a hint like the others.
+            Sysno::fadvise64 | Sysno::readahead | Sysno::sync_file_range => {
+                self.handle(a).map(|_| 0)
+            }
 
             Sysno::close => self.close(a),
+            Sysno::close_range => self.close_range(a as u32, b as u32, c as u32),
             Sysno::dup => self.duplicate(a, 0, false),
             Sysno::dup2 if int(a) == int(b) => self.handle(a).map(|_| u64::from(b as u32)),
             Sysno::dup2 => self.duplicate_to(a, b, 0),
@@ -91,6 +101,11 @@ impl Guest {
             Sysno::pipe2 => self.pipe(a, int(b)),
             Sysno::eventfd => self.eventfd(a, 0),
             Sysno::eventfd2 => self.eventfd(a, int(b)),
+            Sysno::signalfd => self.signalfd(a, b, 0),
+            Sysno::signalfd4 => self.signalfd(a, b, int(d)),
+            Sysno::timerfd_create => self.timerfd(int(a), int(b)),
+            Sysno::timerfd_settime => self.set_timerfd(a, int(b), Some(c), d),
+            Sysno::timerfd_gettime => self.set_timerfd(a, 0, None, b),
 
             Sysno::open => self.open(cwd, a, int(b), c),
             Sysno::creat => self.open(cwd, a, O_CREAT | O_WRONLY | O_TRUNC, b),
@@ -130,17 +145,22 @@ impl Guest {
             Sysno::utimensat => self.set_times(a, b, c, int(d)),
             Sysno::umask => Ok(std::mem::replace(&mut self.process.umask, a as u32 & 0o777).into()),
 
-            Sysno::socket => self.socket(int(a), int(b)),
+            Sysno::socket => self.socket(int(a), int(b), int(c)),
             Sysno::socketpair => self.socket_pair(int(a), int(b), d),
+            Sysno::bind => self.bind(a, b, c),
+            Sysno::listen => self.listen(a, b as u32),
+            Sysno::accept => self.accept(a, [b, c], 0),
+            Sysno::accept4 => self.accept(a, [b, c], int(d)),
             Sysno::connect => self.connect(a, b, c),
-            Sysno::sendto => self.send(a, Buffers::One(b, c), int(d), e),
-            Sysno::recvfrom => self.receive_from(a, Buffers::One(b, c), int(d), f),
+            Sysno::sendto => self.send(a, Buffers::One(b, c), int(d), [e, f]),
+            Sysno::recvfrom => Ok(self.receive(a, Buffers::One(b, c), int(d), [e, f])?.0),
             Sysno::sendmsg => self.send_message(a, b, int(c)),
             Sysno::recvmsg => self.receive_message(a, b, int(c)),
             Sysno::shutdown => self.shut_down(a, int(b)),
-            Sysno::getsockname | Sysno::getpeername => self.socket_name(a, b, c),
-            Sysno::getsockopt => self.socket_option(a, [int(b), int(c)], d, e),
-            Sysno::setsockopt => self.set_socket_option(a, [int(b), int(c)]),
+            Sysno::getsockname => self.socket_name(a, [b, c]),
+            Sysno::getpeername => self.peer_name(a, [b, c]),
+            Sysno::getsockopt => self.socket_option(a, [int(b), int(c)], [d, e]),
+            Sysno::setsockopt => self.set_socket_option(a, [int(b), int(c)], d, e as u32),
 
             Sysno::poll => self.poll(a, b, millis(c)),
             Sysno::ppoll => self.with_timeout_and_mask(c, 1, d, |it, time| it.poll(a, b, time)),
@@ -162,18 +182,24 @@ impl Guest {
             Sysno::mmap => self.mmap([a, b, c, d, e, f]),
             Sysno::munmap => self.munmap(a, b),
             Sysno::mremap => self.mremap(a, b, c, int(d)),
-            Sysno::mprotect => self.change_memory(call, a, b, c),
-            Sysno::msync => self.change_memory(call, a, b, c),
+            Sysno::mprotect => self.mprotect(a, b, c),
+            Sysno::msync => self.msync(a, b, c),
             Sysno::madvise => self.madvise(a, b, int(c)),
+            Sysno::shmget => self.get_segment(int(a), b, int(c)),
+            Sysno::shmat => self.attach_segment(int(a), b, int(c)),
+            Sysno::shmdt => self.detach_segment(a),
+            Sysno::shmctl => self.control_segment(int(a), int(b), c),
             // A guest's memory is never swapped, as far as the guest can tell.
             Sysno::mlock | Sysno::munlock | Sysno::mlockall | Sysno::munlockall => Ok(0),
 
-            Sysno::clone => self.clone_thread([a, b, c, d, e]),
-            Sysno::fork | Sysno::vfork => unsupported(threads::SUBPROCESS),
+            Sysno::clone => self.clone_task([a, b, c, d, e]),
+            Sysno::fork => self.clone_task([threads::FORK as u64, 0, 0, 0, 0]),
+            Sysno::vfork => self.clone_task([threads::VFORK as u64, 0, 0, 0, 0]),
             Sysno::execve => self.execve(a, b, c),
             Sysno::exit => self.exit_thread(a as u8),
             Sysno::exit_group => Err(End::Exited(a as u8).into()),
-            Sysno::wait4 | Sysno::waitid => fail(libc::ECHILD),
+            Sysno::wait4 => self.wait4(int(a), b, int(c), d),
+            Sysno::waitid => self.waitid([a as u32, b as u32], c, int(d), e),
             Sysno::futex => self.futex([a, b, c, d, e, f]),
             Sysno::set_tid_address => self.set_exit_futex(a),
             Sysno::arch_prctl => self.arch_prctl(a, b),
@@ -188,9 +214,9 @@ impl Guest {
             Sysno::rt_sigtimedwait => self.sigtimedwait(a, b, c),
             Sysno::rt_sigreturn => self.sigreturn(),
             Sysno::sigaltstack => self.sigaltstack(a, b),
-            Sysno::kill => self.kill(int(a), None, int(b)),
-            Sysno::tkill => self.kill(0, Some(a as u32), int(b)),
-            Sysno::tgkill => self.kill(int(a), Some(b as u32), int(c)),
+            Sysno::kill => self.kill(int(a), int(b)),
+            Sysno::tkill => self.kill_thread(None, a as u32, int(b)),
+            Sysno::tgkill => self.kill_thread(Some(a as u32), b as u32, int(c)),
 
             Sysno::clock_gettime => self.clock_gettime(int(a), b),
             Sysno::clock_getres => self.clock_getres(int(a), b),
@@ -208,8 +234,13 @@ impl Guest {
             Sysno::timer_gettime => self.get_timer(int(a), b),
             Sysno::timer_delete => self.delete_timer(int(a)),
 
-            Sysno::getpid | Sysno::getpgrp | Sysno::getpgid | Sysno::getsid => Ok(PID.into()),
-            Sysno::getppid => Ok(1),
+            Sysno::getpid => Ok(self.process.pid.into()),
+            Sysno::getppid => Ok(self.process.parent.into()),
+            Sysno::getpgrp => Ok(self.process.group.into()),
+            Sysno::getpgid => Ok(self.named_process(a)?.group.into()),
+            Sysno::getsid => Ok(self.named_process(a)?.session.into()),
+            Sysno::setpgid => self.set_group(a, int(b)),
+            Sysno::setsid => self.start_session(),
             Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid => Ok(USER.into()),
             Sysno::getresuid | Sysno::getresgid => self.user_ids([a, b, c]),
             // It has no supplementary groups, and is scheduled by `SCHED_OTHER`.
@@ -222,6 +253,9 @@ impl Guest {
             Sysno::capget => self.capabilities(a, b),
             Sysno::getrlimit => self.resource_limit(a as u32, 0, b),
             Sysno::setrlimit => self.resource_limit(a as u32, b, 0),
+            Sysno::prlimit64 if ![0, self.process.pid].contains(&(a as u32)) => {
+                unsupported("on another process")
+            }
             Sysno::prlimit64 => self.resource_limit(b as u32, c, d),
             Sysno::prctl => self.prctl(int(a), b),
             Sysno::uname => self.uname(a),

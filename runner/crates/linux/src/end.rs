@@ -1,19 +1,38 @@
 //! The ways in which a guest ends, and in which a system call does not return a value.
 
+use std::fmt;
+
+use nix::sys::signal::Signal;
 use sim_os::{Errno, Limit};
 
 use crate::thread::Wait;
 
-/// Why a guest does not continue.
+/// Why a process, or a whole guest, does not continue.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum End {
     /// It exited with this code.
     Exited(u8),
-    /// It was killed by a signal or exceeded a limit, as this clause describes.
+    /// It was killed by this signal.
+    Killed(i32),
+    /// The guest exceeded a limit, as this clause describes.
     Failed(String),
     /// The simulation cannot continue, for the reason in this clause. That says nothing about
     /// whether the program is correct.
     Unsupported(String),
+}
+
+/// A clause whose subject is "it".
+impl fmt::Display for End {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Exited(code) => write!(f, "it exited with code {code}"),
+            Self::Killed(number) => match Signal::try_from(*number) {
+                Ok(signal) => write!(f, "it was killed by {signal}"),
+                Err(_) => write!(f, "it was killed by signal {number}"),
+            },
+            Self::Failed(clause) | Self::Unsupported(clause) => f.write_str(clause),
+        }
+    }
 }
 
 impl From<Limit> for End {
@@ -38,8 +57,23 @@ pub(crate) enum Abort {
     ThreadExit,
     /// It is not implemented with the option that this phrase names, such as `with O_PATH`.
     Unsupported(String),
-    /// The guest has ended.
+    /// The process or the guest has ended.
     End(End),
+}
+
+impl Abort {
+    /// The end of a guest in which an operation has failed outside a system call. `describe` gets the
+    /// text of the error.
+    pub(crate) fn into_end(self, describe: impl FnOnce(&str) -> String) -> End {
+        match self {
+            Self::End(end) => end,
+            Self::Errno(errno) => {
+                End::Unsupported(describe(nix::errno::Errno::from_raw(errno).desc()))
+            }
+            Self::Unsupported(option) => End::Unsupported(describe(&option)),
+            other => unreachable!("only a system call can end with {other:?}"),
+        }
+    }
 }
 
 /// Fails a system call with an error number.

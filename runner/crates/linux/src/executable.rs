@@ -4,7 +4,6 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
 
-use crate::End;
 use crate::image::{APP, HOME, HostImage, names_in};
 use crate::loader::{interpreter_line, is_x86_64};
 use crate::tracee::Tracee;
@@ -13,8 +12,8 @@ use crate::tracee::Tracee;
 const SYSTEM: [&str; 8] =
     ["usr", "bin", "sbin", "lib", "lib64", "etc/ld.so.cache", "etc/alternatives", "nix/store"];
 
-/// What it sees of the prefix in whose `bin` its interpreter is, such as a virtual environment.
-const OF_A_PREFIX: [&str; 6] = ["bin", "lib", "lib64", "conf", "release", "pyvenv.cfg"];
+/// What it sees of the prefix in whose `bin` its interpreter or server is, such as a virtual environment.
+const OF_A_PREFIX: [&str; 7] = ["bin", "lib", "lib64", "share", "conf", "release", "pyvenv.cfg"];
 
 const PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 
@@ -78,10 +77,7 @@ impl Executable {
             }
             (None, None) => return Err("it is not an executable for x86-64; rebuild it".into()),
         };
-        let mut system: Vec<String> = SYSTEM.map(String::from).into();
-        // Debian keeps the configuration of Java there, without which Java does not start.
-        let java = names_in(Path::new("/etc")).filter(|name| name.starts_with("java"));
-        system.extend(java.map(|name| format!("etc/{name}")));
+        let mut installed = None;
         let mut search_path = PATH.to_owned();
         if let Some(line) = interpreter {
             let file = find_interpreter(&line)?;
@@ -93,34 +89,61 @@ impl Executable {
             if let Some(directory) = file.parent().and_then(Path::to_str) {
                 search_path = format!("{directory}:{PATH}");
             }
-            system.extend(installation(file));
+            installed = Some(file);
         }
-        system.retain(|root| Path::new("/").join(root).symlink_metadata().is_ok());
         let (folder, program) = package(path, &real, language.and_then(|it| it.manifest))?;
         let command = [launcher, vec![format!("/{APP}/{program}")]].concat();
         let image = HostImage {
-            system,
+            system: system_files(installed),
             folder,
             program,
             included: language.iter().flat_map(|it| it.includes).map(|it| it.to_string()).collect(),
             extensions: language.map_or(&[], |language| language.extensions),
         };
-        if let Err(End::Unsupported(why)) = Tracee::spawn() {
+        if let Err(why) = Tracee::spawn() {
             return Err(format!("{why}; allow it, or build the program for WASI"));
         }
         Ok(Self { command, search_path, image })
     }
 
-    /// Checks further paths for the guest to see. An absolute path appears in the same place, and a
-    /// relative one is within the program's folder.
+    /// Finds an installed program as a shell would, but first in these directories. It has the same
+    /// path in the guest, and the programs beside it are on its `PATH`.
+    #[must_use]
+    pub fn installed(name: &str, directories: &[PathBuf]) -> Option<Self> {
+        let directories: Vec<PathBuf> =
+            directories.iter().filter_map(|it| it.canonicalize().ok()).collect();
+        let file = if name.contains('/') {
+            let written = Path::new(name);
+            // The name itself stays, because a program can choose its behaviour by it.
+            Some(written.parent()?.canonicalize().ok()?.join(written.file_name()?))
+                .filter(|it| it.is_file())?
+        } else {
+            // Debian installs some servers in `sbin`, which is not on the `PATH` of its users.
+            let all =
+                directories.iter().cloned().chain(host_search_path()).chain(["/usr/sbin".into()]);
+            all.map(|directory| directory.join(name)).find(|it| it.is_file())?
+        };
+        let own = directories.iter().map(PathBuf::as_path).chain(file.parent());
+        let search_path = own.filter_map(Path::to_str).chain([PATH]).collect::<Vec<_>>().join(":");
+        let command = vec![file.to_str()?.to_owned()];
+        let mut system = system_files(Some(file));
+        system.extend(directories.iter().flat_map(|it| prefix_of(it).chain([guest_path(it)])));
+        Some(Self { command, search_path, image: HostImage { system, ..HostImage::default() } })
+    }
+
+    /// A shell with the same files and `PATH`. It runs the script that is its first argument, and stops
+    /// at the first command that fails.
+    #[must_use]
+    pub fn shell(&self) -> Self {
+        Self { command: vec!["/bin/sh".into(), "-ec".into()], ..self.clone() }
+    }
+
+    /// The files that it needs, and these further ones. An absolute path appears in the same place,
+    /// and a relative one is within the program's folder.
     ///
     /// # Errors
     /// A clause that says which path is wrong and, after a semicolon, what to do about it.
-    pub fn check_image(&self, paths: &[String]) -> Result<(), String> {
-        self.image(paths).map(drop)
-    }
-
-    pub(crate) fn image(&self, paths: &[String]) -> Result<HostImage, String> {
+    pub fn image(&self, paths: &[String]) -> Result<HostImage, String> {
         let mut image = self.image.clone();
         for written in paths {
             let path = &Path::new(&image.program).with_file_name("").join(written);
@@ -202,17 +225,32 @@ fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     let mut words = line[1..].iter().flat_map(|argument| argument.split_whitespace());
     let name = words.find(|word| !word.starts_with('-') && !word.contains('='));
     let Some(name) = name.filter(|_| direct.ends_with("env")) else { return Ok(direct.into()) };
-    // Version managers such as pyenv put shell scripts on the path, which start other processes.
+    // Version managers such as pyenv put shell scripts on the path, which need their own files.
     let is_native = |file: &PathBuf| {
         let mut head = [0; 64];
         File::open(file).and_then(|mut file| file.read_exact(&mut head)).is_ok() && is_x86_64(&head)
     };
-    let search_path = std::env::var_os("PATH").unwrap_or_else(|| PATH.into());
-    let directories =
-        std::env::split_paths(&search_path).filter(|directory| directory.is_absolute());
-    directories.map(|directory| directory.join(name)).find(is_native).ok_or_else(|| {
+    host_search_path().map(|directory| directory.join(name)).find(is_native).ok_or_else(|| {
         format!("there is no executable `{name}` on the PATH, other than scripts; install it")
     })
+}
+
+/// The absolute directories of the user's `PATH`.
+fn host_search_path() -> impl Iterator<Item = PathBuf> {
+    let search_path = std::env::var_os("PATH").unwrap_or_else(|| PATH.into());
+    let directories: Vec<PathBuf> = std::env::split_paths(&search_path).collect();
+    directories.into_iter().filter(|directory| directory.is_absolute())
+}
+
+/// What a guest sees of the host's system, given its interpreter or installed program.
+fn system_files(installed: Option<PathBuf>) -> Vec<String> {
+    let mut system: Vec<String> = SYSTEM.map(String::from).into();
+    // Debian keeps the configuration of Java there, without which Java does not start.
+    let java = names_in(Path::new("/etc")).filter(|name| name.starts_with("java"));
+    system.extend(java.map(|name| format!("etc/{name}")));
+    system.extend(installed.into_iter().flat_map(installation));
+    system.retain(|root| Path::new("/").join(root).symlink_metadata().is_ok());
+    system
 }
 
 /// The paths that an interpreter needs: each link on the way to it, and the prefixes that they are in.
@@ -221,13 +259,16 @@ fn installation(interpreter: PathBuf) -> Vec<String> {
     let real = interpreter.canonicalize().ok();
     let mut roots = Vec::new();
     for file in std::iter::successors(Some(interpreter), follow).take(40).chain(real) {
-        if let Some(prefix) = file.parent().filter(|it| it.ends_with("bin")).and_then(Path::parent)
-        {
-            roots.extend(OF_A_PREFIX.map(|name| guest_path(&prefix.join(name))));
-        }
+        roots.extend(file.parent().into_iter().flat_map(prefix_of));
         roots.push(guest_path(&file));
     }
     roots
+}
+
+/// The parts of the prefix whose `bin` this directory is, if it is one.
+fn prefix_of(directory: &Path) -> impl Iterator<Item = String> {
+    let prefix = directory.parent().filter(|_| directory.ends_with("bin"));
+    prefix.into_iter().flat_map(|prefix| OF_A_PREFIX.map(|name| guest_path(&prefix.join(name))))
 }
 
 /// A path as the image writes it: without a leading slash, `.` or `..`.

@@ -1,141 +1,178 @@
-//! A running program with its machine, and its interface to the simulation.
+//! A machine with its running programs, and its interface to the simulation.
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::rc::Rc;
 use std::sync::Arc;
 
-use nix::errno::Errno;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
-use sim_core::Time;
 use sim_core::files::Call;
-use sim_os::{Descriptors, FileSystem, Ino, Machine, Settings};
+use sim_core::{NodeId, Time};
+use sim_os::net::{Network, Packet};
+use sim_os::{Descriptors, FileSystem, Handle, Ino, Machine, Settings};
 
-use crate::address_space::AddressSpace;
-use crate::calls::signals::ProcessSignals;
+use crate::calls::event_files::EventFile;
 use crate::calls::time::Clock;
-use crate::calls::timers::Timers;
-use crate::end::{Abort, End, Reply};
+use crate::end::{Abort, End};
 use crate::executable::Executable;
 use crate::image::{self, HostImage};
+use crate::process::{INIT, Process, Zombie};
 use crate::scheduler::Scheduler;
+use crate::shared_memory::SharedMemory;
+use crate::sockets::Sockets;
 use crate::thread::{Thread, Tid};
 use crate::tracee::Tracee;
 
-/// The id of the guest's process, and of its user and group.
-pub(crate) const PID: Tid = 100;
+/// The id of the first program's process.
+const FIRST_PID: Tid = 100;
+
+/// The id of the guest's user and group.
 pub(crate) const USER: u32 = 1_000;
 
-/// How a guest is started.
+/// The settings of a machine.
 #[derive(Clone, Default, Debug)]
 pub struct Options {
-    /// The arguments after the program's name.
-    pub arguments: Vec<String>,
-    /// Further environment variables, each as `NAME=value`.
-    pub environment: Vec<String>,
-    /// Further files and directories of the host that it can read; see [`Executable::check_image`].
-    pub image: Vec<String>,
-    /// The name of its machine.
-    pub hostname: String,
+    /// The host names of all machines on its network, in the order of their nodes.
+    pub hosts: Vec<String>,
+    /// Its own position among those.
+    pub node: u32,
+    /// Further read-only files, by absolute path.
+    pub files: BTreeMap<String, String>,
+    /// It runs a server, so it has a larger disk and coarser timers.
+    pub is_server: bool,
     /// Syncing a file does not make its name durable.
     pub strict_fsync: bool,
     /// Each system call is logged through `tracing`.
     pub trace_calls: bool,
 }
 
-/// A running program. Dropping it kills its process.
+impl Options {
+    pub(crate) fn hostname(&self) -> &str {
+        self.hosts.get(self.node as usize).map_or("localhost", String::as_str)
+    }
+}
+
+/// How a program is started.
+#[derive(Clone, Debug)]
+pub struct Command {
+    /// The program.
+    pub executable: Executable,
+    /// The arguments after the program's name.
+    pub arguments: Vec<String>,
+    /// Further environment variables, each as `NAME=value`.
+    pub environment: Vec<String>,
+    /// It gets the standard streams [of a server](Descriptors::of_server).
+    pub is_server: bool,
+}
+
+/// A program that the simulation has started, with all the processes that descend from it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Job(pub(crate) Tid);
+
+/// The end of the first process of a job. Its other processes have been killed, as systemd would.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Exit {
+    /// The job.
+    pub job: Job,
+    /// Its exit code or signal.
+    pub end: End,
+}
+
+/// A running machine. Dropping it kills its processes.
 pub struct Guest {
     pub(crate) machine: Machine,
     pub(crate) image: Arc<HostImage>,
     pub(crate) options: Options,
     pub(crate) clock: Clock,
     pub(crate) scheduler: Scheduler,
-    pub(crate) tracee: Tracee,
+    pub(crate) sockets: Sockets,
+    pub(crate) shared_memory: SharedMemory,
+    pub(crate) event_files: BTreeMap<Handle, EventFile>,
+    /// The process that system calls apply to, and its real process; see [`Self::switch_to`].
     pub(crate) process: Process,
+    pub(crate) tracee: Rc<Tracee>,
+    pub(crate) other_processes: BTreeMap<Tid, Process>,
+    pub(crate) zombies: BTreeMap<Tid, Zombie>,
+    /// The threads of all processes.
     pub(crate) threads: BTreeMap<Tid, Thread>,
     /// The thread that runs, or ran last. It may have exited since.
     pub(crate) current: Tid,
     pub(crate) last_tid: Tid,
 }
 
-/// What the threads of a process share.
-pub(crate) struct Process {
-    pub(crate) descriptors: Descriptors,
-    pub(crate) directory: Ino,
-    pub(crate) umask: u32,
-    pub(crate) memory: AddressSpace,
-    pub(crate) signals: ProcessSignals,
-    pub(crate) timers: Timers,
-    /// The resource limits that it has changed, each as its soft and its hard value.
-    pub(crate) limits: BTreeMap<u32, [u64; 2]>,
-    /// The thread whose extended registers are in the processor.
-    pub(crate) loaded: Tid,
-}
-
 impl Guest {
-    /// Loads a program on a machine with this disk. It has not run yet.
-    pub fn start(
-        executable: &Executable,
+    /// Starts a machine with this disk. No program runs on it yet.
+    pub fn boot(
+        image: HostImage,
         options: Options,
         disk: &[Call],
         mut random: ChaCha8Rng,
     ) -> Result<Self, End> {
-        let image = Arc::new(executable.image(&options.image).map_err(End::Unsupported)?);
+        let image = Arc::new(image);
         let settings = Settings {
             sync_covers_names: !options.strict_fsync,
             stores_directories: true,
             is_limited: true,
         };
-        let scheduler = Scheduler::new(random.next_u64());
-        let mut machine = Machine::new(FileSystem::new(image.clone(), settings), random);
-        let process = Process {
-            descriptors: Descriptors::standard(&mut machine),
-            directory: Ino::ROOT,
-            umask: 0o022,
-            memory: AddressSpace::default(),
-            signals: ProcessSignals::default(),
-            timers: Timers::default(),
-            limits: BTreeMap::new(),
-            loaded: PID,
-        };
-        let tracee = Tracee::spawn()?;
-        let thread = Thread::new(tracee.blank_registers(), String::new());
-        let mut guest = Self {
+        let mut fs = FileSystem::new(image.clone(), settings);
+        let home = mount(&mut fs, &options, disk).map_err(|error| {
+            Abort::from(error).into_end(|error| format!("its files cannot be set up ({error})"))
+        })?;
+        let salt = random.next_u64();
+        let hosts: Vec<&str> = options.hosts.iter().map(String::as_str).collect();
+        let network = Network::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt);
+        let mut machine = Machine::new(fs, random);
+        let tracee = Rc::new(Tracee::spawn()?);
+        Ok(Self {
+            process: Process::init(&mut machine, tracee.clone(), home),
+            tracee,
             machine,
             image,
-            options,
             clock: Clock::default(),
-            scheduler,
-            tracee,
-            process,
-            threads: BTreeMap::from([(PID, thread)]),
-            current: PID,
-            last_tid: PID,
-        };
-        guest.boot(executable, disk).map_err(|abort| match abort {
-            Abort::End(end) => end,
-            Abort::Errno(errno) => End::Unsupported(format!(
-                "it cannot be started ({}); check that its interpreter or dynamic loader is \
-                 installed, and add that to `config.image` if it is outside /usr",
-                Errno::from_raw(errno).desc()
-            )),
-            Abort::Unsupported(option) => {
-                End::Unsupported(format!("it cannot be started {option}"))
-            }
-            other => unreachable!("starting a program cannot end with {other:?}"),
-        })?;
-        Ok(guest)
+            scheduler: Scheduler::new(salt, options.is_server),
+            options,
+            sockets: Sockets::new(network.with_fast_recovery()),
+            shared_memory: SharedMemory::default(),
+            event_files: BTreeMap::new(),
+            other_processes: BTreeMap::new(),
+            zombies: BTreeMap::new(),
+            threads: BTreeMap::new(),
+            current: INIT,
+            last_tid: FIRST_PID - 1,
+        })
     }
 
-    fn boot(&mut self, executable: &Executable, disk: &[Call]) -> Reply<()> {
-        let fs = self.machine.fs();
-        image::install_builtins(fs, &self.options.hostname)?;
-        fs.mount(disk)?;
-        self.process.directory = fs.resolve(Ino::ROOT, image::HOME, true)?;
-        fs.retain(self.process.directory);
-        let arguments = [executable.command(), &self.options.arguments].concat();
-        let environment = executable.environment(&self.options.environment);
-        self.execute(&arguments[0].clone(), arguments, &environment)
+    /// Loads a program into a new process, which leads a session of its own. It has not run yet.
+    pub fn spawn(&mut self, command: &Command) -> Result<Job, End> {
+        self.switch_to(INIT);
+        self.last_tid += 1;
+        let pid = self.last_tid;
+        let streams =
+            if command.is_server { Descriptors::of_server } else { Descriptors::standard };
+        let child = self.process.vfork(&mut self.machine, pid);
+        let descriptors = streams(&mut self.machine, pid);
+        self.other_processes
+            .insert(pid, Process { job: Job(pid), group: pid, session: pid, descriptors, ..child });
+        self.threads.insert(pid, Thread::new(pid, self.tracee.blank_registers(), String::new()));
+        self.current = pid;
+        self.switch_to(pid);
+        let arguments = [command.executable.command(), &command.arguments].concat();
+        let environment = command.executable.environment(&command.environment);
+        self.execute(&arguments[0].clone(), arguments, &environment).map_err(|abort| {
+            abort.into_end(|error| {
+                format!(
+                    "it cannot be started ({error}); check that its interpreter or dynamic loader is \
+                     installed, and add that to `config.image` if it is outside /usr"
+                )
+            })
+        })?;
+        Ok(Job(pid))
+    }
+
+    /// Sends `SIGTERM` to the first process of a job, if that is still running.
+    pub fn terminate(&mut self, job: Job) {
+        self.signal_from_kernel(job.0, libc::SIGTERM);
     }
 
     /// The guest's machine, which receives its input and records its effects.
@@ -147,7 +184,18 @@ impl Guest {
     pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.machine.set_clocks(monotonic, wall);
         self.clock.set(monotonic, wall);
+        self.sockets.network.set_time(Time::from_nanos(self.clock.now));
         self.scheduler.begin_step(monotonic.as_nanos());
+    }
+
+    /// Handles a packet from another machine.
+    pub fn on_packet(&mut self, from: NodeId, packet: Packet) {
+        self.sockets.network.on_packet(from, packet);
+    }
+
+    /// Removes and returns the packets for other machines.
+    pub fn take_packets(&mut self) -> Vec<(NodeId, Packet)> {
+        std::mem::take(&mut self.sockets.outgoing)
     }
 
     pub(crate) fn thread(&self) -> &Thread {
@@ -157,6 +205,18 @@ impl Guest {
     pub(crate) fn thread_mut(&mut self) -> &mut Thread {
         self.threads.get_mut(&self.current).expect("the current thread exists during its call")
     }
+}
+
+/// Fills a new file system, and returns the home directory.
+fn mount(fs: &mut FileSystem, options: &Options, disk: &[Call]) -> sim_os::Result<Ino> {
+    image::install_builtins(fs, options)?;
+    let home = fs.resolve(Ino::ROOT, image::HOME, true)?;
+    if options.is_server {
+        fs.equip_for_server();
+        fs.set_permissions(home, 0o700)?;
+    }
+    fs.mount(disk)?;
+    Ok(home)
 }
 
 impl fmt::Debug for Guest {

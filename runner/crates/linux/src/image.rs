@@ -4,6 +4,8 @@ use std::fs::{self, File};
 use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 
+use sim_core::NodeId;
+use sim_os::net::address;
 use sim_os::{Builtin, Device, Errno, FileSystem, Image, ImageEntry, START_DATE};
 use sim_text::inputs;
 
@@ -11,7 +13,7 @@ use crate::abi::SECOND;
 use crate::address_space::STACK;
 use crate::calls::system::MEMORY;
 use crate::cpu::PROCESSORS;
-use crate::guest::USER;
+use crate::guest::{Options, USER};
 
 /// The directory in which the program's folder appears, so that a run does not depend on where that is.
 pub(crate) const APP: &str = "app";
@@ -20,12 +22,12 @@ pub(crate) const APP: &str = "app";
 pub(crate) const HOME: &str = "data";
 
 /// The parts of the host that a guest can read. Paths in the guest have no leading slash.
-#[derive(Clone, Debug)]
-pub(crate) struct HostImage {
+#[derive(Clone, Default, Debug)]
+pub struct HostImage {
     /// Files and directories that appear at the same path as on the host.
     pub(crate) system: Vec<String>,
     /// The program's folder or package on the host, and the program's path in it. The folder is relative if the user
-    /// wrote it so, which lets a saved failure find the same files in another checkout.
+    /// wrote it so, which lets a saved failure find the same files in another checkout. Both are empty for an installed program.
     pub(crate) folder: PathBuf,
     pub(crate) program: String,
     /// Files and directories of that folder that are visible in full.
@@ -47,6 +49,13 @@ pub(crate) fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<>
 }
 
 impl HostImage {
+    /// Adds the system files of another image, so that a machine can run the programs of both.
+    pub fn extend(&mut self, other: Self) {
+        self.system.extend(other.system);
+        self.system.sort_unstable();
+        self.system.dedup();
+    }
+
     /// The place on the host that a path of the guest corresponds to.
     fn host_path(&self, path: &str) -> Option<PathBuf> {
         match below(APP, path) {
@@ -75,7 +84,8 @@ impl HostImage {
     /// An entry of the program's folder. Symbolic links are followed, and times are fixed, because
     /// each checkout has its own.
     fn app_entry(&self, path: &str) -> Option<ImageEntry> {
-        let metadata = fs::metadata(self.folder.join(path)).ok()?;
+        let metadata =
+            fs::metadata(self.folder.join(path)).ok().filter(|_| !self.program.is_empty())?;
         if metadata.is_dir() {
             return Some(ImageEntry::Directory { is_writable: false });
         }
@@ -148,11 +158,15 @@ impl Image for HostImage {
 }
 
 /// Installs the devices, and the few files of `/etc`, `/proc` and `/sys` that runtimes look for.
-pub(crate) fn install_builtins(fs: &mut FileSystem, hostname: &str) -> sim_os::Result<()> {
+pub(crate) fn install_builtins(fs: &mut FileSystem, options: &Options) -> sim_os::Result<()> {
     let file = |text: String| Builtin::File(text.into_bytes());
     let processors = file(format!("0-{}\n", PROCESSORS - 1));
     let memory =
         ["MemTotal", "MemFree", "MemAvailable"].map(|it| format!("{it}: {} kB\n", MEMORY >> 10));
+    let hosts: String = (0..)
+        .zip(&options.hosts)
+        .map(|(node, name)| format!("{} {name}\n", address(NodeId(node))))
+        .collect();
     let builtins = [
         (HOME, Builtin::Directory),
         ("tmp", Builtin::Directory),
@@ -160,12 +174,10 @@ pub(crate) fn install_builtins(fs: &mut FileSystem, hostname: &str) -> sim_os::R
         ("dev/zero", Builtin::Device(Device::Zero)),
         ("dev/random", Builtin::Device(Device::Random)),
         ("dev/urandom", Builtin::Device(Device::Random)),
-        ("dev/stdin", Builtin::Device(Device::Input)),
-        ("dev/stdout", Builtin::Device(Device::Output)),
-        ("dev/stderr", Builtin::Device(Device::Log)),
+        ("dev/shm", Builtin::Directory),
         ("etc/passwd", file(format!("sim:x:{USER}:{USER}::/{HOME}:/bin/sh\n"))),
         ("etc/group", file(format!("sim:x:{USER}:\n"))),
-        ("etc/hosts", file(format!("127.0.0.1 localhost {hostname}\n"))),
+        ("etc/hosts", file(format!("127.0.0.1 localhost\n{hosts}"))),
         ("etc/nsswitch.conf", file("passwd: files\ngroup: files\nhosts: files\n".into())),
         ("proc/meminfo", file(memory.concat())),
         // The C library finds the bounds of the first thread's stack here.
@@ -176,5 +188,7 @@ pub(crate) fn install_builtins(fs: &mut FileSystem, hostname: &str) -> sim_os::R
         ("sys/devices/system/cpu/online", processors.clone()),
         ("sys/devices/system/cpu/possible", processors),
     ];
-    builtins.into_iter().try_for_each(|(path, builtin)| fs.install(path, builtin))
+    let own =
+        options.files.iter().map(|(path, text)| (path.trim_start_matches('/'), file(text.clone())));
+    builtins.into_iter().chain(own).try_for_each(|(path, builtin)| fs.install(path, builtin))
 }

@@ -1,12 +1,12 @@
-//! Runs an unmodified x86-64 Linux program on the simulated operating system of [`sim_os`].
+//! Runs unmodified x86-64 Linux programs on the simulated operating system of [`sim_os`].
 //!
-//! A [`Guest`] runs natively in a process of its own, which is traced with `ptrace`. Three rules
+//! A [`Guest`] is a machine whose processes run natively, and are traced with `ptrace`. Three rules
 //! make its run a function of its files and the seed:
 //!
 //! 1. **Every system call is cancelled** (`PTRACE_SYSEMU`) and answered here, so a call that we do
 //!    not know cannot leak to the host. It ends the guest with [`End::Unsupported`]. The real kernel
-//!    only maps memory, at addresses that we choose.
-//! 2. **The process has one real thread.** The guest's threads are sets of registers, and the seed
+//!    only copies processes, and maps memory at addresses that we choose.
+//! 2. **Only one real thread runs at a time.** The guest's threads are sets of registers, and the seed
 //!    decides at each system call which of them continues.
 //! 3. **Instructions that reveal the host are trapped**: `rdtsc` and, where the processor allows it,
 //!    `cpuid`. The vDSO is replaced by our own.
@@ -17,8 +17,9 @@
 //! |---|---|
 //! | `executable`, `image` | how a program is started, and which of the host's files it sees |
 //! | `tracee` | the real process; the only module with `unsafe` code |
-//! | `loader`, `address_space` | `execve`, and the layout of memory |
-//! | `guest`, `scheduler`, `thread` | the state of a guest, and which thread runs when |
+//! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
+//! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
+//! | `sockets` | the sockets of a guest, on the network stack of [`sim_os::net`] |
 //! | `calls` | the system calls |
 //! | `cpu`, `vdso` | the trapped instructions, and the clock that needs no system call |
 //!
@@ -35,11 +36,15 @@ mod executable;
 mod guest;
 mod image;
 mod loader;
+mod process;
 mod scheduler;
+mod shared_memory;
+mod sockets;
 mod thread;
 mod tracee;
 mod vdso;
 
 pub use self::end::End;
 pub use self::executable::Executable;
-pub use self::guest::{Guest, Options};
+pub use self::guest::{Command, Exit, Guest, Job, Options};
+pub use self::image::HostImage;

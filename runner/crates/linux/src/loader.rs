@@ -2,15 +2,17 @@
 //!
 //! The formats are those of elf(5), execve(2), and section 3.4 of the System V ABI for x86-64.
 
-use sim_os::{Builtin, Ino, Kind};
+use std::rc::Rc;
+
+use sim_os::{Ino, Kind};
 
 use crate::abi::{PAGE, Struct, field};
-use crate::address_space::{AddressSpace, PROGRAM_BASE, STACK, VDSO};
+use crate::address_space::{PROGRAM_BASE, STACK, VDSO};
 use crate::calls::memory::READ_WRITE;
 use crate::calls::time::TICKS_PER_SECOND;
 use crate::cpu::BASIC_FEATURES;
 use crate::end::{Abort, End, Reply, fail};
-use crate::guest::{Guest, PID, USER};
+use crate::guest::{Guest, USER};
 use crate::thread::Thread;
 use crate::tracee::GUEST_END;
 
@@ -66,7 +68,7 @@ impl Elf {
 }
 
 impl Guest {
-    /// Replaces the guest's program. After an error number, the old program is intact.
+    /// Replaces the program of the current process. After an error number, the old program is intact.
     pub(crate) fn execute(
         &mut self,
         path: &str,
@@ -106,6 +108,7 @@ impl Guest {
     }
 
     fn open_executable(&mut self, path: &str) -> Reply<Ino> {
+        self.prepare_lookup(path)?;
         let fs = self.machine.fs();
         let ino = fs.resolve(self.process.directory, path, true)?;
         let metadata = fs.metadata(ino);
@@ -168,26 +171,27 @@ impl Guest {
         texts: [&[String]; 3],
     ) -> Reply<()> {
         let name = texts[2][0].rsplit('/').next().unwrap_or_default();
-        let mut thread = Thread::new(self.tracee.reset()?, name.into());
+        self.stop_borrowing_memory()?;
+        let pid = self.process.pid;
+        let mut thread = Thread::new(pid, self.tracee.reset()?, name.into());
         thread.signals.mask = self.thread().signals.mask;
-        self.process.memory = AddressSpace::default();
+        self.process.memory = Rc::default();
+        self.shared_memory.may_be_unmapped = true;
         self.process.signals.exec();
         self.process.timers.exec();
         self.process.descriptors.exec(&mut self.machine);
-        let fs = self.machine.fs();
-        let path = fs.path_of(program.ino).unwrap_or_default();
-        fs.install("proc/self/exe", Builtin::Symlink(path))?;
+        self.process.executable = self.machine.fs().path_of(program.ino).unwrap_or_default();
 
         self.map_vdso()?;
         let base = if program.is_relocatable { PROGRAM_BASE } else { 0 };
         self.map_segments(program, base)?;
         let heap = base + program.span().1;
-        self.process.memory.heap = heap..heap;
+        self.process.memory.borrow_mut().heap = heap..heap;
         let entry = base.wrapping_add(program.entry);
         let mut interpreter_base = 0;
         if let Some(interpreter) = interpreter {
             if interpreter.is_relocatable {
-                let place = self.process.memory.find(interpreter.span().1);
+                let place = self.process.memory.borrow().find(interpreter.span().1);
                 interpreter_base = place.ok_or(Abort::Errno(libc::ENOMEM))?;
             }
             self.map_segments(interpreter, interpreter_base)?;
@@ -205,8 +209,10 @@ impl Guest {
         thread.registers.rsp = self.build_stack(texts, &auxiliary)?;
         thread.registers.rip =
             interpreter.map_or(entry, |it| interpreter_base.wrapping_add(it.entry));
-        self.threads = [(PID, thread)].into();
-        (self.current, self.process.loaded) = (PID, PID);
+        self.threads.retain(|_, thread| thread.pid != pid);
+        self.threads.insert(pid, thread);
+        self.current = pid;
+        self.tracee.loaded.set(Some(pid));
         Ok(())
     }
 

@@ -11,8 +11,9 @@ use sim_text::words::grouped;
 use syscalls::Sysno;
 
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND};
+use crate::calls::event_files::EventFile;
 use crate::end::{Abort, End, Reply, fail};
-use crate::guest::Guest;
+use crate::guest::{Exit, Guest};
 use crate::thread::{Call, Thread, Tid, Wait};
 use crate::tracee::Stop;
 
@@ -24,6 +25,10 @@ const QUANTUM: u64 = 100 * MICROSECOND;
 
 /// Linux lets a timeout expire this much later; see `PR_SET_TIMERSLACK`.
 const TIMER_SLACK: u64 = 50 * MICROSECOND;
+
+/// The slack on the machine of a server. Go's runtime sleeps for 20 µs at a time whenever it is busy,
+/// which would otherwise account for most of its calls.
+const SERVER_TIMER_SLACK: u64 = MILLISECOND;
 
 /// The calls that a guest may make in each second of simulated time.
 const MOST_CALLS: u64 = 500_000;
@@ -68,6 +73,7 @@ impl Idleness {
 pub(crate) struct Scheduler {
     key: Key,
     stall_odds: u64,
+    timer_slack: u64,
     /// The time of the current step, and the number of draws at that time.
     moment: u64,
     draws: u64,
@@ -80,10 +86,20 @@ pub(crate) struct Scheduler {
 }
 
 impl Scheduler {
-    pub(crate) fn new(salt: u64) -> Self {
+    pub(crate) fn new(salt: u64, is_server: bool) -> Self {
         let key = Key::new(salt);
         let stall_odds = STALL_ODDS[key.draw().below(STALL_ODDS.len() as u64) as usize];
-        Self { key, stall_odds, moment: 0, draws: 0, calls: 0, yields: false, futex_waits: 0 }
+        let timer_slack = if is_server { SERVER_TIMER_SLACK } else { TIMER_SLACK };
+        Self {
+            key,
+            stall_odds,
+            timer_slack,
+            moment: 0,
+            draws: 0,
+            calls: 0,
+            yields: false,
+            futex_waits: 0,
+        }
     }
 
     pub(crate) const fn begin_step(&mut self, moment: u64) {
@@ -124,38 +140,66 @@ impl Scheduler {
 
 /// Running.
 impl Guest {
-    /// Runs the guest until all of its threads wait, or the step's time is used up. It must not be
-    /// called again after it has returned an end.
-    pub fn run(&mut self) -> Result<(), End> {
-        let end = self.clock.now + QUANTUM;
-        while let Some(next) = self.deadline().map(Time::as_nanos).filter(|next| *next < end) {
+    /// Runs the guest until all of its threads wait, the step's time is used up, or a job ends. It must
+    /// not be called again after an error.
+    pub fn run(&mut self) -> Result<Option<Exit>, End> {
+        let (end, mut exit) = (self.clock.now + QUANTUM, None);
+        self.settle()?;
+        while exit.is_none()
+            && let Some(next) = self.deadline().map(Time::as_nanos).filter(|next| *next < end)
+        {
             self.clock.now = next;
             self.fire_timers();
             if let Some(tid) = self.choose_thread() {
                 self.current = tid;
-                self.step()?;
+                self.switch_to(self.thread().pid);
+                if let Err(end) = self.step() {
+                    exit = self.end_process(end)?;
+                }
             }
+            self.settle()?;
         }
-        Ok(())
+        self.sockets.network.plan_timer();
+        // A kill must keep what was written to mapped files. As long as nothing has left the machine,
+        // nobody can tell that from a slightly earlier kill, so the comparison can wait until then.
+        if self.machine.has_effects() || !self.sockets.outgoing.is_empty() {
+            self.write_back_mappings()?;
+        }
+        Ok(exit)
+    }
+
+    /// Carries out the consequences of a call, a packet or a timer.
+    fn settle(&mut self) -> Result<(), End> {
+        while let Some(handle) = self.machine.next_closed() {
+            self.event_files.remove(&handle);
+            self.sockets.close(&mut self.machine, handle);
+        }
+        self.sockets.settle(&mut self.machine, Time::from_nanos(self.clock.now));
+        self.refresh_event_files();
+        self.release_unmapped()
     }
 
     /// The time at which the guest continues if it receives nothing before then.
     #[must_use]
     pub fn deadline(&self) -> Option<Time> {
         let threads = self.threads.iter().filter_map(|(tid, thread)| self.ready_at(*tid, thread));
-        let next = threads.chain(self.process.timers.next()).min()?;
+        let timers = self.processes().filter_map(|process| process.timers.next());
+        let files = self.event_files.values().filter_map(EventFile::deadline);
+        let network = self.sockets.network.timer().map(Time::as_nanos);
+        let next = threads.chain(timers).chain(files).chain(network).min()?;
         Some(Time::from_nanos(next.max(self.clock.now)))
     }
 
     /// The time from which a thread can run, unless it needs something else to happen first.
     fn ready_at(&self, tid: Tid, thread: &Thread) -> Option<u64> {
-        let is_interrupted = || self.due_signals(tid) != 0;
+        let is_interrupted = || self.due_signals_of(tid, thread) != 0;
         let is_over = match thread.call.wait {
             None | Some(Wait::Woken) => true,
             Some(Wait::Disk(seen)) => seen != self.machine.changes(),
             Some(Wait::Change(seen)) => seen != self.machine.changes() || is_interrupted(),
             Some(Wait::Signals(set)) => self.pending_signals(tid) & set != 0 || is_interrupted(),
-            Some(Wait::Time | Wait::Futex { .. }) => is_interrupted(),
+            Some(Wait::Time | Wait::Child | Wait::Futex { .. }) => is_interrupted(),
+            Some(Wait::Vfork(_)) => false,
         };
         if is_over { Some(thread.not_before) } else { thread.call.deadline }
     }
@@ -178,6 +222,9 @@ impl Guest {
 
     /// Retries the call in which the current thread waits, or runs it to its next one.
     fn step(&mut self) -> Result<(), End> {
+        if self.process.signals.is_killed() {
+            return Err(End::Killed(libc::SIGKILL));
+        }
         if self.thread().call.wait.is_some() {
             return self.attempt_call();
         }
@@ -215,11 +262,11 @@ impl Guest {
 
     /// Puts the current thread's extended registers into the processor.
     pub(crate) fn load_thread(&mut self) -> Result<(), End> {
-        let previous = std::mem::replace(&mut self.process.loaded, self.current);
-        if previous == self.current {
+        let previous = self.tracee.loaded.replace(Some(self.current));
+        if previous == Some(self.current) {
             return Ok(());
         }
-        if let Some(previous) = self.threads.get_mut(&previous) {
+        if let Some(previous) = previous.and_then(|tid| self.threads.get_mut(&tid)) {
             previous.extended = self.tracee.extended_state()?;
         }
         self.tracee.set_extended_state(&self.thread().extended)
@@ -297,26 +344,26 @@ impl Guest {
     /// Waits in a call that is never resumed after a signal. Returns `Ok` once the timeout, which
     /// counts from the first attempt, has passed.
     pub(crate) fn sleep(&mut self, wait: Wait, timeout: Option<u64>) -> Reply<()> {
-        let now = self.clock.now;
+        let (now, slack) = (self.clock.now, self.scheduler.timer_slack);
         if self.thread().call.wait.is_none() {
-            if timeout == Some(0) && self.due_signals(self.current) == 0 {
+            if timeout == Some(0) && self.due_signals() == 0 {
                 self.polled_in_vain();
                 return Ok(());
             }
             // A century is as good as forever, and later times would overflow.
             let timeout = timeout.filter(|timeout| *timeout < 100 * 365 * 86_400 * SECOND);
-            self.thread_mut().call.deadline = timeout.map(|timeout| now + timeout + TIMER_SLACK);
+            self.thread_mut().call.deadline = timeout.map(|timeout| now + timeout + slack);
         }
         if self.thread().call.deadline.is_some_and(|deadline| deadline <= now) {
             return Ok(self.machine.charge(Limit::WakeUps, 1)?);
         }
-        if self.due_signals(self.current) == 0 { Err(Abort::Wait(wait)) } else { fail(libc::EINTR) }
+        if self.due_signals() == 0 { Err(Abort::Wait(wait)) } else { fail(libc::EINTR) }
     }
 
     /// The time until the current call times out.
     pub(crate) fn time_left(&self) -> Option<u64> {
         let deadline = self.thread().call.deadline?;
-        Some(deadline.saturating_sub(self.clock.now + TIMER_SLACK))
+        Some(deadline.saturating_sub(self.clock.now + self.scheduler.timer_slack))
     }
 
     /// Records that the current thread found nothing to do, and did not wait.

@@ -2,6 +2,7 @@
 
 use sim_os::Ticket;
 
+use crate::address_space::Place;
 use crate::calls::signals::ThreadSignals;
 use crate::scheduler::Idleness;
 use crate::tracee::Registers;
@@ -10,6 +11,8 @@ use crate::tracee::Registers;
 pub(crate) type Tid = u32;
 
 pub(crate) struct Thread {
+    /// The id of its process.
+    pub(crate) pid: Tid,
     pub(crate) registers: Registers,
     /// The floating-point and vector registers, while another thread's are in the processor.
     pub(crate) extended: Vec<u8>,
@@ -25,8 +28,9 @@ pub(crate) struct Thread {
 }
 
 impl Thread {
-    pub(crate) fn new(registers: Registers, name: String) -> Self {
+    pub(crate) fn new(pid: Tid, registers: Registers, name: String) -> Self {
         Self {
+            pid,
             registers,
             extended: Vec::new(),
             call: Call::default(),
@@ -51,6 +55,8 @@ pub(crate) struct Call {
     pub(crate) written: u64,
     /// The sync that it has started.
     pub(crate) ticket: Option<Ticket>,
+    /// The process that it has started.
+    pub(crate) child: Option<Tid>,
     /// The paths that it was given, if calls are traced.
     pub(crate) paths: Vec<String>,
 }
@@ -67,7 +73,11 @@ pub(crate) enum Wait {
     /// One of these signals, although they are blocked.
     Signals(u64),
     /// A wake-up of a futex that matches `bits`. Waiters are woken in order of `arrival`.
-    Futex { address: u64, bits: u32, arrival: u64 },
-    /// Its futex has been woken.
+    Futex { place: Place, bits: u32, arrival: u64 },
+    /// The end of a child process.
+    Child,
+    /// The process that borrows its memory, to execute a program or to end. Signals do not interrupt it.
+    Vfork(Tid),
+    /// Its futex has been woken, or its child has done what it waited for.
     Woken,
 }

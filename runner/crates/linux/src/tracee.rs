@@ -7,6 +7,7 @@
 mod raw;
 mod watchdog;
 
+use std::cell::{Cell, RefCell};
 use std::io::{IoSlice, IoSliceMut};
 use std::marker::PhantomData;
 use std::os::unix::ffi::OsStrExt as _;
@@ -23,6 +24,7 @@ use syscalls::Sysno;
 use self::watchdog::Watchdog;
 use crate::abi::{PAGE, SECOND, Struct, field};
 use crate::end::{Abort, End, Reply, fail, unsupported};
+use crate::thread::Tid;
 
 pub(crate) type Registers = libc::user_regs_struct;
 
@@ -51,7 +53,9 @@ pub(crate) enum Stop {
 pub(crate) struct Tracee {
     pid: Pid,
     /// `None` once the process has been reaped, after which its id can belong to another.
-    watchdog: Option<Watchdog>,
+    watchdog: RefCell<Option<Watchdog>>,
+    /// The thread whose extended registers are in the processor.
+    pub(crate) loaded: Cell<Option<Tid>>,
     /// The registers of a new process, with the instruction pointer at our code.
     blank: Registers,
     blank_extended: Vec<u8>,
@@ -60,28 +64,37 @@ pub(crate) struct Tracee {
 
 /// Starting and running.
 impl Tracee {
-    /// Starts a process whose address space is empty.
+    /// Starts a process whose address space is empty. Programs run in its [copies](Self::fork).
     pub(crate) fn spawn() -> Result<Self, End> {
-        let refused = |error: &dyn std::fmt::Display| {
-            End::Unsupported(format!("this system does not allow `ptrace` ({error})"))
-        };
-        let pid = raw::spawn_traced().map_err(|error| refused(&error))?;
-        let mut tracee = Self {
-            pid,
-            watchdog: Some(Watchdog::idle()),
-            blank: raw::zeroed_registers(),
-            blank_extended: Vec::new(),
-            not_send: PhantomData,
-        };
-        tracee.wait()?;
+        let refused = |error: &str| format!("this system does not allow `ptrace` ({error})");
+        let pid =
+            raw::spawn_traced().map_err(|error| End::Unsupported(refused(&error.to_string())))?;
+        let mut tracee = Self::adopt(pid, raw::zeroed_registers(), Vec::new())?;
         let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESYSGOOD;
-        ptrace::setoptions(pid, options).map_err(|error| refused(&error))?;
-        tracee.watchdog = Some(Watchdog::start(pid).map_err(lost)?);
-        tracee.prepare().map_err(|abort| match abort {
-            Abort::End(end) => end,
-            Abort::Errno(errno) => refused(&Errno::from_raw(errno)),
-            other => unreachable!("preparing a process cannot end with {other:?}"),
+        ptrace::setoptions(pid, options)
+            .map_err(|error| End::Unsupported(refused(error.desc())))?;
+        tracee.prepare().map_err(|abort| abort.into_end(refused))?;
+        Ok(tracee)
+    }
+
+    /// Copies the process. The copy is our own child, and inherits the options of tracing, so it too
+    /// dies with us.
+    pub(crate) fn fork(&self) -> Result<Self, End> {
+        let flags = libc::CLONE_PARENT | libc::CLONE_PTRACE | libc::SIGCHLD;
+        let pid = self.inject(Sysno::clone, &[flags as u64]).map_err(|abort| {
+            abort.into_end(|error| format!("the host cannot start another process ({error})"))
         })?;
+        let child =
+            Self::adopt(Pid::from_raw(pid as i32), self.blank, self.blank_extended.clone())?;
+        child.watchdog.replace(Some(Watchdog::start(child.pid).map_err(lost)?));
+        Ok(child)
+    }
+
+    /// Takes charge of a new process, and waits for its first stop.
+    fn adopt(pid: Pid, blank: Registers, blank_extended: Vec<u8>) -> Result<Self, End> {
+        let (watchdog, loaded) = (Some(Watchdog::idle()).into(), Cell::default());
+        let tracee = Self { pid, watchdog, loaded, blank, blank_extended, not_send: PhantomData };
+        tracee.wait()?;
         Ok(tracee)
     }
 
@@ -116,7 +129,7 @@ impl Tracee {
     }
 
     /// Empties the address space, and returns the registers that a program starts with.
-    pub(crate) fn reset(&mut self) -> Reply<Registers> {
+    pub(crate) fn reset(&self) -> Reply<Registers> {
         self.inject(Sysno::munmap, &[0, GUEST_END])?;
         self.set_extended_state(&self.blank_extended)?;
         Ok(self.blank)
@@ -128,7 +141,7 @@ impl Tracee {
     }
 
     /// Runs the guest's code from these registers until it stops, and updates them.
-    pub(crate) fn run(&mut self, registers: &mut Registers) -> Result<Stop, End> {
+    pub(crate) fn run(&self, registers: &mut Registers) -> Result<Stop, End> {
         // Otherwise the kernel may take the value in `rax` as a request to restart a call.
         registers.orig_rax = u64::MAX;
         ptrace::setregs(self.pid, *registers).map_err(lost)?;
@@ -148,7 +161,7 @@ impl Tracee {
     }
 
     /// Makes the process perform a real system call.
-    pub(crate) fn inject(&mut self, call: Sysno, arguments: &[u64]) -> Reply {
+    pub(crate) fn inject(&self, call: Sysno, arguments: &[u64]) -> Reply {
         let [rdi, rsi, rdx, r10, r8, r9] =
             std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0));
         let (rax, orig_rax) = (call.id() as u64, u64::MAX);
@@ -171,10 +184,10 @@ impl Tracee {
         }
     }
 
-    /// Maps a file of the host, given the arguments of `mmap` other than the descriptor.
-    pub(crate) fn map_host_file(&mut self, path: &Path, mut arguments: [u64; 6]) -> Reply {
+    /// Maps a file of the host, given the flags of `open` and the arguments of `mmap` other than the descriptor.
+    pub(crate) fn map_host_file(&self, path: &Path, access: i32, mut arguments: [u64; 6]) -> Reply {
         self.write(SCRATCH, &[path.as_os_str().as_bytes(), b"\0"].concat())?;
-        arguments[4] = self.inject(Sysno::open, &[SCRATCH, libc::O_RDONLY as u64])?;
+        arguments[4] = self.inject(Sysno::open, &[SCRATCH, access as u64])?;
         let result = self.inject(Sysno::mmap, &arguments);
         self.inject(Sysno::close, &[arguments[4]])?;
         result
@@ -190,7 +203,7 @@ impl Tracee {
     }
 
     /// Waits until the process stops.
-    fn wait(&mut self) -> Result<WaitStatus, End> {
+    fn wait(&self) -> Result<WaitStatus, End> {
         let status = loop {
             match waitpid(self.pid, Some(WaitPidFlag::__WALL)) {
                 Err(Errno::EINTR) => {}
@@ -201,7 +214,7 @@ impl Tracee {
             let reason = self.watchdog.take().and_then(Watchdog::stop);
             return Err(reason.map_or_else(|| lost("it was killed from outside"), End::Unsupported));
         }
-        self.watchdog.iter().for_each(Watchdog::feed);
+        self.watchdog.borrow().iter().for_each(Watchdog::feed);
         Ok(status)
     }
 }

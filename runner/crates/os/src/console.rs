@@ -6,16 +6,17 @@ use crate::journal::{Effect, Journal};
 /// Longer lines are split, so that a program that never ends its line cannot fill the memory.
 const LONGEST_LINE: usize = 1 << 24;
 
-/// One of the two output streams.
+/// An output stream.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Stream {
     Output,
     Log,
+    ServerLog,
 }
 
 /// The incomplete last line of each stream.
 #[derive(Default)]
-pub(crate) struct Console([Vec<u8>; 2]);
+pub(crate) struct Console([Vec<u8>; 3]);
 
 impl Console {
     pub(crate) fn write(
@@ -24,21 +25,33 @@ impl Console {
         bytes: &[u8],
         journal: &mut Journal,
     ) -> Result<(), Limit> {
-        let (lines, size, effect): (_, _, fn(String) -> Effect) = match stream {
-            Stream::Output => (Limit::Messages, Limit::MessageBytes, Effect::Output),
-            Stream::Log => (Limit::LogLines, Limit::LogBytes, Effect::Log),
+        let (lines, size) = match stream {
+            Stream::Output => (Limit::Messages, Limit::MessageBytes),
+            Stream::Log | Stream::ServerLog => (Limit::LogLines, Limit::LogBytes),
         };
         journal.usage.add(size, bytes.len() as u64)?;
-        let line = &mut self.0[stream as usize];
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
+            let line = &mut self.0[stream as usize];
             line.extend(part);
             if part.ends_with(b"\n") || line.len() > LONGEST_LINE {
                 journal.usage.add(lines, 1)?;
-                journal.effects.push(effect(text(line)));
-                line.clear();
+                self.flush(stream, journal);
             }
         }
         Ok(())
+    }
+
+    /// Passes on the current line of a stream, if it has begun one.
+    pub(crate) fn flush(&mut self, stream: Stream, journal: &mut Journal) {
+        let line = &mut self.0[stream as usize];
+        if !line.is_empty() {
+            journal.effects.push(match stream {
+                Stream::Output => Effect::Output(text(line)),
+                Stream::Log => Effect::Log(text(line)),
+                Stream::ServerLog => Effect::ServerLog(text(line)),
+            });
+            line.clear();
+        }
     }
 
     pub(crate) fn incomplete_line(&self, stream: Stream) -> String {

@@ -2,18 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use crate::{Errno, Handle, Limit, Machine, Result};
+use crate::{Errno, Handle, Limit, LockOwner, Machine, Result};
 
 /// Descriptors that do not count towards the limit: the standard streams, and WASI's root directory.
 const PREOPENED: u64 = 4;
 
 /// The descriptors of a process. Each holds one reference to its [`Handle`].
+#[derive(Default)]
 pub struct Descriptors {
     slots: BTreeMap<u32, Slot>,
     /// All descriptors below this one are open, so a search for a free one can start here.
     open_below: u32,
+    /// The id of the process, whose record locks on a file end when it closes that file.
+    process: u32,
 }
 
+#[derive(Clone)]
 struct Slot {
     handle: Handle,
     closes_on_exec: bool,
@@ -21,9 +25,30 @@ struct Slot {
 
 impl Descriptors {
     /// A table with standard input, output and error.
-    pub fn standard(machine: &mut Machine) -> Self {
+    pub fn standard(machine: &mut Machine, process: u32) -> Self {
+        Self::new(machine.standard_streams(), process)
+    }
+
+    /// A table whose standard input is empty, and whose other two streams are the server's log.
+    pub fn of_server(machine: &mut Machine, process: u32) -> Self {
+        Self::new(machine.server_streams(), process)
+    }
+
+    fn new(streams: [Handle; 3], process: u32) -> Self {
         let slot = |handle| Slot { handle, closes_on_exec: false };
-        Self { slots: (0..).zip(machine.standard_streams().map(slot)).collect(), open_below: 0 }
+        Self { slots: (0..).zip(streams.map(slot)).collect(), open_below: 0, process }
+    }
+
+    /// A copy of the table for a child process.
+    #[must_use]
+    pub fn fork(&self, machine: &mut Machine, process: u32) -> Self {
+        self.slots.values().for_each(|slot| machine.retain(slot.handle));
+        Self { slots: self.slots.clone(), open_below: self.open_below, process }
+    }
+
+    /// The open descriptors, in ascending order.
+    pub fn open(&self) -> impl Iterator<Item = u32> {
+        self.slots.keys().copied()
     }
 
     /// The open file behind a descriptor.
@@ -73,14 +98,14 @@ impl Descriptors {
         let handle = self.get(descriptor)?;
         machine.retain(handle);
         if let Some(old) = self.slots.insert(target, Slot { handle, closes_on_exec }) {
-            machine.release(old.handle);
+            release(machine, old.handle, self.process);
         }
         Ok(())
     }
 
     /// Closes a descriptor.
     pub fn close(&mut self, machine: &mut Machine, descriptor: u32) -> Result<()> {
-        machine.release(self.slots.remove(&descriptor).ok_or(Errno::BadF)?.handle);
+        release(machine, self.slots.remove(&descriptor).ok_or(Errno::BadF)?.handle, self.process);
         self.open_below = self.open_below.min(descriptor);
         Ok(())
     }
@@ -92,12 +117,28 @@ impl Descriptors {
 
     /// Closes the descriptors that a new program does not inherit.
     pub fn exec(&mut self, machine: &mut Machine) {
+        self.close_if(machine, |slot| slot.closes_on_exec);
+    }
+
+    /// Closes all descriptors.
+    pub fn close_all(&mut self, machine: &mut Machine) {
+        self.close_if(machine, |_| true);
+    }
+
+    fn close_if(&mut self, machine: &mut Machine, closes: fn(&Slot) -> bool) {
         self.open_below = 0;
         self.slots.retain(|_, slot| {
-            if slot.closes_on_exec {
-                machine.release(slot.handle);
+            if closes(slot) {
+                release(machine, slot.handle, self.process);
             }
-            !slot.closes_on_exec
+            !closes(slot)
         });
     }
+}
+
+fn release(machine: &mut Machine, handle: Handle, process: u32) {
+    if let Some(file) = machine.ino(handle) {
+        machine.drop_record_locks(file, LockOwner::Process(process));
+    }
+    machine.release(handle);
 }

@@ -7,6 +7,7 @@
 mod image;
 mod names;
 mod paths;
+mod shared;
 mod store;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,6 +16,7 @@ use std::sync::Arc;
 use sim_core::files::{Call, Contents};
 
 pub use self::image::{Builtin, Device, EmptyImage, Image, ImageEntry};
+pub use self::shared::SharedPages;
 use self::store::Quota;
 use crate::journal::Journal;
 use crate::{Errno, Flags, Limit, Result, START_DATE};
@@ -114,6 +116,8 @@ pub struct FileSystem {
     image: Arc<dyn Image>,
     settings: Settings,
     quota: Quota,
+    /// The memory of each file that is mapped. It can be newer than the contents of the inode.
+    shared: BTreeMap<Ino, Arc<dyn SharedPages>>,
     pub(crate) journal: Journal,
 }
 
@@ -135,10 +139,15 @@ struct Inode {
 
 enum Body {
     File(Contents),
-    ImageFile { path: String, length: u64 },
+    ImageFile {
+        path: String,
+        length: u64,
+    },
     Directory(Directory),
     Symlink(String),
     Device(Device),
+    /// The name of a Unix socket. After a crash, it is an empty file.
+    Socket,
 }
 
 struct Directory {
@@ -161,6 +170,7 @@ impl FileSystem {
             image,
             settings,
             quota: Quota::default(),
+            shared: BTreeMap::new(),
             journal: Journal::new(settings.is_limited),
         };
         let root = Directory {
@@ -177,6 +187,18 @@ impl FileSystem {
     /// Changes [`Settings::sync_covers_names`].
     pub const fn set_sync_covers_names(&mut self, covers: bool) {
         self.settings.sync_covers_names = covers;
+    }
+
+    /// Makes this the file system of a server, before it is mounted. Its disk is larger, and its
+    /// recovered files are private, because databases refuse data that other users can read.
+    pub const fn equip_for_server(&mut self) {
+        self.journal.usage.is_server = true;
+    }
+
+    /// The size of the disk in bytes.
+    #[must_use]
+    pub const fn capacity(&self) -> u64 {
+        self.journal.usage.applicable(Limit::DiskBytes).most()
     }
 
     /// Sets the wall clock, in nanoseconds since 1970. Changes are stamped with it.
@@ -196,6 +218,7 @@ impl FileSystem {
             Body::Directory(_) => (Kind::Directory, 4_096, names.max((ino == Ino::ROOT).into())),
             Body::Symlink(target) => (Kind::Symlink, target.len() as u64, names),
             Body::Device(_) => (Kind::Device, 0, names),
+            Body::Socket => (Kind::Socket, 0, names),
         };
         let Inode { permissions, modified, .. } = *inode;
         Metadata { kind, number: ino.0, permissions, links, length, modified }
@@ -251,7 +274,10 @@ impl FileSystem {
         self.journal.usage.add(Limit::ReadBytes, length)?;
         match &self.inodes[&ino].body {
             _ if length == 0 => Ok(Vec::new()),
-            Body::File(contents) => Ok(contents.read(index(offset), index(length))),
+            Body::File(contents) => Ok(match self.shared.get(&ino) {
+                Some(pages) => pages.read(offset, index(length)),
+                None => contents.read(index(offset), index(length)),
+            }),
             Body::ImageFile { path, .. } => self.image.read(path, offset, index(length)),
             _ => Err(Errno::Inval.into()),
         }
@@ -264,6 +290,9 @@ impl FileSystem {
         }
         let at = checked_length(offset.saturating_add(bytes.len() as u64))? - bytes.len();
         self.change(ino, |contents| contents.write(at, bytes))?;
+        if let Some(pages) = self.shared.get(&ino) {
+            pages.write(offset, bytes);
+        }
         self.store_change(ino, |file| Call::Write { file, at, bytes: bytes.to_vec() })
     }
 
@@ -271,6 +300,9 @@ impl FileSystem {
     pub fn truncate(&mut self, ino: Ino, length: u64) -> Result<()> {
         let length = checked_length(length)?;
         self.change(ino, |contents| contents.set_len(length))?;
+        if let Some(pages) = self.shared.get(&ino) {
+            pages.set_len(length as u64);
+        }
         self.store_change(ino, |file| Call::Truncate { file, length })
     }
 

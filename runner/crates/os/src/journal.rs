@@ -12,6 +12,8 @@ pub enum Effect {
     Output(String),
     /// It wrote a line to standard error.
     Log(String),
+    /// A [server](crate::Descriptors::of_server) wrote a line to standard output or standard error.
+    ServerLog(String),
     /// It changed a file.
     Disk(Call),
     /// It waits until the preceding syncs have taken effect. The simulation reports the result to

@@ -14,7 +14,8 @@
 //! | open file description, with its position and flags | [`Handle`] | the machine |
 //! | file or directory | [`Ino`] | the machine's [`FileSystem`] |
 //!
-//! The sockets of a node are in a [`net::Network`], which does not block either.
+//! The sockets of a node are in a [`net::Network`], which does not block either. A front end gives
+//! them descriptors as [external files](Machine::external).
 //!
 //! This crate is internal to `sim`, and its API can change in any release.
 
@@ -23,9 +24,11 @@
 mod console;
 mod descriptors;
 mod error;
+mod external;
 mod fs;
 mod journal;
 mod limits;
+mod locks;
 mod machine;
 pub mod net;
 mod pipe;
@@ -35,11 +38,12 @@ pub use self::descriptors::Descriptors;
 pub use self::error::{Errno, Error, Result};
 pub use self::fs::{
     Builtin, Device, DirEntry, EmptyImage, FileSystem, Image, ImageEntry, Ino, Kind, Metadata,
-    OpenOptions, Settings,
+    OpenOptions, Settings, SharedPages,
 };
 pub use self::journal::{Effect, Ticket};
 pub use self::limits::Limit;
-pub use self::machine::{Flags, Handle, Lock, Machine, Seek};
+pub use self::locks::{Lock, LockOwner, RecordLock};
+pub use self::machine::{Flags, Handle, Machine, Seek};
 pub use self::poll::{Interest, Ready, Trigger};
 
 /// The wall clock at the start of every run, in nanoseconds since 1970: 1 January 2026, 0:00 UTC.

@@ -35,6 +35,8 @@ pub enum Limit {
     Files,
     /// Open files.
     Descriptors,
+    /// On the machine of a server, this replaces each of the three limits on bytes of the disk.
+    ServerDiskBytes,
 }
 
 impl Limit {
@@ -47,7 +49,7 @@ impl Limit {
             Self::LogLines => 2 * Self::Messages.most(),
             Self::WakeUps => 200_000,
             Self::MessageBytes | Self::LogBytes | Self::WrittenBytes => 64 * MIB,
-            Self::ReadBytes => 1_024 * MIB,
+            Self::ReadBytes | Self::ServerDiskBytes => 1_024 * MIB,
             Self::DiskBytes | Self::UnsyncedBytes => 64 * MIB,
             Self::Files | Self::Descriptors => 10_000,
         }
@@ -84,6 +86,9 @@ impl fmt::Display for Limit {
             Self::UnsyncedBytes => {
                 write!(f, "{size} of disk writes that are not yet durable; call `fsync`")
             }
+            Self::ServerDiskBytes => {
+                write!(f, "{size} of files, of unsynced writes, or of writes {second}")
+            }
             Self::Files => write!(f, "{count} files and directories"),
             Self::Descriptors => {
                 write!(f, "{count} open files; close those that it has finished with")
@@ -95,18 +100,29 @@ impl fmt::Display for Limit {
 /// What has been used in the current second of simulated time.
 pub(crate) struct Usage {
     is_limited: bool,
+    pub(crate) is_server: bool,
     second: u64,
     used: [u64; Limit::WakeUps as usize + 1],
 }
 
 impl Usage {
     pub(crate) fn new(is_limited: bool) -> Self {
-        Self { is_limited, second: 0, used: Default::default() }
+        Self { is_limited, is_server: false, second: 0, used: Default::default() }
     }
 
     /// Fails if a limit applies, and this amount exceeds it.
     pub(crate) const fn check(&self, limit: Limit, amount: u64) -> Result<(), Limit> {
-        if self.is_limited { limit.check(amount) } else { Ok(()) }
+        if self.is_limited { self.applicable(limit).check(amount) } else { Ok(()) }
+    }
+
+    /// The limit that takes the place of this one on this machine.
+    pub(crate) const fn applicable(&self, limit: Limit) -> Limit {
+        match limit {
+            Limit::DiskBytes | Limit::UnsyncedBytes | Limit::WrittenBytes if self.is_server => {
+                Limit::ServerDiskBytes
+            }
+            _ => limit,
+        }
     }
 
     /// Counts towards a limit that applies to each second.
@@ -120,7 +136,7 @@ impl Usage {
     pub(crate) fn advance(&mut self, nanos: u64) {
         let second = nanos / 1_000_000_000;
         if second != self.second {
-            *self = Self { second, ..Self::new(self.is_limited) };
+            (self.second, self.used) = (second, Default::default());
         }
     }
 }

@@ -7,7 +7,9 @@ use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
 
 use crate::console::{Console, Stream};
+use crate::external::External;
 use crate::journal::Journal;
+use crate::locks::{Lock, LockOwner, RecordLock};
 use crate::pipe::Pipe;
 use crate::poll::Watch;
 use crate::{
@@ -48,15 +50,6 @@ pub enum Seek {
     End,
 }
 
-/// An advisory lock on a whole file, as `flock` takes it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Lock {
-    /// Others can hold shared locks too.
-    Shared,
-    /// Nobody else can hold a lock.
-    Exclusive,
-}
-
 pub(crate) struct Description {
     pub(crate) object: Object,
     flags: Flags,
@@ -81,8 +74,7 @@ pub(crate) enum Object {
         incoming: PipeId,
         outgoing: PipeId,
     },
-    /// A socket without a peer.
-    Unconnected,
+    External(External),
     Counter(Counter),
     Poller(Vec<Watch>),
 }
@@ -105,7 +97,10 @@ pub struct Machine {
     fs: FileSystem,
     console: Console,
     random: ChaCha8Rng,
-    descriptions: BTreeMap<Handle, Description>,
+    pub(crate) descriptions: BTreeMap<Handle, Description>,
+    pub(crate) record_locks: Vec<(Ino, RecordLock)>,
+    /// The external files and sockets that were closed, until the front end asks.
+    pub(crate) closed: Vec<Handle>,
     pub(crate) pipes: BTreeMap<PipeId, Pipe>,
     /// The last number given to a handle or a pipe. Numbers are never reused.
     last_id: u64,
@@ -125,6 +120,8 @@ impl Machine {
             console: Console::default(),
             random,
             descriptions: BTreeMap::new(),
+            record_locks: Vec::new(),
+            closed: Vec::new(),
             pipes: BTreeMap::from([(INPUT, Pipe::default())]),
             last_id: INPUT,
             last_ticket: 0,
@@ -151,6 +148,17 @@ impl Machine {
         std::mem::take(&mut self.journal().effects)
     }
 
+    /// Whether there are effects to take.
+    #[must_use]
+    pub const fn has_effects(&self) -> bool {
+        !self.fs.journal.effects.is_empty()
+    }
+
+    /// Ends the last line of the server's log, if the server has left it incomplete.
+    pub fn flush_server_log(&mut self) {
+        self.console.flush(Stream::ServerLog, &mut self.fs.journal);
+    }
+
     /// Reports the result of an [`Effect::Barrier`].
     pub fn complete_sync(&mut self, ticket: Ticket, is_durable: bool) {
         self.finished_syncs.insert(ticket, is_durable);
@@ -170,9 +178,6 @@ impl Machine {
     pub fn open(&mut self, base: Ino, path: &str, options: OpenOptions) -> Result<Handle> {
         let ino = self.fs.open(base, path, options)?;
         let object = match self.fs.device(ino) {
-            Some(Device::Input) => Object::Reader(INPUT),
-            Some(Device::Output) => Object::Console(Stream::Output),
-            Some(Device::Log) => Object::Console(Stream::Log),
             Some(device) => Object::Device(device),
             None => {
                 self.fs.retain(ino);
@@ -190,22 +195,25 @@ impl Machine {
         ]
     }
 
+    pub(crate) fn server_streams(&mut self) -> [Handle; 3] {
+        [
+            self.add(Object::Device(Device::Null), READ),
+            self.add(Object::Console(Stream::ServerLog), WRITE),
+            self.add(Object::Console(Stream::ServerLog), WRITE),
+        ]
+    }
+
     /// Creates a pipe, and returns its reading and its writing end.
     pub fn pipe(&mut self) -> [Handle; 2] {
         let pipe = self.add_pipe();
         [self.add(Object::Reader(pipe), READ), self.add(Object::Writer(pipe), WRITE)]
     }
 
-    /// Creates two stream sockets that are connected to each other.
-    pub fn socket_pair(&mut self) -> [Handle; 2] {
-        let (one, other) = (self.add_pipe(), self.add_pipe());
-        [(one, other), (other, one)]
-            .map(|(incoming, outgoing)| self.add(Object::Socket { incoming, outgoing }, BOTH))
-    }
-
-    /// Creates a socket that is not connected.
-    pub fn socket(&mut self) -> Handle {
-        self.add(Object::Unconnected, BOTH)
+    /// Turns an external file into one of a pair of connected stream sockets, and returns the other.
+    pub fn pair_up(&mut self, socket: Handle) -> Handle {
+        let (incoming, outgoing) = (self.add_pipe(), self.add_pipe());
+        self.description_mut(socket).object = Object::Socket { incoming, outgoing };
+        self.add(Object::Socket { incoming: outgoing, outgoing: incoming }, BOTH)
     }
 
     /// Creates a counter that behaves as an `eventfd`.
@@ -233,12 +241,17 @@ impl Machine {
         self.changes += 1;
         match self.descriptions.remove(&handle).expect("the handle is valid").object {
             // No poller can watch a file, so there is nothing more to clean up.
-            Object::File { ino, .. } => return self.fs.release(ino),
+            Object::File { ino, .. } => {
+                self.drop_record_locks(ino, LockOwner::File(handle));
+                return self.fs.release(ino);
+            }
+            Object::External(_) => self.closed.push(handle),
             Object::Reader(pipe) if pipe != INPUT => self.pipe_mut(pipe).close_reader(),
             Object::Writer(pipe) => self.pipe_mut(pipe).close_writer(),
             Object::Socket { incoming, outgoing } => {
                 self.pipe_mut(incoming).close_reader();
                 self.pipe_mut(outgoing).close_writer();
+                self.closed.push(handle);
             }
             _ => {}
         }
@@ -255,7 +268,7 @@ impl Machine {
         self.pipes.retain(|pipe, _| used.binary_search(pipe).is_ok());
     }
 
-    fn add(&mut self, object: Object, flags: Flags) -> Handle {
+    pub(crate) fn add(&mut self, object: Object, flags: Flags) -> Handle {
         self.last_id += 1;
         let handle = Handle(self.last_id);
         self.descriptions.insert(handle, Description { object, flags, references: 1 });
@@ -272,7 +285,7 @@ impl Machine {
 const READ: Flags =
     Flags { read: true, write: false, append: false, nonblocking: false, synchronous: false };
 const WRITE: Flags = Flags { read: false, write: true, ..READ };
-const BOTH: Flags = Flags { write: true, ..READ };
+pub(crate) const BOTH: Flags = Flags { write: true, ..READ };
 
 /// Reading and writing.
 impl Machine {
@@ -300,8 +313,9 @@ impl Machine {
                 Ok(taken.to_le_bytes().into())
             }
             Object::Counter(_) if most >= 8 => Err(Errno::Again.into()),
-            Object::Unconnected => Err(Errno::NotConn.into()),
-            Object::Counter(_) | Object::Writer(_) | Object::Poller(_) => Err(Errno::Inval.into()),
+            Object::Counter(_) | Object::Writer(_) | Object::Poller(_) | Object::External(_) => {
+                Err(Errno::Inval.into())
+            }
         }
     }
 
@@ -348,8 +362,7 @@ impl Machine {
                 self.changes += 1;
                 Ok(8)
             }
-            Object::Unconnected => Err(Errno::NotConn.into()),
-            Object::Reader(_) | Object::Poller(_) => Err(Errno::Inval.into()),
+            Object::Reader(_) | Object::Poller(_) | Object::External(_) => Err(Errno::Inval.into()),
         }
     }
 
@@ -399,35 +412,21 @@ impl Machine {
     /// Starts to make a file or directory durable. [`finish_sync`](Self::finish_sync) has the result.
     pub fn sync(&mut self, handle: Handle) -> Result<Ticket> {
         self.fs.sync(self.ino(handle).ok_or(Errno::Inval)?)?;
+        Ok(self.barrier())
+    }
+
+    /// Starts to wait for the syncs that the file system has been asked for.
+    pub fn barrier(&mut self) -> Ticket {
         self.last_ticket += 1;
         let ticket = Ticket(self.last_ticket);
         self.journal().effects.push(Effect::Barrier(ticket));
-        Ok(ticket)
+        ticket
     }
 
     /// Takes the result of a sync, which is [`Errno::Again`] while the disk is busy with it.
     pub fn finish_sync(&mut self, ticket: Ticket) -> Result<()> {
         let is_durable = self.finished_syncs.remove(&ticket).ok_or(Errno::Again)?;
         if is_durable { Ok(()) } else { Err(Errno::Io.into()) }
-    }
-
-    /// Takes, changes or drops the lock of an open file.
-    pub fn lock(&mut self, handle: Handle, wanted: Option<Lock>) -> Result<()> {
-        let file = self.ino(handle).ok_or(Errno::Inval)?;
-        let conflicts = |(other, description): (&Handle, &Description)| match description.object {
-            Object::File { ino, lock: Some(held), .. } if ino == file && *other != handle => {
-                wanted.is_some_and(|wanted| [held, wanted].contains(&Lock::Exclusive))
-            }
-            _ => false,
-        };
-        let is_refused = self.descriptions.iter().any(conflicts);
-        let Object::File { lock, .. } = &mut self.description_mut(handle).object else {
-            unreachable!("it has an inode")
-        };
-        // As flock(2) describes, a conversion first drops the old lock.
-        let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
-        self.changes += u64::from(old.is_some());
-        if is_refused { Err(Errno::Again.into()) } else { Ok(()) }
     }
 
     /// Ends reading from a socket, writing to it, or both.
@@ -453,7 +452,6 @@ impl Machine {
     fn socket_pipes(&self, handle: Handle) -> Result<(PipeId, PipeId)> {
         match self.description(handle).object {
             Object::Socket { incoming, outgoing } => Ok((incoming, outgoing)),
-            Object::Unconnected => Err(Errno::NotConn.into()),
             _ => Err(Errno::NotSock.into()),
         }
     }
@@ -527,18 +525,13 @@ impl Machine {
             Object::Device(_) => (Kind::Device, handle.0),
             Object::Reader(pipe) | Object::Writer(pipe) => (Kind::Pipe, pipe),
             Object::Console(_) => (Kind::Pipe, handle.0),
-            Object::Socket { .. } | Object::Unconnected => (Kind::Socket, handle.0),
+            Object::Socket { .. } => (Kind::Socket, handle.0),
+            Object::External(External { kind, .. }) => (kind, handle.0),
             Object::Counter(_) | Object::Poller(_) => (Kind::Anonymous, handle.0),
         };
         // Far above the number of any inode.
         let number = number + (1 << 40);
         Metadata { kind, number, permissions: 0o600, links: 1, length: 0, modified: START_DATE }
-    }
-
-    /// Whether an open file is a socket that has a peer.
-    #[must_use]
-    pub fn is_connected(&self, handle: Handle) -> bool {
-        self.socket_pipes(handle).is_ok()
     }
 
     /// The number of bytes that can be read without waiting.

@@ -24,8 +24,8 @@ use slab::Slab;
 
 use self::addresses::{LOOPBACK, PATHS};
 pub use self::addresses::{Peer, address};
-pub use self::connection::Connection;
 use self::connection::Route;
+pub use self::connection::{Connection, Keepalive, Timeouts};
 use self::packet::Form;
 pub use self::packet::Packet;
 pub use self::ports::Binding;
@@ -90,6 +90,8 @@ pub struct Network {
 struct Wire {
     me: NodeId,
     now: Time,
+    /// See [`Network::with_fast_recovery`].
+    recovers_fast: bool,
     /// Packets from the node to itself, each with its sender. They do not use the simulated network.
     loopback: VecDeque<(NodeId, Packet)>,
     events: VecDeque<Event>,
@@ -120,7 +122,13 @@ impl Network {
     #[must_use]
     pub fn new(me: NodeId, nodes: u32, hosts: &[&str], salt: u64) -> Self {
         Self {
-            wire: Wire { me, now: Time::ZERO, loopback: VecDeque::new(), events: VecDeque::new() },
+            wire: Wire {
+                me,
+                now: Time::ZERO,
+                recovers_fast: false,
+                loopback: VecDeque::new(),
+                events: VecDeque::new(),
+            },
             nodes,
             hosts: hosts.iter().map(|&host| host.to_owned()).collect(),
             salt,
@@ -133,6 +141,15 @@ impl Network {
             timer: None,
             owing: Vec::new(),
         }
+    }
+
+    /// Once a retransmission is acknowledged, connections resend everything else that is outstanding,
+    /// much as Linux does. Otherwise each lost segment waits for a timeout of its own, which the saved
+    /// failures of tokio services depend on.
+    #[must_use]
+    pub const fn with_fast_recovery(mut self) -> Self {
+        self.wire.recovers_fast = true;
+        self
     }
 
     /// Sets the node's monotonic clock.

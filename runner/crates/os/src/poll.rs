@@ -8,6 +8,8 @@ use crate::{Errno, Handle, Kind, Machine, Result};
 pub struct Ready(pub u32);
 
 impl Ready {
+    /// No condition.
+    pub const NONE: Self = Self(0);
     /// A read would not wait.
     pub const READ: Self = Self(0x1 | 0x40);
     /// A write would not wait.
@@ -32,7 +34,9 @@ impl Ready {
         self.0 & other.0 != 0
     }
 
-    const fn with(self, other: Self, condition: bool) -> Self {
+    /// Adds further conditions if `condition` is true.
+    #[must_use]
+    pub const fn with(self, other: Self, condition: bool) -> Self {
         if condition { Self(self.0 | other.0) } else { self }
     }
 }
@@ -94,7 +98,7 @@ impl Machine {
                     .with(Ready::READ_HANG_UP, has_ended)
                     .with(Ready::HANG_UP, has_ended && is_shut)
             }
-            Object::Unconnected => Ready(Ready::WRITE.0 | Ready::HANG_UP.0),
+            Object::External(file) => file.ready,
             Object::Counter(counter) => none
                 .with(Ready::READ, counter.value > 0)
                 .with(Ready::WRITE, counter.value < u64::MAX - 1),
@@ -111,7 +115,8 @@ impl Machine {
                 + write * u64::from(wanted.intersects(Ready::WRITE))
         };
         match &self.description(handle).object {
-            Object::File { .. } | Object::Device(_) | Object::Console(_) | Object::Unconnected => 0,
+            Object::File { .. } | Object::Device(_) | Object::Console(_) => 0,
+            Object::External(file) => select(file.reader_edges, file.writer_edges),
             Object::Reader(pipe) => self.pipes[pipe].reader_edges,
             Object::Writer(pipe) => self.pipes[pipe].writer_edges,
             Object::Socket { incoming, outgoing } => {

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 use sim_core::client::{self, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
-use sim_core::{NodeId, RequestId};
+use sim_core::{NodeId, Protocol, RequestId};
 
 use crate::answer::{Answer, Meaning};
 use crate::ask::Ask;
 use crate::node::{Node, Request};
+use crate::servers::Server;
 
 /// A client. It stays with its node, so that a store which promises something to each session can keep it.
 #[derive(Clone, Debug)]
@@ -28,29 +29,79 @@ pub struct Caller {
     contexts: BTreeMap<u32, Value>,
 }
 
-impl Client<Node> for Caller {
-    type Task = Ask;
-    type Asked = Ask;
-    type Told = Answer;
-    // A client of a log knows how far it has read, so its requests wait for each other.
-    const OVERLAPS: bool = false;
+/// The same client for real servers. A second `impl` on the released type would make its users' calls ambiguous.
+#[derive(Clone, Debug)]
+pub(crate) struct ServerCaller(Caller);
 
-    fn new(setup: &ClientSetup) -> Self {
+impl From<Caller> for ServerCaller {
+    fn from(caller: Caller) -> Self {
+        Self(caller)
+    }
+}
+
+/// A kind of node that serves the workloads.
+trait Served: Protocol<Request = Request, Reply = Request> {
+    type Client: Client<Self, Asked = Ask, Told = Answer>;
+}
+
+/// Makes a type the client of a kind of node, given the field that holds its [`Caller`] unless it is one.
+macro_rules! serves {
+    ($node:ty, $client:ty $(, $field:tt)?) => {
+        impl Served for $node {
+            type Client = $client;
+        }
+
+        impl Client<$node> for $client {
+            type Task = Ask;
+            type Asked = Ask;
+            type Told = Answer;
+            // A client of a log knows how far it has read, so its requests wait for each other.
+            const OVERLAPS: bool = false;
+
+            fn new(setup: &ClientSetup) -> Self {
+                Caller::at_start(setup).into()
+            }
+
+            fn next(&mut self, cx: &mut ClientContext<$node, Self>, ask: Ask) {
+                self$(.$field)?.begin(cx, ask);
+            }
+
+            fn on_answer(
+                &mut self,
+                cx: &mut ClientContext<$node, Self>,
+                _: NodeId,
+                id: RequestId,
+                answer: client::Answer<Request>,
+            ) {
+                self$(.$field)?.receive(cx, id, answer);
+            }
+
+            fn on_timer(&mut self, cx: &mut ClientContext<$node, Self>) {
+                self$(.$field)?.give_up(cx);
+            }
+        }
+    };
+}
+
+serves!(Node, Caller);
+serves!(Server, ServerCaller, 0);
+
+impl Caller {
+    fn at_start(setup: &ClientSetup) -> Self {
         let node = setup.beside.unwrap_or(NodeId(setup.me.0 % setup.nodes));
         let (offsets, processed, drained, contexts) = Default::default();
         Self { node, requests: 0, waits: None, offsets, processed, drained, token: 0, contexts }
     }
 
-    fn next(&mut self, cx: &mut ClientContext<Node, Self>, ask: Ask) {
+    fn begin<P: Served>(&mut self, cx: &mut ClientContext<P, P::Client>, ask: Ask) {
         let id = RequestId { client: cx.setup().me, number: self.requests + 1 };
         cx.invoke(id, ask.clone());
         self.ask(cx, ask);
     }
 
-    fn on_answer(
+    fn receive<P: Served>(
         &mut self,
-        cx: &mut ClientContext<Node, Self>,
-        _: NodeId,
+        cx: &mut ClientContext<P, P::Client>,
         id: RequestId,
         answer: client::Answer<Request>,
     ) {
@@ -82,15 +133,13 @@ impl Client<Node> for Caller {
         }
     }
 
-    fn on_timer(&mut self, cx: &mut ClientContext<Node, Self>) {
+    fn give_up<P: Served>(&mut self, cx: &mut ClientContext<P, P::Client>) {
         if let Some((_, ask, _)) = self.waits.take() {
             cx.complete(if ask.is_read() { Outcome::Refused } else { Outcome::Unknown });
         }
     }
-}
 
-impl Caller {
-    fn ask(&mut self, cx: &mut ClientContext<Node, Self>, ask: Ask) {
+    fn ask<P: Served>(&mut self, cx: &mut ClientContext<P, P::Client>, ask: Ask) {
         self.requests += 1;
         let id = RequestId { client: cx.setup().me, number: self.requests };
         let request = Request::new(&self.body(&ask));

@@ -2,9 +2,31 @@
 
 use std::collections::BTreeMap;
 
+use serde::Deserialize;
 use serde_json::value::RawValue;
+use sim_core::id::ClientId;
 
 const FIELDS: [&str; 4] = ["src", "dest", "body", "id"];
+
+/// A line of a program's output.
+#[derive(Deserialize)]
+pub(crate) struct Line<'a> {
+    pub(crate) src: Option<String>,
+    pub(crate) dest: String,
+    #[serde(borrow)]
+    pub(crate) body: &'a RawValue,
+}
+
+impl Line<'_> {
+    /// The number of the request that it answers.
+    pub(crate) fn in_reply_to(&self) -> Option<u32> {
+        #[derive(Deserialize)]
+        struct Reply {
+            in_reply_to: u32,
+        }
+        serde_json::from_str::<Reply>(self.body.get()).ok().map(|reply| reply.in_reply_to)
+    }
+}
 
 /// Says what is wrong with the envelope of a message. A missing `src` stands for the sender.
 pub(crate) fn check(line: &str, exists: impl Fn(&str) -> bool) -> Result<(), String> {
@@ -21,4 +43,14 @@ pub(crate) fn check(line: &str, exists: impl Fn(&str) -> bool) -> Result<(), Str
         }
         _ => Ok(()),
     }
+}
+
+/// The client that programs know by this name.
+pub(crate) fn client(name: &str) -> Option<ClientId> {
+    name.strip_prefix('c')?.parse::<u32>().ok()?.checked_sub(1).map(ClientId)
+}
+
+/// A message as programs read it.
+pub(crate) fn envelope(from: &str, to: &str, body: &str) -> String {
+    format!("{{\"src\":\"{from}\",\"dest\":\"{to}\",\"body\":{body}}}")
 }

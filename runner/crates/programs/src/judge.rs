@@ -18,98 +18,110 @@ use crate::Maelstrom;
 use crate::answer::Answer;
 use crate::ask::Ask;
 use crate::invariants::{Agreement, Converged, NeverFalls, OneLeaderPerTerm, StableLeader};
+use crate::servers::{Servers, StaysUp};
 
-/// Those of all workloads, of which a scenario names the one of its workload; and those of published states.
-pub(crate) const PROPERTIES: &[Property<Maelstrom>] = &[
-    Property::of_the_history(
-        "well_formed",
-        "every reply has the format that its request requires",
-        || by(well_formed),
-    ),
-    Property::of_the_history("echoes", "every reply echoes its request (`echo` workload)", || {
-        check(workloads::echoes)
-    }),
-    Property::of_the_history(
-        "unique_ids",
-        "no identifier is generated twice (`unique-ids` workload)",
-        || check(workloads::unique_ids),
-    ),
-    Property::of_the_history(
-        "all_delivered",
-        "every message eventually reaches every node (`broadcast` workload)",
-        || final_state(workloads::all_delivered),
-    ),
-    Property::of_the_history(
-        "all_elements",
-        "every element eventually reaches every node (`g-set` workload)",
-        || final_state(workloads::all_elements),
-    ),
-    Property::of_the_history(
-        "right_sum",
-        "the counter eventually equals the sum of all additions (`g-counter` and `pn-counter` workloads)",
-        || final_state(workloads::right_sum),
-    ),
-    Property::of_the_history(
-        "logs_keep_order",
-        "logs never lose, duplicate or reorder messages (`kafka` workload)",
-        || final_state(workloads::logs_keep_order),
-    ),
-    Property::of_the_history(
-        "linearizable",
-        "every operation takes effect atomically between its request and its reply (`lin-kv` workload)",
-        || check(workloads::linearizable),
-    ),
-    Property::of_the_history(
-        "strict_serializable",
-        "transactions appear to run one at a time, in real-time order",
-        || transactions(Consistency::StrictSerializable),
-    ),
-    Property::of_the_history("serializable", "transactions appear to run one at a time", || {
-        transactions(Consistency::Serializable)
-    }),
-    Property::of_the_history(
-        "snapshot_isolation",
-        "transactions read from a snapshot, and concurrent ones never write the same key",
-        || transactions(Consistency::SnapshotIsolation),
-    ),
-    Property::of_the_history("read_committed", "transactions read only committed data", || {
-        transactions(Consistency::ReadCommitted)
-    }),
-    Property::of_the_history(
-        "one_holder",
-        "no two clients hold the lock at the same time (for `acquire` requests)",
-        || by(leases::one_holder),
-    ),
-    Property::of_the_history(
-        "tokens_rise",
-        "every grant has a higher token than all earlier grants (for `acquire` requests)",
-        || by(leases::tokens_rise),
-    ),
-    Property::of_the_history(
-        "refused_only_if_held",
-        "the lock is refused only while another client holds it (for `acquire` requests)",
-        || by(leases::refused_only_if_held),
-    ),
-    Property::of_the_history(
-        "no_lost_write",
-        "a value is kept until a client that has read it overwrites it (for `put` requests)",
-        || final_state(siblings::no_lost_write),
-    ),
-    Property::of_the_history(
-        "no_stale_sibling",
-        "no value is returned together with one that supersedes it (for `get` requests)",
-        || by(siblings::no_stale_sibling),
-    ),
-    Property::of_the_history(
-        "same_siblings",
-        "all nodes eventually have the same values (for `get` requests)",
-        || final_state(siblings::same_siblings),
-    ),
-    Property::of_the_history(
-        "one_value_chosen",
-        "all replies for a slot return the same proposed value (for `propose` requests)",
-        || by(slots::one_value_chosen),
-    ),
+/// The properties of all workloads, followed by a subject's own. A scenario names those of its workload.
+macro_rules! with_workloads {
+    ($($own:expr),* $(,)?) => { &[
+        Property::of_the_history(
+            "well_formed",
+            "every reply has the format that its request requires",
+            || by(well_formed),
+        ),
+        Property::of_the_history("echoes", "every reply echoes its request (`echo` workload)", || {
+            check(workloads::echoes)
+        }),
+        Property::of_the_history(
+            "unique_ids",
+            "no identifier is generated twice (`unique-ids` workload)",
+            || check(workloads::unique_ids),
+        ),
+        Property::of_the_history(
+            "all_delivered",
+            "every message eventually reaches every node (`broadcast` workload)",
+            || final_state(workloads::all_delivered),
+        ),
+        Property::of_the_history(
+            "all_elements",
+            "every element eventually reaches every node (`g-set` workload)",
+            || final_state(workloads::all_elements),
+        ),
+        Property::of_the_history(
+            "right_sum",
+            "the counter eventually equals the sum of all additions (`g-counter` and `pn-counter` workloads)",
+            || final_state(workloads::right_sum),
+        ),
+        Property::of_the_history(
+            "logs_keep_order",
+            "logs never lose, duplicate or reorder messages (`kafka` workload)",
+            || final_state(workloads::logs_keep_order),
+        ),
+        Property::of_the_history(
+            "linearizable",
+            "every operation takes effect atomically between its request and its reply (`lin-kv` workload)",
+            || check(workloads::linearizable),
+        ),
+        Property::of_the_history(
+            "strict_serializable",
+            "transactions appear to run one at a time, in real-time order",
+            || transactions(Consistency::StrictSerializable),
+        ),
+        Property::of_the_history("serializable", "transactions appear to run one at a time", || {
+            transactions(Consistency::Serializable)
+        }),
+        Property::of_the_history(
+            "snapshot_isolation",
+            "transactions read from a snapshot, and concurrent ones never write the same key",
+            || transactions(Consistency::SnapshotIsolation),
+        ),
+        Property::of_the_history("read_committed", "transactions read only committed data", || {
+            transactions(Consistency::ReadCommitted)
+        }),
+        Property::of_the_history(
+            "one_holder",
+            "no two clients hold the lock at the same time (for `acquire` requests)",
+            || by(leases::one_holder),
+        ),
+        Property::of_the_history(
+            "tokens_rise",
+            "every grant has a higher token than all earlier grants (for `acquire` requests)",
+            || by(leases::tokens_rise),
+        ),
+        Property::of_the_history(
+            "refused_only_if_held",
+            "the lock is refused only while another client holds it (for `acquire` requests)",
+            || by(leases::refused_only_if_held),
+        ),
+        Property::of_the_history(
+            "no_lost_write",
+            "a value is kept until a client that has read it overwrites it (for `put` requests)",
+            || final_state(siblings::no_lost_write),
+        ),
+        Property::of_the_history(
+            "no_stale_sibling",
+            "no value is returned together with one that supersedes it (for `get` requests)",
+            || by(siblings::no_stale_sibling),
+        ),
+        Property::of_the_history(
+            "same_siblings",
+            "all nodes eventually have the same values (for `get` requests)",
+            || final_state(siblings::same_siblings),
+        ),
+        Property::of_the_history(
+            "one_value_chosen",
+            "all replies for a slot return the same proposed value (for `propose` requests)",
+            || by(slots::one_value_chosen),
+        ),
+        $($own),*
+    ] };
+}
+
+/// The properties of real servers.
+pub(crate) const OF_SERVERS: &[Property<Servers>] =
+    with_workloads![Property::invariant::<StaysUp>()];
+
+/// The properties of programs, which include those of their published states.
+pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
     Property {
         name: NeverFalls::NAME,
         about: "the published numbers listed in `config.state` never decrease on a node",

@@ -5,6 +5,7 @@
 //! - `wasi`: the calls of WASI, on the operating system of [`sim_os`]; `guest`: the WebAssembly runtimes; `packed`: the
 //!   files in a module.
 //! - `linux`: executables and scripts, on the same operating system.
+//! - `servers`: the protocol `linux`, whose nodes run real servers and a client program.
 //! - `log`: the lines of a program's log that a failure quotes.
 //! - `node`: the program as a node, from its `setup` on; `service`: the stores that Maelstrom offers to programs.
 //! - `published`: the messages of a program to the node `sim`; `invariants`: the properties of its state.
@@ -38,6 +39,7 @@ mod readings;
 mod reference;
 mod rules;
 mod running;
+mod servers;
 mod service;
 mod setup;
 mod store;
@@ -88,4 +90,10 @@ impl Subject for Maelstrom {
 #[must_use]
 pub fn engine() -> Box<dyn Engine> {
     engine::of::<Maelstrom>()
+}
+
+/// The engine for the protocol `linux`, whose nodes run real servers.
+#[must_use]
+pub fn server_engine() -> Box<dyn Engine> {
+    engine::of::<servers::Servers>()
 }

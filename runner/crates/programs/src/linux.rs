@@ -5,7 +5,7 @@ use std::path::Path;
 use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
 use sim_core::files::Call;
-use sim_linux::Guest;
+use sim_linux::{Command, Guest};
 use sim_os::{Effect, Ticket};
 
 use crate::config::{Fsync, Options};
@@ -26,7 +26,7 @@ impl Executable {
     }
 
     pub(crate) fn check_image(&self, paths: &[String]) -> Result<(), String> {
-        self.0.check_image(paths)
+        self.0.image(paths).map(drop)
     }
 
     pub(crate) fn start(
@@ -37,15 +37,20 @@ impl Executable {
         disk: &[Call],
         random: ChaCha8Rng,
     ) -> Result<Box<dyn Running>, End> {
-        let options = sim_linux::Options {
-            arguments: arguments.into(),
-            environment: options.environment().collect(),
-            image: options.image.clone(),
-            hostname: name.into(),
+        let machine = sim_linux::Options {
+            hosts: vec![name.into()],
             strict_fsync: options.fsync == Fsync::Posix,
             trace_calls: options.strace,
+            ..sim_linux::Options::default()
         };
-        let guest = Guest::start(&self.0, options, disk, random)?;
+        let image = self.0.image(&options.image).map_err(End::Unsupported)?;
+        let mut guest = Guest::boot(image, machine, disk, random)?;
+        guest.spawn(&Command {
+            executable: self.0.clone(),
+            arguments: arguments.into(),
+            environment: options.environment().collect(),
+            is_server: false,
+        })?;
         Ok(Box::new(Process { guest, log: Log::default() }))
     }
 }
@@ -70,14 +75,14 @@ impl Running for Process {
     }
 
     fn run(&mut self) -> Option<End> {
-        self.guest.run().err().map(End::from)
+        self.guest.run().map_or_else(Some, |exit| Some(exit?.end)).map(End::from)
     }
 
     fn take_effects(&mut self) -> Vec<Effect> {
         let effects = self.guest.machine().take_effects();
         for effect in &effects {
             match effect {
-                Effect::Log(line) => self.log.add(line),
+                Effect::Log(line) | Effect::ServerLog(line) => self.log.add(line),
                 // A crash takes several steps, so only a message shows that the program has survived.
                 Effect::Output(_) => self.log.survived(),
                 Effect::Disk(_) | Effect::Barrier(_) => {}
@@ -99,7 +104,7 @@ impl From<sim_linux::End> for End {
     fn from(end: sim_linux::End) -> Self {
         match end {
             sim_linux::End::Exited(code) => Self::Exited(code.into()),
-            sim_linux::End::Failed(why) => Self::Failed(why),
+            sim_linux::End::Killed(_) | sim_linux::End::Failed(_) => Self::Failed(end.to_string()),
             sim_linux::End::Unsupported(why) => Self::Unsupported(why),
         }
     }

@@ -36,8 +36,10 @@ const UNSUPPORTED: [(&str, &str); 4] = [
 const NO_THREADS: &str = "WASI has no threads; run it as a Linux program instead";
 
 /// What is remembered of a log.
-#[derive(Default, Clone, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Log {
+    /// The number of lines that `last` keeps.
+    quoted: usize,
     last: VecDeque<String>,
     /// The latest statement of a cause since the program last waited.
     cause: Vec<String>,
@@ -56,14 +58,25 @@ enum Within {
     Traceback(Option<String>),
 }
 
+impl Default for Log {
+    fn default() -> Self {
+        Self::quoting(QUOTED)
+    }
+}
+
 impl Log {
+    /// A log of which this many last lines are quoted, unless it states a cause.
+    pub(crate) const fn quoting(lines: usize) -> Self {
+        Self { quoted: lines, last: VecDeque::new(), cause: Vec::new(), within: Within::Nothing }
+    }
+
     pub(crate) fn add(&mut self, line: &str) {
         let line = clipped(line);
         if line.is_empty() {
             return;
         }
         self.within = self.read(&line);
-        if self.last.len() == QUOTED {
+        if self.last.len() == self.quoted {
             self.last.pop_front();
         }
         self.last.push_back(line);

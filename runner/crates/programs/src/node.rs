@@ -4,17 +4,15 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use serde::Deserialize;
 use serde_json::Value;
-use serde_json::value::RawValue;
 use sim_core::check::fail_node;
 use sim_core::files::{Call, Files};
-use sim_core::id::ClientId;
 use sim_core::protocol::{DiskDone, Medium, Recovered, Tag};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Effect, Ticket};
 
 use crate::config::Config;
+use crate::envelope::{Line, client, envelope};
 use crate::log::{Log, clipped};
 use crate::published::{PUBLISHED, Published, ROLES, SIM, State};
 use crate::reference::Reference;
@@ -44,7 +42,17 @@ pub type Request = Message;
 
 impl Message {
     pub(crate) fn new(body: &Value) -> Self {
-        Self { body: body.to_string().into(), source: None }
+        Self::from_text(&body.to_string())
+    }
+
+    pub(crate) fn from_text(body: &str) -> Self {
+        Self { body: body.into(), source: None }
+    }
+
+    /// The name of the client and the body with which a program receives this request.
+    pub(crate) fn sent_as(&self, id: RequestId) -> (String, String) {
+        let fields = self.body.strip_suffix('}').expect("a request is an object");
+        (format!("c{}", id.client.0 + 1), format!("{fields},\"msg_id\":{}}}", id.number))
     }
 
     pub(crate) fn body(&self) -> &str {
@@ -77,6 +85,22 @@ impl fmt::Debug for Message {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Wake;
 
+impl Wake {
+    /// Moves the timer to a deadline, unless it is already `set` for that.
+    pub(crate) fn reschedule<P: Protocol<Timer = Self>>(
+        cx: &mut Context<P>,
+        set: &mut Option<Time>,
+        deadline: Option<Time>,
+    ) {
+        if std::mem::replace(set, deadline) != deadline {
+            match deadline {
+                Some(at) => cx.set_timer(Self, at.since(cx.now().min(at))),
+                None => cx.cancel_timer(Self),
+            }
+        }
+    }
+}
+
 /// A node.
 #[derive(Debug)]
 pub struct Node {
@@ -100,21 +124,6 @@ enum Process {
     Program(Box<dyn Running>),
     Service(Service),
     Reference(Box<Reference>),
-}
-
-/// A line of a program.
-#[derive(Deserialize)]
-struct Line<'a> {
-    src: Option<String>,
-    dest: String,
-    #[serde(borrow)]
-    body: &'a RawValue,
-}
-
-/// The part of a body that a reply to a client needs.
-#[derive(Deserialize)]
-struct Reply {
-    in_reply_to: Option<u32>,
 }
 
 impl Protocol for Node {
@@ -202,9 +211,8 @@ impl Protocol for Node {
             Process::Reference(reference) => return reference.request(cx, id, &request.value()),
             Process::NotStarted | Process::Program(_) => {}
         }
-        let fields = request.body.strip_suffix('}').expect("a request is an object");
-        let body = format!("{fields},\"msg_id\":{}}}", id.number);
-        let request = self.setup.admit(format!("c{}", id.client.0 + 1), body);
+        let (client, body) = request.sent_as(id);
+        let request = self.setup.admit(client, body);
         self.hear(cx, request);
     }
 
@@ -271,7 +279,9 @@ impl Node {
     fn carry_out(&mut self, cx: &mut Context<Self>, effect: Effect) {
         match effect {
             Effect::Output(line) => self.say(cx, &line),
-            Effect::Log(line) => tracing::info!(target: "stderr", "{line}"),
+            Effect::Log(line) | Effect::ServerLog(line) => {
+                tracing::info!(target: "stderr", "{line}")
+            }
             Effect::Disk(call) => cx.write(call),
             Effect::Barrier(Ticket(number)) => cx.sync(Tag(number)),
         }
@@ -283,13 +293,7 @@ impl Node {
             self.fail(&why);
         }
         let deadline = deadline.into_iter().chain(self.setup.deadline()).min();
-        if self.wakes != deadline {
-            match deadline {
-                Some(at) => cx.set_timer(Wake, at.since(cx.now().min(at))),
-                None => cx.cancel_timer(Wake),
-            }
-            self.wakes = deadline;
-        }
+        Wake::reschedule(cx, &mut self.wakes, deadline);
     }
 
     /// Ends the run because the program has ended.
@@ -350,15 +354,14 @@ impl Node {
             let (to, line) = (clipped(&said.dest), clipped(line));
             fail_node(format!("{me} sent a message to {to:?}, but there is no such node: {line}"))
         };
-        let reply = serde_json::from_str::<Reply>(body).ok().and_then(|reply| reply.in_reply_to);
-        let Some(number) = reply else {
+        let Some(number) = said.in_reply_to() else {
             fail_node(format!(
                 "{me} replied to {} without `in_reply_to`, the `msg_id` of the request: {}",
                 said.dest,
                 clipped(line)
             ))
         };
-        cx.reply(RequestId { client, number }, Message { body: body.into(), source: None });
+        cx.reply(RequestId { client, number }, Message::from_text(body));
     }
 
     /// Takes a message to the node `sim`.
@@ -372,14 +375,4 @@ impl Node {
             Err(why) => fail_node(format!("{} sent `{SIM}` {}: {why}", self.name(), clipped(body))),
         }
     }
-}
-
-/// The client that programs know by this name.
-fn client(name: &str) -> Option<ClientId> {
-    name.strip_prefix('c')?.parse::<u32>().ok()?.checked_sub(1).map(ClientId)
-}
-
-/// A message as programs read it.
-fn envelope(from: &str, to: &str, body: &str) -> String {
-    format!("{{\"src\":\"{from}\",\"dest\":\"{to}\",\"body\":{body}}}")
 }

@@ -111,7 +111,7 @@ impl System {
         is_blocking: bool,
         mut machine: Machine,
     ) -> Self {
-        let mut descriptors = Descriptors::standard(&mut machine);
+        let mut descriptors = Descriptors::standard(&mut machine, 1);
         let flags = Flags { read: true, ..Flags::default() };
         let root = machine.open(Ino::ROOT, "/", OpenOptions { flags, ..OpenOptions::default() });
         root.and_then(|root| descriptors.insert(root, false)).expect("the root can be opened");

@@ -1,7 +1,7 @@
 //! Creating, copying and controlling descriptors.
 
 use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
-use sim_os::{Errno, Handle, Limit, Lock};
+use sim_os::{Handle, Limit};
 
 use super::check_flags;
 use crate::abi::{Struct, int};
@@ -40,6 +40,22 @@ impl Guest {
 
     pub(super) fn close(&mut self, descriptor: u64) -> Reply {
         self.process.descriptors.close(&mut self.machine, descriptor as u32)?;
+        Ok(0)
+    }
+
+    pub(super) fn close_range(&mut self, first: u32, last: u32, flags: u32) -> Reply {
+        check_flags(flags.cast_signed(), libc::CLOSE_RANGE_CLOEXEC.cast_signed())?;
+        if first > last {
+            return fail(libc::EINVAL);
+        }
+        let open = self.process.descriptors.open().filter(|it| (first..=last).contains(it));
+        for descriptor in open.map(u64::from).collect::<Vec<_>>() {
+            if flags == 0 {
+                self.close(descriptor)?
+            } else {
+                self.set_closes_on_exec(descriptor, true)?
+            };
+        }
         Ok(0)
     }
 
@@ -87,9 +103,9 @@ impl Guest {
                 flags.append = int(argument) & O_APPEND != 0;
                 Ok(0)
             }
-            // Record locks only exclude other processes, and there are none.
-            libc::F_SETLK | libc::F_SETLKW => Ok(0),
-            libc::F_GETLK => self.tracee.put(argument, Struct::default().u16(libc::F_UNLCK as u16)),
+            libc::F_GETLK..=libc::F_SETLKW | libc::F_OFD_GETLK..=libc::F_OFD_SETLKW => {
+                self.record_lock(handle, command, argument)
+            }
             _ => unsupported(format!("with the command {command}")),
         }
     }
@@ -121,28 +137,15 @@ impl Guest {
                 self.machine.flags_mut(handle).nonblocking = self.tracee.read_u32(argument)? != 0;
                 Ok(0)
             }
-            libc::FIONREAD => self
-                .tracee
-                .put(argument, Struct::default().u32(self.machine.available(handle) as u32)),
+            libc::FIONREAD => {
+                let available = self.sockets.available(&self.machine, handle);
+                self.tracee.put(argument, Struct::default().u32(available as u32))
+            }
             // Nothing is a terminal.
             libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP => fail(libc::ENOTTY),
             // As on ext4, files cannot share their blocks.
             libc::FICLONE => fail(libc::EOPNOTSUPP),
             request => unsupported(format!("with the request {request:#x}")),
         }
-    }
-
-    pub(super) fn flock(&mut self, descriptor: u64, operation: i32) -> Reply {
-        let lock = match operation & !libc::LOCK_NB {
-            libc::LOCK_SH => Some(Lock::Shared),
-            libc::LOCK_EX => Some(Lock::Exclusive),
-            libc::LOCK_UN => None,
-            _ => return fail(libc::EINVAL),
-        };
-        let result = self.machine.lock(self.handle(descriptor)?, lock);
-        if result == Err(Errno::Again.into()) && operation & libc::LOCK_NB == 0 {
-            return Err(self.block(self.any_change()));
-        }
-        Ok(result.map(|()| 0)?)
     }
 }

@@ -1,6 +1,8 @@
 //! Reading, writing and syncing open files.
 
-use sim_os::{Errno, Error, Handle, Kind, Limit, Seek};
+use std::net::SocketAddrV4;
+
+use sim_os::{Errno, Error, FileSystem, Handle, Kind, Limit, Seek};
 
 use crate::abi::{field, int};
 use crate::end::{Abort, Reply, fail, unsupported};
@@ -31,8 +33,10 @@ pub(super) enum Buffers {
 pub(super) struct Transfer {
     /// The offset in a file, if it is not the current position.
     pub(super) offset: Option<u64>,
-    /// `MSG_DONTWAIT`, `MSG_PEEK` and `MSG_NOSIGNAL`.
+    /// The flags of `send` and `recv`.
     pub(super) flags: i32,
+    /// The receiver of a datagram, if it is not the peer of the socket.
+    pub(super) to: Option<SocketAddrV4>,
 }
 
 impl Guest {
@@ -47,15 +51,12 @@ impl Guest {
     pub(super) fn read_with(&mut self, handle: Handle, to: Buffers, how: Transfer) -> Reply {
         let buffers = self.buffers(to)?;
         let room = buffers.iter().map(|(_, length)| length).sum();
-        let result = match how.offset {
-            Some(offset) => self.machine.read_at(handle, offset, room),
-            None if how.flags & libc::MSG_PEEK != 0 => self.machine.peek(handle, room),
-            None => self.machine.read(handle, room),
+        let bytes = match self.try_read(handle, room, how) {
+            Err(Abort::Errno(libc::EAGAIN)) => {
+                return self.would_block(handle, how.flags, libc::SO_RCVTIMEO);
+            }
+            result => result?,
         };
-        if result == Err(WOULD_BLOCK) {
-            return Err(self.would_block(handle, how));
-        }
-        let bytes = result?;
         let mut rest = &bytes[..];
         for (address, length) in buffers {
             let (part, later) = rest.split_at(length.min(rest.len()));
@@ -66,6 +67,17 @@ impl Guest {
             rest = later;
         }
         Ok(self.transferred(bytes.len() as u64))
+    }
+
+    fn try_read(&mut self, handle: Handle, room: usize, how: Transfer) -> Reply<Vec<u8>> {
+        match how.offset {
+            Some(offset) => Ok(self.machine.read_at(handle, offset, room)?),
+            None if self.event_files.contains_key(&handle) => self.read_event_file(handle, room),
+            None if self.sockets.contains(handle) => {
+                self.sockets.receive(&mut self.machine, handle, room, how.flags)
+            }
+            None => Ok(self.machine.read(handle, room)?),
+        }
     }
 
     /// Ends a read whose last bytes did not fit, because a buffer was invalid. Linux has not
@@ -108,33 +120,49 @@ impl Guest {
             bytes.extend(self.tracee.read(address + skipped as u64, length - skipped)?);
             skip -= skipped;
         }
-        let result = match how.offset {
+        match self.try_write(handle, &bytes, how) {
+            Ok(written) => {
+                self.thread_mut().call.written += written as u64;
+                let is_stream =
+                    matches!(self.machine.metadata(handle).kind, Kind::Pipe | Kind::Socket);
+                if !is_stream || written == bytes.len() {
+                    return Ok(());
+                }
+            }
+            Err(Abort::Errno(libc::EAGAIN)) => {}
+            Err(Abort::Errno(libc::EPIPE)) if how.flags & libc::MSG_NOSIGNAL == 0 => {
+                return self.signal_thread(self.current, libc::SIGPIPE).and(fail(libc::EPIPE));
+            }
+            Err(other) => return Err(other),
+        }
+        self.would_block(handle, how.flags, libc::SO_SNDTIMEO)
+    }
+
+    fn try_write(&mut self, handle: Handle, bytes: &[u8], how: Transfer) -> Reply<usize> {
+        match how.offset {
             // On Linux, `O_APPEND` overrides the offset; see the bugs in pwrite(2).
             Some(offset) => {
                 let end = self.machine.metadata(handle).length;
                 let offset = if self.machine.flags(handle).append { end } else { offset };
-                self.machine.write_at(handle, offset, &bytes).map(|()| bytes.len())
+                Ok(self.machine.write_at(handle, offset, bytes).map(|()| bytes.len())?)
             }
-            None => self.machine.write(handle, &bytes),
-        };
-        if result == Err(Errno::Pipe.into()) && how.flags & libc::MSG_NOSIGNAL == 0 {
-            self.send_signal(Some(self.current), libc::SIGPIPE)?;
+            None if self.sockets.contains(handle) => {
+                self.sockets.send(&mut self.machine, handle, bytes, how.to)
+            }
+            None => Ok(self.machine.write(handle, bytes)?),
         }
-        let written = if result == Err(WOULD_BLOCK) { 0 } else { result? };
-        self.thread_mut().call.written += written as u64;
-        let is_stream = matches!(self.machine.metadata(handle).kind, Kind::Pipe | Kind::Socket);
-        if result == Err(WOULD_BLOCK) || (is_stream && written < bytes.len()) {
-            return Err(self.would_block(handle, how));
-        }
-        Ok(())
     }
 
-    fn would_block(&mut self, handle: Handle, how: Transfer) -> Abort {
-        if self.machine.flags(handle).nonblocking || how.flags & libc::MSG_DONTWAIT != 0 {
+    /// Waits for a file, or fails with `EAGAIN`. `timeout` is the option that limits the wait for a socket.
+    pub(super) fn would_block<T>(&mut self, handle: Handle, flags: i32, timeout: i32) -> Reply<T> {
+        if self.machine.flags(handle).nonblocking || flags & libc::MSG_DONTWAIT != 0 {
             self.polled_in_vain();
-            return Abort::Errno(libc::EAGAIN);
+            return fail(libc::EAGAIN);
         }
-        self.block(self.any_change())
+        match self.sockets.get(handle).ok().and_then(|socket| socket.options.timeout(timeout)) {
+            Some(timeout) => self.sleep(self.any_change(), Some(timeout)).and(fail(libc::EAGAIN)),
+            None => Err(self.block(self.any_change())),
+        }
     }
 
     /// A thread that transfers data is not idle.
@@ -164,17 +192,26 @@ impl Guest {
         Ok(shortened.collect())
     }
 
-    pub(super) fn sync(&mut self, handle: Handle) -> Reply<()> {
+    pub(super) fn sync(&mut self, handle: Handle) -> Reply {
+        let Some(ino) = self.machine.ino(handle) else { return fail(libc::EINVAL) };
+        self.sync_with(|fs| fs.sync(ino))
+    }
+
+    /// Asks the file system for syncs at the first attempt of a call, and waits for the disk.
+    pub(super) fn sync_with(
+        &mut self,
+        ask: impl FnOnce(&mut FileSystem) -> sim_os::Result<()>,
+    ) -> Reply {
         let ticket = match self.thread().call.ticket {
             Some(ticket) => ticket,
-            None => self.machine.sync(handle)?,
+            None => ask(self.machine.fs()).map(|()| self.machine.barrier())?,
         };
         self.thread_mut().call.ticket = Some(ticket);
         match self.machine.finish_sync(ticket) {
             Err(WOULD_BLOCK) => Err(Abort::Wait(Wait::Disk(self.machine.changes()))),
             result => {
                 self.machine.charge(Limit::WakeUps, 1)?;
-                Ok(result?)
+                Ok(result.map(|()| 0)?)
             }
         }
     }
@@ -222,7 +259,7 @@ impl Guest {
 }
 
 fn at(offset: Option<u64>) -> Reply<Transfer> {
-    Ok(Transfer { offset: offset.map(non_negative).transpose()?, flags: 0 })
+    Ok(Transfer { offset: offset.map(non_negative).transpose()?, ..Transfer::default() })
 }
 
 /// Checks an argument of type `off_t`.

@@ -6,6 +6,7 @@ use syscalls::Sysno;
 
 use super::check_flags;
 use crate::abi::{PAGE, int};
+use crate::address_space::{Backing, Place};
 use crate::end::{Abort, Reply, fail, unsupported};
 use crate::guest::Guest;
 use crate::tracee::GUEST_END;
@@ -54,7 +55,9 @@ impl Guest {
         )?;
         let length = pages(0, length)?;
         let start = self.place(hint, length, flags)?;
-        // There is no other process to share anonymous memory with.
+        if flags & MAP_ANONYMOUS != 0 && is_shared {
+            return self.map_shared_zeros(start, length, protection);
+        }
         if flags & MAP_ANONYMOUS != 0 {
             return self.map_zeros(start, length, protection);
         }
@@ -65,7 +68,9 @@ impl Guest {
         }
         match (self.machine.metadata(handle).kind, self.machine.ino(handle)) {
             (Kind::File, Some(ino)) if is_shared && self.machine.fs().is_writable(ino) => {
-                unsupported("with MAP_SHARED on a file of the disk")
+                let (pages, first) =
+                    (self.pages_of(ino)?, Place { backing: Backing::File(ino), offset });
+                self.map_shared(&pages, start..start + length, first, protection, access.write)
             }
             (Kind::File, Some(ino)) => self.map_file(start, length, protection, ino, offset),
             (Kind::Device, _) => unsupported("on a device"),
@@ -74,8 +79,8 @@ impl Guest {
     }
 
     /// Chooses the address of a new mapping.
-    fn place(&self, hint: u64, length: u64, flags: i32) -> Reply {
-        let memory = &self.process.memory;
+    pub(super) fn place(&self, hint: u64, length: u64, flags: i32) -> Reply {
+        let memory = self.process.memory.borrow();
         if flags & (MAP_FIXED | MAP_FIXED_NOREPLACE) != 0 {
             if hint >= GUEST_END {
                 return unsupported(format!("at a fixed address above {GUEST_END:#x}"));
@@ -92,7 +97,19 @@ impl Guest {
         let (length, flags) = (pages(start, length)?, REAL_FLAGS | MAP_ANONYMOUS);
         self.tracee
             .inject(Sysno::mmap, &[start, length, protection as u64, flags as u64, u64::MAX])?;
-        self.process.memory.insert(start, length);
+        self.process.memory.borrow_mut().insert(start, length);
+        Ok(start)
+    }
+
+    /// Maps memory that child processes will share.
+    fn map_shared_zeros(&mut self, start: u64, length: u64, protection: i32) -> Reply {
+        let flags = REAL_FLAGS & !MAP_PRIVATE | libc::MAP_SHARED | MAP_ANONYMOUS;
+        self.tracee
+            .inject(Sysno::mmap, &[start, length, protection as u64, flags as u64, u64::MAX])?;
+        self.shared_memory.last_number += 1;
+        let first =
+            Place { backing: Backing::Anonymous(self.shared_memory.last_number), offset: 0 };
+        self.process.memory.borrow_mut().insert_shared(start, length, first);
         Ok(start)
     }
 
@@ -109,8 +126,8 @@ impl Guest {
         let path = self.machine.fs().image_path(ino).and_then(|path| self.image.use_file(path));
         if let Some(path) = path {
             let arguments = [start, length, protection as u64, REAL_FLAGS as u64, 0, offset];
-            self.tracee.map_host_file(&path, arguments)?;
-            self.process.memory.insert(start, length);
+            self.tracee.map_host_file(&path, libc::O_RDONLY, arguments)?;
+            self.process.memory.borrow_mut().insert(start, length);
         } else {
             self.map_zeros(start, length, READ_WRITE)?;
             self.tracee.write(start, &self.machine.fs().read(ino, offset, length as usize)?)?;
@@ -122,14 +139,16 @@ impl Guest {
     pub(super) fn munmap(&mut self, start: u64, length: u64) -> Reply {
         let length = pages(start, length).or(fail(libc::EINVAL))?;
         self.tracee.inject(Sysno::munmap, &[start, length])?;
-        self.process.memory.remove(start, length);
+        self.process.memory.borrow_mut().remove(start, length);
+        self.shared_memory.may_be_unmapped = true;
         Ok(0)
     }
 
     pub(super) fn mremap(&mut self, start: u64, old: u64, new: u64, flags: i32) -> Reply {
         check_flags(flags, libc::MREMAP_MAYMOVE)?;
         let (old, new) = (pages(start, old)?, pages(0, new)?);
-        let memory = &self.process.memory;
+        let mut memory = self.process.memory.borrow_mut();
+        let shared = memory.shared_within(start, 1).next().map(|range| range.place(start));
         let (target, flags) = if new <= old || memory.is_free(start + old, new - old) {
             (start, 0)
         } else {
@@ -137,20 +156,33 @@ impl Guest {
             (target.ok_or(Abort::Errno(libc::ENOMEM))?, flags | libc::MREMAP_FIXED)
         };
         self.tracee.inject(Sysno::mremap, &[start, old, new, flags as u64, target])?;
-        self.process.memory.remove(start, old);
-        self.process.memory.insert(target, new);
+        memory.remove(start, old);
+        match shared {
+            Some(first) => memory.insert_shared(target, new, first),
+            None => memory.insert(target, new),
+        }
         Ok(target)
     }
 
     /// Passes on a call that changes a range of memory, but neither maps nor unmaps it.
-    pub(super) fn change_memory(
-        &mut self,
-        call: Sysno,
-        start: u64,
-        length: u64,
-        how: u64,
-    ) -> Reply {
+    fn change_memory(&mut self, call: Sysno, start: u64, length: u64, how: u64) -> Reply {
         self.tracee.inject(call, &[start, pages(start, length)?, how])
+    }
+
+    pub(super) fn mprotect(&mut self, start: u64, length: u64, protection: u64) -> Reply {
+        self.note_protection(start, length, int(protection));
+        self.change_memory(Sysno::mprotect, start, length, protection)
+    }
+
+    /// Syncs whole files, which is more than the range requires.
+    pub(super) fn msync(&mut self, start: u64, length: u64, flags: u64) -> Reply {
+        // The real call checks the arguments.
+        self.change_memory(Sysno::msync, start, length, flags)?;
+        let files = self.mapped_files(start, length);
+        if int(flags) & libc::MS_SYNC == 0 || files.is_empty() {
+            return Ok(0);
+        }
+        self.sync_with(|fs| files.into_iter().try_for_each(|ino| fs.sync(ino)))
     }
 
     pub(super) fn madvise(&mut self, start: u64, length: u64, advice: i32) -> Reply {
@@ -158,6 +190,10 @@ impl Guest {
             // After `MADV_FREE`, the contents would depend on the host's memory pressure.
             libc::MADV_DONTNEED | libc::MADV_FREE => {
                 self.change_memory(Sysno::madvise, start, length, libc::MADV_DONTNEED as u64)
+            }
+            // Random number generators rely on this to notice a `fork`.
+            libc::MADV_WIPEONFORK | libc::MADV_KEEPONFORK => {
+                self.change_memory(Sysno::madvise, start, length, advice as u64)
             }
             libc::MADV_NORMAL..=libc::MADV_WILLNEED | libc::MADV_DONTFORK..=libc::MADV_PAGEOUT => {
                 Ok(0)
@@ -169,7 +205,7 @@ impl Guest {
 
     /// Returns the end of the heap, which stays where it is if it cannot be moved.
     pub(super) fn brk(&mut self, end: u64) -> Reply {
-        let heap = self.process.memory.heap.clone();
+        let heap = self.process.memory.borrow().heap.clone();
         if !(heap.start..GUEST_END).contains(&end) {
             return Ok(heap.end);
         }
@@ -177,12 +213,12 @@ impl Guest {
         if new < old {
             self.munmap(new, old - new)?;
         } else if new > old {
-            if !self.process.memory.is_free(old, new - old) {
+            if !self.process.memory.borrow().is_free(old, new - old) {
                 return Ok(heap.end);
             }
             self.map_zeros(old, new - old, READ_WRITE)?;
         }
-        self.process.memory.heap.end = end;
+        self.process.memory.borrow_mut().heap.end = end;
         Ok(end)
     }
 }

@@ -4,7 +4,7 @@ use libc::{
     O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOCTTY,
     O_NOFOLLOW, O_NONBLOCK, O_SYNC, O_TRUNC,
 };
-use sim_os::{Flags, Ino, Kind, OpenOptions, Seek};
+use sim_os::{Builtin, Flags, Ino, Kind, OpenOptions, Seek};
 
 use super::check_flags;
 use super::descriptors::O_LARGEFILE;
@@ -28,6 +28,20 @@ const OPEN_FLAGS: i32 = O_ACCMODE
     | O_SYNC
     | O_TRUNC;
 
+/// The descriptor that a path such as `/dev/stdout` or `/dev/fd/5` refers to.
+fn named_descriptor(path: &str) -> Option<u64> {
+    match path {
+        "/dev/stdin" => Some(0),
+        "/dev/stdout" => Some(1),
+        "/dev/stderr" => Some(2),
+        _ => path
+            .strip_prefix("/dev/fd/")
+            .or_else(|| path.strip_prefix("/proc/self/fd/"))?
+            .parse()
+            .ok(),
+    }
+}
+
 /// Reading the arguments.
 impl Guest {
     /// A path, and the directory that it is relative to.
@@ -36,12 +50,23 @@ impl Guest {
         if self.options.trace_calls {
             self.thread_mut().call.paths.push(path.clone());
         }
+        self.prepare_lookup(&path)?;
         let base = match int(directory) {
             _ if path.starts_with('/') => Ino::ROOT,
             libc::AT_FDCWD => self.process.directory,
             _ => self.directory(directory)?,
         };
         Ok((base, path))
+    }
+
+    /// Updates the file at a path if it depends on the current process.
+    pub(crate) fn prepare_lookup(&mut self, path: &str) -> Reply<()> {
+        if path == "/proc/self/exe" {
+            self.machine
+                .fs()
+                .install(&path[1..], Builtin::Symlink(self.process.executable.clone()))?;
+        }
+        Ok(())
     }
 
     /// The file at a path.
@@ -61,14 +86,22 @@ impl Guest {
         self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::EINVAL), Ok)
     }
 
-    const fn permissions(&self, mode: u64) -> u32 {
+    pub(super) const fn permissions(&self, mode: u64) -> u32 {
         mode as u32 & 0o7777 & !self.process.umask
     }
 }
 
 impl Guest {
     pub(super) fn open(&mut self, directory: u64, path: u64, flags: i32, mode: u64) -> Reply {
-        let (base, path) = self.path(directory, path)?;
+        let (base, mut path) = self.path(directory, path)?;
+        if let Some(descriptor) = named_descriptor(&path) {
+            // Linux opens a file again, with a position of its own. A stream has none.
+            let file = self.machine.ino(self.handle(descriptor).or(fail(libc::ENOENT))?);
+            match file.and_then(|ino| self.machine.fs().path_of(ino)) {
+                Some(name) => path = name,
+                None => return self.duplicate(descriptor, 0, flags & O_CLOEXEC != 0),
+            }
+        }
         // Not all file systems have anonymous files, so programs fall back when they see this error.
         if flags & libc::O_TMPFILE == libc::O_TMPFILE {
             return fail(libc::EOPNOTSUPP);

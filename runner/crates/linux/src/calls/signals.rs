@@ -1,15 +1,14 @@
-//! Signals. They come from the guest itself, from its timers, and from faults. None reaches the real
+//! Signals. They come from the processes of the guest, from timers, and from faults. None reaches the real
 //! process: we build the handler's stack frame ourselves, as the kernel would.
 
 use std::collections::BTreeMap;
 
 use libc::{SIGKILL, SIGSEGV, SIGSTOP};
-use nix::sys::signal::Signal;
 
 use crate::abi::{Struct, field, int};
 use crate::end::{Abort, End, Reply, fail, unsupported};
-use crate::guest::{Guest, PID, USER};
-use crate::thread::{Tid, Wait};
+use crate::guest::{Guest, USER};
+use crate::thread::{Thread, Tid, Wait};
 use crate::tracee::Registers;
 
 /// A signal as a member of a set.
@@ -18,11 +17,11 @@ const fn bit(signal: i32) -> u64 {
 }
 
 /// The member of a set that is delivered first.
-const fn first(set: u64) -> Option<i32> {
+pub(super) const fn first(set: u64) -> Option<i32> {
     if set == 0 { None } else { Some(set.trailing_zeros().cast_signed() + 1) }
 }
 
-const UNBLOCKABLE: u64 = bit(SIGKILL) | bit(SIGSTOP);
+pub(super) const UNBLOCKABLE: u64 = bit(SIGKILL) | bit(SIGSTOP);
 const IGNORED_BY_DEFAULT: u64 =
     bit(libc::SIGCHLD) | bit(libc::SIGCONT) | bit(libc::SIGURG) | bit(libc::SIGWINCH);
 const STOPPING: u64 = bit(SIGSTOP) | bit(libc::SIGTSTP) | bit(libc::SIGTTIN) | bit(libc::SIGTTOU);
@@ -90,8 +89,8 @@ impl Action {
 pub(crate) struct ProcessSignals {
     actions: BTreeMap<i32, Action>,
     pending: u64,
-    /// The `siginfo` of each pending signal that a timer has sent.
-    from_timers: BTreeMap<i32, Struct>,
+    /// The `siginfo` of each pending signal.
+    infos: BTreeMap<i32, Struct>,
 }
 
 impl ProcessSignals {
@@ -114,11 +113,27 @@ impl ProcessSignals {
     }
 
     /// Makes a standard signal pending, unless it already is.
-    pub(super) fn send_from_timer(&mut self, signal: i32, info: Struct) {
+    pub(crate) fn send(&mut self, signal: i32, info: Struct) {
         if self.pending & bit(signal) == 0 {
             self.pending |= bit(signal);
-            self.from_timers.insert(signal, info);
+            self.infos.insert(signal, info);
         }
+    }
+
+    /// A child has the same handlers, and no pending signal.
+    pub(crate) fn fork(&self) -> Self {
+        Self { actions: self.actions.clone(), ..Self::default() }
+    }
+
+    /// Whether the children of the process remain until it waits for them; see the notes of wait(2).
+    pub(crate) fn keeps_zombies(&self) -> bool {
+        let action = self.action(libc::SIGCHLD);
+        action.handler != IGNORE && !action.has(libc::SA_NOCLDWAIT)
+    }
+
+    /// Whether the process must end before it does anything else.
+    pub(crate) const fn is_killed(&self) -> bool {
+        self.pending & bit(SIGKILL) != 0
     }
 
     /// A new program has no handlers, but ignores what the old one ignored.
@@ -141,6 +156,17 @@ pub(crate) struct ThreadSignals {
 }
 
 impl ThreadSignals {
+    /// The state of a thread that this one creates. A new process can return from a handler that its
+    /// parent had entered.
+    pub(crate) fn inherited(&self, is_new_process: bool) -> Self {
+        let new = Self { mask: self.mask, ..Self::default() };
+        if is_new_process {
+            Self { stack: self.stack, interrupted: self.interrupted.clone(), ..new }
+        } else {
+            new
+        }
+    }
+
     fn is_on_stack(&self, pointer: u64) -> bool {
         self.stack.is_some_and(|(start, size)| pointer > start && pointer - start <= size)
     }
@@ -156,39 +182,57 @@ impl ThreadSignals {
 
 /// Sending and delivering.
 impl Guest {
-    /// Makes a signal pending for a thread, or for the process.
-    pub(crate) fn send_signal(&mut self, thread: Option<Tid>, signal: i32) -> Reply<()> {
-        let pending = match thread.map(|tid| self.threads.get_mut(&tid)) {
-            Some(Some(thread)) => &mut thread.signals.pending,
-            Some(None) => return fail(libc::ESRCH),
-            None => &mut self.process.signals.pending,
-        };
-        if signal >= FIRST_REAL_TIME && *pending & bit(signal) != 0 {
-            return unsupported("to queue a real-time signal twice");
-        }
+    /// Makes a signal pending for a thread that exists.
+    pub(super) fn signal_thread(&mut self, tid: Tid, signal: i32) -> Reply<()> {
+        let pending = &mut self.threads.get_mut(&tid).expect("the thread exists").signals.pending;
+        check_not_queued(*pending, signal)?;
         *pending |= bit(signal);
         Ok(())
     }
 
-    pub(crate) fn pending_signals(&self, tid: Tid) -> u64 {
-        self.threads[&tid].signals.pending | self.process.signals.pending
+    /// Sends a signal from the current process to one that exists.
+    pub(super) fn signal_process(&mut self, pid: Tid, signal: i32) -> Reply<()> {
+        let info = signal_info(signal, libc::SI_USER).u32(self.process.pid).u32(USER);
+        let signals = &mut self.find_process_mut(pid).expect("the process exists").signals;
+        check_not_queued(signals.pending, signal)?;
+        signals.send(signal, info);
+        Ok(())
     }
 
-    /// The signals that a thread must act on before it continues.
-    pub(crate) fn due_signals(&self, tid: Tid) -> u64 {
-        let mut shared = self.process.signals.pending;
-        // Like Linux, we prefer the first thread for a signal that was sent to the process.
-        if shared != 0 && tid != PID {
-            shared &= self.threads.get(&PID).map_or(u64::MAX, |first| first.signals.mask);
+    pub(crate) fn signal_from_kernel(&mut self, pid: Tid, signal: i32) {
+        if let Some(process) = self.find_process_mut(pid) {
+            process.signals.send(signal, signal_info(signal, libc::SI_KERNEL));
         }
-        let signals = &self.threads[&tid].signals;
-        let due = (signals.pending | shared) & !signals.mask;
-        due & !self.process.signals.ignored(due)
+    }
+
+    fn shared_signals(&self, thread: &Thread) -> &ProcessSignals {
+        &self.find_process(thread.pid).expect("the process of a thread is alive").signals
+    }
+
+    /// The signals that are pending for a thread or its process. There are none after it has ended.
+    pub(crate) fn pending_signals(&self, tid: Tid) -> u64 {
+        self.threads.get(&tid).map_or(0, |it| it.signals.pending | self.shared_signals(it).pending)
+    }
+
+    /// The signals that the current thread must act on before it continues.
+    pub(crate) fn due_signals(&self) -> u64 {
+        self.due_signals_of(self.current, self.thread())
+    }
+
+    pub(crate) fn due_signals_of(&self, tid: Tid, thread: &Thread) -> u64 {
+        let of_process = self.shared_signals(thread);
+        let mut shared = of_process.pending;
+        // Like Linux, we prefer the first thread for a signal that was sent to the process.
+        if shared != 0 && tid != thread.pid {
+            shared &= self.threads.get(&thread.pid).map_or(u64::MAX, |first| first.signals.mask);
+        }
+        let due = (thread.signals.pending | shared) & !thread.signals.mask;
+        due & !of_process.ignored(due)
     }
 
     /// If a signal interrupts the current call, whether its handler has `SA_RESTART`.
     pub(crate) fn interrupting_handler_restarts(&self) -> Option<bool> {
-        let signal = first(self.due_signals(self.current))?;
+        let signal = first(self.due_signals())?;
         Some(self.process.signals.action(signal).has(libc::SA_RESTART))
     }
 
@@ -196,7 +240,7 @@ impl Guest {
     pub(crate) fn deliver_signals(&mut self) -> Result<(), End> {
         let unblocked = self.pending_signals(self.current) & !self.thread().signals.mask;
         self.discard_signals(self.process.signals.ignored(unblocked), Some(self.current));
-        while let Some(signal) = first(self.due_signals(self.current)) {
+        while let Some(signal) = first(self.due_signals()) {
             let info = self.take_signal(signal);
             self.enter_handler(signal, info)?;
         }
@@ -219,19 +263,14 @@ impl Guest {
     }
 
     /// Removes a pending signal, and returns its `siginfo`.
-    fn take_signal(&mut self, signal: i32) -> Struct {
+    pub(super) fn take_signal(&mut self, signal: i32) -> Struct {
         let own = &mut self.thread_mut().signals.pending;
-        let (pending, code) = match *own & bit(signal) {
-            0 => (&mut self.process.signals.pending, libc::SI_USER),
-            _ => (own, libc::SI_TKILL),
-        };
-        *pending &= !bit(signal);
-        if code == libc::SI_USER
-            && let Some(info) = self.process.signals.from_timers.remove(&signal)
-        {
-            return info;
+        if *own & bit(signal) != 0 {
+            *own &= !bit(signal);
+            return signal_info(signal, libc::SI_TKILL).u32(self.process.pid).u32(USER);
         }
-        signal_info(signal, code).u32(PID).u32(USER)
+        self.process.signals.pending &= !bit(signal);
+        self.process.signals.infos.remove(&signal).expect("a pending signal has a description")
     }
 
     /// Drops signals that are pending for the process, and for one thread or all.
@@ -240,9 +279,10 @@ impl Guest {
             return;
         }
         self.process.signals.pending &= !set;
-        self.process.signals.from_timers.retain(|signal, _| set & bit(*signal) == 0);
-        let threads =
-            self.threads.iter_mut().filter(|(tid, _)| only.is_none_or(|only| only == **tid));
+        self.process.signals.infos.retain(|signal, _| set & bit(*signal) == 0);
+        let threads = self.threads.iter_mut().filter(|(tid, thread)| {
+            thread.pid == self.process.pid && only.is_none_or(|only| only == **tid)
+        });
         threads.for_each(|(_, thread)| thread.signals.pending &= !set);
     }
 
@@ -301,7 +341,7 @@ impl Guest {
     /// Ends the mask of a call. If it lets a signal in, it lasts until that has been handled.
     pub(crate) fn restore_mask_unless_interrupted(&mut self) {
         let was_interrupted = self.thread().registers.rax.cast_signed() == (-libc::EINTR).into();
-        if !was_interrupted || self.due_signals(self.current) == 0 {
+        if !was_interrupted || self.due_signals() == 0 {
             let signals = &mut self.thread_mut().signals;
             signals.mask = signals.mask_after_call.take().unwrap_or(signals.mask);
         }
@@ -309,16 +349,23 @@ impl Guest {
 }
 
 /// The start of a `siginfo`, up to the fields that depend on the code.
-pub(super) fn signal_info(signal: i32, code: i32) -> Struct {
+pub(crate) fn signal_info(signal: i32, code: i32) -> Struct {
     Struct::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
 }
 
+fn check_not_queued(pending: u64, signal: i32) -> Reply<()> {
+    if signal >= FIRST_REAL_TIME && pending & bit(signal) != 0 {
+        return unsupported("to queue a real-time signal twice");
+    }
+    Ok(())
+}
+
 fn killed(signal: i32) -> End {
-    let name =
-        Signal::try_from(signal).map_or_else(|_| format!("signal {signal}"), |it| it.to_string());
     match bit(signal) & STOPPING {
-        0 => End::Failed(format!("it was killed by {name}")),
-        _ => End::Unsupported(format!("it stopped itself with {name}, which is not simulated")),
+        0 => End::Killed(signal),
+        _ => {
+            End::Unsupported("a signal stopped one of its processes, which is not simulated".into())
+        }
     }
 }
 
@@ -405,17 +452,5 @@ impl Guest {
             };
         }
         self.tracee.put(old, Struct::default().words(before))
-    }
-
-    /// The guest is alone on its machine, and leads its process group.
-    pub(super) fn kill(&mut self, process: i32, thread: Option<Tid>, signal: i32) -> Reply {
-        let exists = [0, PID].contains(&process.unsigned_abs())
-            && thread.is_none_or(|tid| self.threads.contains_key(&tid));
-        match signal {
-            _ if !exists => fail(libc::ESRCH),
-            0 => Ok(0),
-            1..=64 => self.send_signal(thread, signal).map(|()| 0),
-            _ => fail(libc::EINVAL),
-        }
     }
 }

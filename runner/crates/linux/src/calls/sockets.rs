@@ -1,174 +1,269 @@
-//! Sockets. Only pairs of Unix stream sockets can carry data.
-//!
-//! Other sockets can be created, because runtimes do that to probe the system. The C library, for
-//! example, tries to reach the name service cache before it reads `/etc/passwd`.
+//! The calls on sockets. They read and write the guest's memory, and wait; [`crate::sockets`] does the rest.
 
 use libc::{
-    AF_UNIX, MSG_DONTWAIT, MSG_NOSIGNAL, SOCK_CLOEXEC, SOCK_NONBLOCK, SOCK_STREAM, SOL_SOCKET,
+    AF_INET, AF_UNIX, MSG_DONTWAIT, MSG_NOSIGNAL, MSG_TRUNC, SOCK_CLOEXEC, SOCK_DGRAM,
+    SOCK_NONBLOCK, SOCK_STREAM,
 };
-use sim_os::{Handle, Kind};
+use sim_os::Handle;
 
 use super::check_flags;
 use super::io::{Buffers, Transfer};
-use crate::abi::{Struct, field};
-use crate::end::{Reply, fail, unsupported};
+use crate::abi::{Struct, int};
+use crate::end::{Abort, Reply, fail, unsupported};
 use crate::guest::Guest;
-
-const NETWORK: &str = "to use the network";
+use crate::sockets::{Address, Protocol, UnixName};
 
 /// The bits of a socket's type that are flags of its descriptor.
 const TYPE_FLAGS: i32 = SOCK_CLOEXEC | SOCK_NONBLOCK;
 
+/// Creating and connecting.
 impl Guest {
-    pub(super) fn socket(&mut self, domain: i32, kind: i32) -> Reply {
-        match domain {
-            AF_UNIX | libc::AF_INET => {
-                let socket = self.machine.socket();
-                self.add_descriptor(socket, kind)
+    pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> Reply {
+        let protocol = match (domain, kind & !TYPE_FLAGS, number) {
+            (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => Protocol::Tcp,
+            (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Protocol::Udp,
+            (AF_INET, SOCK_STREAM, _) => return fail(libc::EPROTONOSUPPORT),
+            (AF_UNIX, SOCK_STREAM, 0) => Protocol::Unix,
+            (AF_UNIX, SOCK_DGRAM, 0) => Protocol::UnixDatagram,
+            // Many real machines have no IPv6, and many services may not use netlink, so programs
+            // expect this error.
+            (libc::AF_INET6 | libc::AF_NETLINK, ..) => return fail(libc::EAFNOSUPPORT),
+            (_, kind, _) => {
+                return unsupported(format!(
+                    "with the address family {domain} and the type {kind}"
+                ));
             }
-            // The machine has no IPv6, like many real ones.
-            libc::AF_INET6 => fail(libc::EAFNOSUPPORT),
-            _ => unsupported(format!("with the address family {domain}")),
-        }
+        };
+        let socket = self.sockets.create(&mut self.machine, protocol, self.process.pid);
+        self.add_descriptor(socket, kind)
     }
 
     pub(super) fn socket_pair(&mut self, domain: i32, kind: i32, array: u64) -> Reply {
         if (domain, kind & !TYPE_FLAGS) != (AF_UNIX, SOCK_STREAM) {
             return unsupported("for anything but Unix stream sockets");
         }
-        let pair = self.machine.socket_pair();
-        self.add_pair(pair, kind, array)
+        let one = self.sockets.create(&mut self.machine, Protocol::Unix, self.process.pid);
+        let other = self.sockets.pair_up(&mut self.machine, one, one)?;
+        self.add_pair([one, other], kind, array)
+    }
+
+    pub(super) fn bind(&mut self, descriptor: u64, address: u64, length: u64) -> Reply {
+        let handle = self.handle(descriptor)?;
+        let address = self.read_address(handle, address, length)?;
+        let socket = self.sockets.get(handle)?;
+        match address {
+            _ if socket.local.is_some() => return fail(libc::EINVAL),
+            Address::Internet(at) => self.sockets.bind(handle, at)?,
+            Address::Unix(mut bytes) => {
+                if bytes.is_empty() {
+                    // The "autobind" of unix(7): an abstract name of five hexadecimal digits.
+                    bytes =
+                        format!("\0{:05x}", self.machine.metadata(handle).number & 0xf_ffff).into();
+                }
+                let name = self.unix_name(&bytes, true)?;
+                self.sockets.bind_unix(handle, name, bytes)?;
+            }
+        }
+        Ok(0)
+    }
+
+    pub(super) fn listen(&mut self, descriptor: u64, backlog: u32) -> Reply {
+        /// The default of `net.core.somaxconn`. Linux queues one connection more than it is asked to.
+        const LONGEST_BACKLOG: u32 = 4_096;
+        self.sockets
+            .listen(self.handle(descriptor)?, backlog.min(LONGEST_BACKLOG) as usize + 1)
+            .map(|()| 0)
+    }
+
+    pub(super) fn accept(&mut self, descriptor: u64, peer: [u64; 2], flags: i32) -> Reply {
+        check_flags(flags, TYPE_FLAGS)?;
+        let listener = self.handle(descriptor)?;
+        let socket = match self.sockets.accept(&mut self.machine, listener) {
+            Err(Abort::Errno(libc::EAGAIN)) => {
+                return self.would_block(listener, 0, libc::SO_RCVTIMEO);
+            }
+            result => result?,
+        };
+        let address = self.sockets.get(socket)?.peer.as_ref().map(Address::encode);
+        let descriptor = self.add_descriptor(socket, flags)?;
+        self.put_sized(peer, address.unwrap_or_default()).map(|_| descriptor)
     }
 
     pub(super) fn connect(&mut self, descriptor: u64, address: u64, length: u64) -> Reply {
-        self.socket_handle(descriptor)?;
-        let length = length as u32 as usize;
-        if !(3..=size_of::<libc::sockaddr_storage>()).contains(&length) {
-            return fail(libc::EINVAL);
+        let handle = self.handle(descriptor)?;
+        let result = match self.read_address(handle, address, length)? {
+            Address::Internet(to) => self.sockets.connect(handle, to),
+            Address::Unix(bytes) => {
+                let name = self.unix_name(&bytes, false)?;
+                self.sockets.connect_unix(&mut self.machine, handle, &name)
+            }
+        };
+        let Err(Abort::Errno(pending @ (libc::EINPROGRESS | libc::EALREADY | libc::EAGAIN))) =
+            result
+        else {
+            return result.map(|()| 0);
+        };
+        let has_waited = self.thread().call.wait.is_some();
+        match self.would_block(handle, 0, libc::SO_SNDTIMEO) {
+            Err(Abort::Errno(libc::EAGAIN)) if has_waited && pending == libc::EALREADY => {
+                fail(libc::EINPROGRESS)
+            }
+            Err(Abort::Errno(libc::EAGAIN)) => fail(pending),
+            other => other,
         }
-        let address = self.tracee.read(address, length)?;
-        if field(&address, 0, 2) != AF_UNIX as u64 {
-            return unsupported(NETWORK);
-        }
-        // No socket has a name, so nothing listens at any path.
-        let path = address[2..].split(|byte| *byte == 0).next().unwrap_or_default();
-        if !path.is_empty() {
-            self.machine.fs().resolve(
-                self.process.directory,
-                &String::from_utf8_lossy(path),
-                true,
-            )?;
-        }
-        fail(libc::ECONNREFUSED)
     }
 
+    pub(super) fn shut_down(&mut self, descriptor: u64, how: i32) -> Reply {
+        let handle = self.handle(descriptor)?;
+        self.sockets.get(handle)?;
+        if !(libc::SHUT_RD..=libc::SHUT_RDWR).contains(&how) {
+            return fail(libc::EINVAL);
+        }
+        self.sockets
+            .shut_down(&mut self.machine, handle, how != libc::SHUT_WR, how != libc::SHUT_RD)
+            .map(|()| 0)
+    }
+
+    fn read_address(&self, socket: Handle, address: u64, length: u64) -> Reply<Address> {
+        let (family, length) =
+            (self.sockets.get(socket)?.protocol.family(), length as u32 as usize);
+        if length > size_of::<libc::sockaddr_storage>() {
+            return fail(libc::EINVAL);
+        }
+        Address::decode(family, &self.tracee.read(address, length)?)
+    }
+
+    /// What the address of a Unix socket refers to. With `creates`, a path gets a new file.
+    fn unix_name(&mut self, bytes: &[u8], creates: bool) -> Reply<UnixName> {
+        let path = match str::from_utf8(bytes) {
+            _ if bytes.starts_with(&[0]) => return Ok(UnixName::Abstract(bytes.into())),
+            Ok("") | Err(_) => return unsupported("with a name that is empty or not UTF-8"),
+            Ok(path) => path.trim_end_matches('\0'),
+        };
+        let (base, permissions, fs) =
+            (self.process.directory, self.permissions(0o777), self.machine.fs());
+        Ok(UnixName::File(if creates {
+            fs.create_socket(base, path, permissions)?
+        } else {
+            fs.resolve(base, path, true)?
+        }))
+    }
+}
+
+/// Sending and receiving.
+impl Guest {
     pub(super) fn send(
         &mut self,
         descriptor: u64,
         from: Buffers,
         flags: i32,
-        address: u64,
+        [address, length]: [u64; 2],
     ) -> Reply {
-        let handle = self.paired_socket(descriptor)?;
-        if address != 0 {
-            return fail(libc::EISCONN);
-        }
-        check_flags(flags, MSG_DONTWAIT | MSG_NOSIGNAL)?;
-        self.write_with(handle, from, Transfer { offset: None, flags })
+        let handle = self.handle(descriptor)?;
+        let protocol = self.sockets.get(handle)?.protocol;
+        // On a stream, `MSG_MORE` only allows a delay.
+        let hints = if protocol == Protocol::Udp { 0 } else { libc::MSG_MORE };
+        check_flags(flags, MSG_DONTWAIT | MSG_NOSIGNAL | hints)?;
+        let to = match protocol {
+            _ if address == 0 || int(length) == 0 => None,
+            Protocol::Tcp => None,
+            Protocol::Unix => return fail(libc::EISCONN),
+            Protocol::Udp | Protocol::UnixDatagram => {
+                match self.read_address(handle, address, length)? {
+                    Address::Internet(to) => Some(to),
+                    Address::Unix(bytes) => {
+                        let name = self.unix_name(&bytes, false)?;
+                        return self
+                            .sockets
+                            .connect_unix(&mut self.machine, handle, &name)
+                            .map(|()| 0);
+                    }
+                }
+            }
+        };
+        self.write_with(handle, from, Transfer { offset: None, flags, to })
     }
 
-    /// `address_length` receives 0, because the peer has no name.
-    pub(super) fn receive_from(
+    /// Returns the result of the call, and whether a datagram was longer than the buffers.
+    pub(super) fn receive(
         &mut self,
         descriptor: u64,
         to: Buffers,
         flags: i32,
-        address_length: u64,
-    ) -> Reply {
-        let handle = self.paired_socket(descriptor)?;
-        check_flags(flags, MSG_DONTWAIT | MSG_NOSIGNAL | libc::MSG_PEEK | libc::MSG_CMSG_CLOEXEC)?;
-        let length = self.read_with(handle, to, Transfer { offset: None, flags })?;
-        self.put_zeros(address_length, 4)?;
-        Ok(length)
+        sender: [u64; 2],
+    ) -> Reply<(u64, bool)> {
+        let handle = self.handle(descriptor)?;
+        let special = if self.sockets.get(handle)?.protocol == Protocol::Udp {
+            MSG_TRUNC
+        } else {
+            libc::MSG_WAITALL
+        };
+        check_flags(
+            flags,
+            MSG_DONTWAIT | MSG_NOSIGNAL | libc::MSG_PEEK | libc::MSG_CMSG_CLOEXEC | special,
+        )?;
+        let datagram = self.sockets.next_datagram(handle);
+        let length = self.read_with(handle, to, Transfer { flags, ..Transfer::default() })?;
+        let (address, whole) = datagram
+            .map_or_else(|| (Struct::default(), length), |(from, whole)| (from.encode(), whole));
+        self.put_sized(sender, address)?;
+        Ok((if flags & MSG_TRUNC == 0 { length } else { whole }, whole > length))
     }
 
     pub(super) fn send_message(&mut self, descriptor: u64, header: u64, flags: i32) -> Reply {
-        let [address, _, buffers, count, _, control_length] = self.tracee.read_words(header)?;
+        let [address, length, buffers, count, _, control_length] =
+            self.tracee.read_words(header)?;
         if control_length != 0 {
             return unsupported("with ancillary data");
         }
-        self.send(descriptor, Buffers::Many(buffers, count), flags, address)
+        self.send(descriptor, Buffers::Many(buffers, count), flags, [address, length])
     }
 
     pub(super) fn receive_message(&mut self, descriptor: u64, header: u64, flags: i32) -> Reply {
-        let [_, _, buffers, count] = self.tracee.read_words(header)?;
-        let length =
-            self.receive_from(descriptor, Buffers::Many(buffers, count), flags, header + 8)?;
+        let [address, _, buffers, count] = self.tracee.read_words(header)?;
+        let (length, is_truncated) =
+            self.receive(descriptor, Buffers::Many(buffers, count), flags, [address, header + 8])?;
         // `msg_controllen` and `msg_flags`.
-        self.put_zeros(header + 40, 12)?;
-        Ok(length)
+        let flags = if is_truncated { MSG_TRUNC.cast_unsigned() } else { 0 };
+        self.tracee.put(header + 40, Struct::default().u64(0).u32(flags)).map(|_| length)
+    }
+}
+
+/// Names and options.
+impl Guest {
+    pub(super) fn socket_name(&self, descriptor: u64, to: [u64; 2]) -> Reply {
+        self.put_sized(to, self.sockets.get(self.handle(descriptor)?)?.name().encode())
     }
 
-    pub(super) fn shut_down(&mut self, descriptor: u64, how: i32) -> Reply {
-        let handle = self.paired_socket(descriptor)?;
-        if !(libc::SHUT_RD..=libc::SHUT_RDWR).contains(&how) {
-            return fail(libc::EINVAL);
-        }
-        self.machine.shut_down(handle, how != libc::SHUT_WR, how != libc::SHUT_RD)?;
-        Ok(0)
+    pub(super) fn peer_name(&self, descriptor: u64, to: [u64; 2]) -> Reply {
+        self.put_sized(to, self.sockets.peer(self.handle(descriptor)?)?.encode())
     }
 
-    pub(super) fn socket_name(&mut self, descriptor: u64, to: u64, length: u64) -> Reply {
-        self.paired_socket(descriptor)?;
-        self.put_sized(to, length, Struct::default().u16(AF_UNIX as u16))
+    pub(super) fn socket_option(&mut self, descriptor: u64, name: [i32; 2], to: [u64; 2]) -> Reply {
+        let mut value = self.sockets.option(self.handle(descriptor)?, name)?;
+        value.0.truncate(self.tracee.read_u32(to[1])? as usize);
+        self.put_sized(to, value)
     }
 
-    pub(super) fn socket_option(
+    pub(super) fn set_socket_option(
         &mut self,
         descriptor: u64,
         name: [i32; 2],
-        to: u64,
-        length: u64,
+        value: u64,
+        length: u32,
     ) -> Reply {
-        self.paired_socket(descriptor)?;
-        let value = match name {
-            [SOL_SOCKET, libc::SO_TYPE] => SOCK_STREAM,
-            [SOL_SOCKET, libc::SO_DOMAIN] => AF_UNIX,
-            [SOL_SOCKET, libc::SO_ERROR | libc::SO_PROTOCOL] => 0,
-            [level, option] => {
-                return unsupported(format!("with option {option} of level {level}"));
-            }
-        };
-        self.put_sized(to, length, Struct::default().u32(value.cast_unsigned()))
+        let value = self.tracee.read(value, size_of::<libc::timeval>().min(length as usize))?;
+        self.sockets.set_option(self.handle(descriptor)?, name, &value).map(|()| 0)
     }
 
-    pub(super) fn set_socket_option(&mut self, descriptor: u64, name: [i32; 2]) -> Reply {
-        self.socket_handle(descriptor)?;
-        match name {
-            // These only affect `bind`, which ends the guest anyway.
-            [SOL_SOCKET, libc::SO_REUSEADDR | libc::SO_REUSEPORT] => Ok(0),
-            [level, option] => unsupported(format!("with option {option} of level {level}")),
+    /// Writes a value to a buffer whose size is at `length`, and replaces that by the value's size. It
+    /// does nothing if the buffer is null.
+    fn put_sized(&self, [to, length]: [u64; 2], value: Struct) -> Reply {
+        if to == 0 {
+            return Ok(0);
         }
-    }
-
-    /// Writes a value to a buffer whose size is at `length`, and replaces that by the value's size.
-    fn put_sized(&self, to: u64, length: u64, value: Struct) -> Reply {
         let room = self.tracee.read_u32(length)? as usize;
         self.tracee.write(to, &value.0[..room.min(value.0.len())])?;
         self.tracee.put(length, Struct::default().u32(value.0.len() as u32))
-    }
-
-    fn socket_handle(&self, descriptor: u64) -> Reply<Handle> {
-        let handle = self.handle(descriptor)?;
-        if self.machine.metadata(handle).kind == Kind::Socket {
-            Ok(handle)
-        } else {
-            fail(libc::ENOTSOCK)
-        }
-    }
-
-    fn paired_socket(&self, descriptor: u64) -> Reply<Handle> {
-        let handle = self.socket_handle(descriptor)?;
-        if self.machine.is_connected(handle) { Ok(handle) } else { unsupported(NETWORK) }
     }
 }

@@ -56,9 +56,9 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn statfs(&self, to: u64) -> Reply {
+    pub(super) fn statfs(&mut self, to: u64) -> Reply {
         const EXT4: u64 = 0xef53;
-        let (blocks, files) = (Limit::DiskBytes.most() / PAGE, Limit::Files.most());
+        let (blocks, files) = (self.machine.fs().capacity() / PAGE, Limit::Files.most());
         let (id, longest_name) = (0, 255);
         let fields = [EXT4, PAGE, blocks, blocks, blocks, files, files, id, longest_name, PAGE];
         self.tracee.put(to, Struct::default().words(fields).pad_to(size_of::<libc::statfs>()))

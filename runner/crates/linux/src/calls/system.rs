@@ -73,11 +73,18 @@ impl Guest {
                 let name = Struct::default().bytes(self.thread().name.as_bytes());
                 self.tracee.put(argument, name.pad_to(NAME_SIZE - 1).pad_to(NAME_SIZE))
             }
-            // These only affect performance, core dumps, or a parent that never dies.
-            libc::PR_SET_TIMERSLACK
-            | libc::PR_SET_THP_DISABLE
-            | libc::PR_SET_DUMPABLE
-            | libc::PR_SET_PDEATHSIG => Ok(0),
+            // These only affect performance and core dumps.
+            libc::PR_SET_TIMERSLACK | libc::PR_SET_THP_DISABLE | libc::PR_SET_DUMPABLE => Ok(0),
+            libc::PR_SET_PDEATHSIG if argument > 64 => fail(libc::EINVAL),
+            libc::PR_SET_PDEATHSIG => {
+                self.process.orphan_signal = (argument > 0).then_some(argument as i32);
+                Ok(0)
+            }
+            // libcap counts the capabilities in this way when it is loaded. Linux 6.1 has 41.
+            libc::PR_CAPBSET_READ if argument <= 40 => Ok(1),
+            libc::PR_CAPBSET_READ => fail(libc::EINVAL),
+            libc::PR_GET_SECUREBITS | libc::PR_GET_NO_NEW_PRIVS | libc::PR_GET_SECCOMP => Ok(0),
+            libc::PR_CAP_AMBIENT if argument == libc::PR_CAP_AMBIENT_IS_SET as u64 => Ok(0),
             // Naming memory needs an option that many kernels are built without.
             libc::PR_SET_VMA => fail(libc::EINVAL),
             _ => unsupported(format!("with the option {option}")),
@@ -86,7 +93,7 @@ impl Guest {
 
     pub(super) fn uname(&self, to: u64) -> Reply {
         const FIELD: usize = 65;
-        let fields = ["Linux", &self.options.hostname, "6.1.0", "#1 SMP", "x86_64", "(none)"];
+        let fields = ["Linux", self.options.hostname(), "6.1.0", "#1 SMP", "x86_64", "(none)"];
         let add = |all: Struct, text: &&str| {
             let end = all.0.len() + FIELD;
             all.bytes(text.as_bytes()).pad_to(end - 1).pad_to(end)

@@ -1,19 +1,22 @@
-//! Creating and ending threads, and futexes.
+//! `clone` and `execve`, and the end of a thread.
 
 use libc::{CLONE_CHILD_CLEARTID, CLONE_CHILD_SETTID, CLONE_PARENT_SETTID, CLONE_SETTLS};
 
 use super::check_flags;
+use super::futex::ANY;
 use crate::abi::{Struct, int};
 use crate::end::{Abort, End, Reply, fail, unsupported};
 use crate::guest::Guest;
 use crate::thread::{Thread, Wait};
 use crate::tracee::GUEST_END;
 
-pub(super) const SUBPROCESS: &str = "to start another process";
-
 /// The flags of `clone` that make a thread.
 const SHARES_EVERYTHING: i32 =
     libc::CLONE_VM | libc::CLONE_FS | libc::CLONE_FILES | libc::CLONE_SIGHAND | libc::CLONE_THREAD;
+
+/// The flags that `fork` and `vfork` stand for.
+pub(super) const FORK: i32 = libc::SIGCHLD;
+pub(super) const VFORK: i32 = FORK | libc::CLONE_VM | libc::CLONE_VFORK;
 
 const OPTIONAL: i32 = CLONE_SETTLS
     | CLONE_PARENT_SETTID
@@ -28,25 +31,25 @@ const ARCH_SET_FS: u64 = 0x1002;
 const ARCH_GET_FS: u64 = 0x1003;
 const ARCH_SET_GS: u64 = 0x1001;
 
-/// `FUTEX_BITSET_MATCH_ANY`.
-const ANY: u32 = u32::MAX;
-
 impl Guest {
-    pub(super) fn clone_thread(&mut self, arguments: [u64; 5]) -> Reply {
+    pub(super) fn clone_task(&mut self, arguments: [u64; 5]) -> Reply {
         let [flags, stack, parent_tid, child_tid, tls] = arguments;
         let has = |flag: i32| int(flags) & flag == flag;
-        if !has(SHARES_EVERYTHING) {
-            return unsupported(SUBPROCESS);
+        if let Some(child) = self.thread().call.child {
+            return Ok(child.into());
         }
-        check_flags(int(flags), SHARES_EVERYTHING | OPTIONAL)?;
+        let kind = [SHARES_EVERYTHING, VFORK, FORK].into_iter().find(|kind| has(*kind));
+        let Some(kind) = kind else { return unsupported(format!("with the flags {flags:#x}")) };
+        check_flags(int(flags), kind | OPTIONAL)?;
         if self.threads.len() >= MOST_THREADS {
             return Err(End::Failed("it exceeded the limit of 1,000 threads".into()).into());
         }
         self.last_tid += 1;
-        let parent = self.thread();
-        let mut child = Thread::new(parent.registers, parent.name.clone());
+        let (tid, parent) = (self.last_tid, self.thread());
+        let pid = if kind == SHARES_EVERYTHING { parent.pid } else { tid };
+        let mut child = Thread::new(pid, parent.registers, parent.name.clone());
         child.extended = self.tracee.extended_state()?;
-        child.signals.mask = parent.signals.mask;
+        child.signals = parent.signals.inherited(pid == tid);
         child.registers.rax = 0;
         if stack != 0 {
             child.registers.rsp = stack;
@@ -57,18 +60,29 @@ impl Guest {
         if has(CLONE_CHILD_CLEARTID) {
             child.exit_futex = child_tid;
         }
-        for (flag, address) in [(CLONE_PARENT_SETTID, parent_tid), (CLONE_CHILD_SETTID, child_tid)]
-        {
-            if has(flag) {
-                self.tracee.put(address, Struct::default().u32(self.last_tid))?;
-            }
+        let process = match kind {
+            FORK => Some(self.process.fork(&mut self.machine, pid)?),
+            VFORK => Some(self.process.vfork(&mut self.machine, pid)),
+            _ => None,
+        };
+        if has(CLONE_PARENT_SETTID) {
+            self.tracee.put(parent_tid, Struct::default().u32(tid))?;
         }
-        self.threads.insert(self.last_tid, child);
-        Ok(self.last_tid.into())
+        if has(CLONE_CHILD_SETTID) {
+            process
+                .as_ref()
+                .unwrap_or(&self.process)
+                .tracee
+                .put(child_tid, Struct::default().u32(tid))?;
+        }
+        self.other_processes.extend(process.map(|process| (pid, process)));
+        self.threads.insert(tid, child);
+        self.thread_mut().call.child = Some(tid);
+        if kind == VFORK { Err(Abort::Wait(Wait::Vfork(pid))) } else { Ok(tid.into()) }
     }
 
     pub(super) fn exit_thread(&mut self, code: u8) -> Reply {
-        if self.threads.len() == 1 {
+        if self.threads.values().filter(|thread| thread.pid == self.process.pid).count() == 1 {
             return Err(End::Exited(code).into());
         }
         // A detached thread may already have unmapped the futex with its stack.
@@ -95,94 +109,6 @@ impl Guest {
             _ => return fail(libc::EINVAL),
         }
         Ok(0)
-    }
-
-    pub(super) fn futex(&mut self, arguments: [u64; 6]) -> Reply {
-        let [address, operation, value, timeout, other, third] = arguments;
-        let clock = match int(operation) & libc::FUTEX_CLOCK_REALTIME {
-            0 => libc::CLOCK_MONOTONIC,
-            _ => libc::CLOCK_REALTIME,
-        };
-        let count = |argument: u64| usize::try_from(int(argument)).unwrap_or(0);
-        // With one process, private and shared futexes are the same.
-        match int(operation) & !(libc::FUTEX_PRIVATE_FLAG | libc::FUTEX_CLOCK_REALTIME) {
-            _ if !address.is_multiple_of(4) => fail(libc::EINVAL),
-            libc::FUTEX_WAIT_BITSET | libc::FUTEX_WAKE_BITSET if third as u32 == 0 => {
-                fail(libc::EINVAL)
-            }
-            libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET if self.thread().call.wait.is_some() => {
-                self.continue_futex_wait()
-            }
-            libc::FUTEX_WAIT => {
-                self.futex_wait(address, value as u32, ANY, self.tracee.read_time(timeout, 1)?)
-            }
-            libc::FUTEX_WAIT_BITSET => {
-                let now = self.clock.read(clock)?;
-                let timeout = self.tracee.read_time(timeout, 1)?.map(|end| end.saturating_sub(now));
-                self.futex_wait(address, value as u32, third as u32, timeout)
-            }
-            // Linux wakes one waiter even if it is asked for none.
-            libc::FUTEX_WAKE => Ok(self.wake(address, ANY, count(value).max(1), None)),
-            libc::FUTEX_WAKE_BITSET => {
-                Ok(self.wake(address, third as u32, count(value).max(1), None))
-            }
-            libc::FUTEX_CMP_REQUEUE if self.tracee.read_u32(address)? != third as u32 => {
-                fail(libc::EAGAIN)
-            }
-            libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE => {
-                let woken = self.wake(address, ANY, count(value), None);
-                Ok(woken + self.wake(address, ANY, count(timeout), Some(other)))
-            }
-            operation => unsupported(format!("with the operation {operation}")),
-        }
-    }
-
-    fn futex_wait(
-        &mut self,
-        address: u64,
-        expected: u32,
-        bits: u32,
-        timeout: Option<u64>,
-    ) -> Reply {
-        if self.tracee.read_u32(address)? != expected {
-            return fail(libc::EAGAIN);
-        }
-        self.scheduler.futex_waits += 1;
-        let wait = Wait::Futex { address, bits, arrival: self.scheduler.futex_waits };
-        if timeout.is_none() {
-            return Err(self.block(wait));
-        }
-        self.sleep(wait, timeout).and(fail(libc::ETIMEDOUT))
-    }
-
-    fn continue_futex_wait(&mut self) -> Reply {
-        let call = &self.thread().call;
-        match (call.wait, call.deadline) {
-            (Some(wait @ Wait::Futex { .. }), None) => Err(self.block(wait)),
-            (Some(wait @ Wait::Futex { .. }), Some(_)) => {
-                self.sleep(wait, None).and(fail(libc::ETIMEDOUT))
-            }
-            _ => Ok(0),
-        }
-    }
-
-    /// Wakes the threads that have waited longest for a futex, or moves them to another futex.
-    fn wake(&mut self, futex: u64, wanted: u32, most: usize, move_to: Option<u64>) -> u64 {
-        let waits = self.threads.values_mut().filter_map(|thread| thread.call.wait.as_mut());
-        let matching = waits.filter_map(|wait| match *wait {
-            Wait::Futex { address, bits, arrival } if address == futex && bits & wanted != 0 => {
-                Some((arrival, bits, wait))
-            }
-            _ => None,
-        });
-        let mut waiters: Vec<_> = matching.collect();
-        waiters.sort_unstable_by_key(|(arrival, ..)| *arrival);
-        waiters.truncate(most);
-        let count = waiters.len() as u64;
-        for (arrival, bits, wait) in waiters {
-            *wait = move_to.map_or(Wait::Woken, |address| Wait::Futex { address, bits, arrival });
-        }
-        count
     }
 
     pub(super) fn execve(&mut self, path: u64, arguments: u64, environment: u64) -> Reply {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::signals::{FIRST_REAL_TIME, signal_info};
+use super::signals::{FIRST_REAL_TIME, ProcessSignals, signal_info};
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND, Struct, field, int};
 use crate::end::{Reply, fail, unsupported};
 use crate::guest::Guest;
@@ -27,9 +27,9 @@ struct Timer {
 }
 
 #[derive(Default)]
-struct Countdown {
+pub(super) struct Countdown {
     /// The time at which it expires, unless it is stopped.
-    due: Option<u64>,
+    pub(super) due: Option<u64>,
     /// The time between later expiries, or 0 if there are none.
     interval: u64,
 }
@@ -46,17 +46,16 @@ impl Countdown {
     }
 
     /// An `itimerspec` if the unit is 1, and an `itimerval` if it is a microsecond.
-    fn describe(&self, now: u64, unit: u64) -> Struct {
+    pub(super) fn describe(&self, now: u64, unit: u64) -> Struct {
         Struct::default().time(self.interval, unit).time(self.left(now), unit)
     }
 
-    /// Returns whether it expires now, and then starts its next interval.
-    fn expires(&mut self, now: u64) -> bool {
-        let is_due = self.due.is_some_and(|due| due <= now);
-        if is_due {
-            *self = Self::new(now, self.interval, self.interval);
-        }
-        is_due
+    /// Returns how often it has expired since the last call, and starts its next interval.
+    pub(super) fn take_expiries(&mut self, now: u64) -> u64 {
+        let Some(late) = self.due.and_then(|due| now.checked_sub(due)) else { return 0 };
+        let delay = late.checked_rem(self.interval).map_or(0, |past| self.interval - past);
+        *self = Self::new(now, delay, self.interval);
+        1 + late.checked_div(self.interval).unwrap_or(0)
     }
 }
 
@@ -69,6 +68,19 @@ impl Timers {
     /// A new program inherits only the alarm.
     pub(crate) fn exec(&mut self) {
         self.created.clear();
+    }
+
+    fn fire(&mut self, now: u64, signals: &mut ProcessSignals) {
+        if self.alarm.take_expiries(now) > 0 {
+            signals.send(libc::SIGALRM, signal_info(libc::SIGALRM, libc::SI_KERNEL));
+        }
+        for (id, timer) in &mut self.created {
+            if timer.countdown.take_expiries(now) > 0 {
+                let overruns = 0;
+                let info = signal_info(timer.signal, libc::SI_TIMER).u32(id.cast_unsigned());
+                signals.send(timer.signal, info.u32(overruns).u64(timer.value));
+            }
+        }
     }
 
     fn get(&mut self, id: i32) -> Reply<&mut Timer> {
@@ -121,17 +133,22 @@ impl Guest {
     }
 
     pub(super) fn set_timer(&mut self, id: i32, flags: i32, new: u64, old: u64) -> Reply {
-        let Some([interval, mut delay]) = self.read_setting(new, 1)? else {
+        let clock = self.process.timers.get(id)?.clock;
+        let new = self.read_countdown(new, clock, flags)?;
+        let before = std::mem::replace(&mut self.process.timers.get(id)?.countdown, new);
+        self.tracee.put(old, before.describe(self.clock.now, 1))
+    }
+
+    /// Reads an `itimerspec`, whose first expiry is a time of this clock with `TIMER_ABSTIME`.
+    pub(super) fn read_countdown(&self, address: u64, clock: i32, flags: i32) -> Reply<Countdown> {
+        let Some([interval, mut delay]) = self.read_setting(address, 1)? else {
             return fail(libc::EINVAL);
         };
-        let timer = self.process.timers.get(id)?;
         if flags & libc::TIMER_ABSTIME != 0 && delay > 0 {
             // A time in the past expires at once.
-            delay = delay.saturating_sub(self.clock.read(timer.clock)?).max(1);
+            delay = delay.saturating_sub(self.clock.read(clock)?).max(1);
         }
-        let new = Countdown::new(self.clock.now, delay, interval);
-        self.tracee
-            .put(old, std::mem::replace(&mut timer.countdown, new).describe(self.clock.now, 1))
+        Ok(Countdown::new(self.clock.now, delay, interval))
     }
 
     pub(super) fn get_timer(&mut self, id: i32, to: u64) -> Reply {
@@ -144,17 +161,8 @@ impl Guest {
 
     /// Sends the signals of the timers that are due.
     pub(crate) fn fire_timers(&mut self) {
-        let (timers, signals) = (&mut self.process.timers, &mut self.process.signals);
-        if timers.alarm.expires(self.clock.now) {
-            signals.send_from_timer(libc::SIGALRM, signal_info(libc::SIGALRM, libc::SI_KERNEL));
-        }
-        for (id, timer) in &mut timers.created {
-            if timer.countdown.expires(self.clock.now) {
-                let overruns = 0;
-                let info = signal_info(timer.signal, libc::SI_TIMER).u32(id.cast_unsigned());
-                signals.send_from_timer(timer.signal, info.u32(overruns).u64(timer.value));
-            }
-        }
+        let now = self.clock.now;
+        self.processes_mut().for_each(|process| process.timers.fire(now, &mut process.signals));
     }
 
     /// Reads the interval and the delay of a timer, unless the pointer is null.

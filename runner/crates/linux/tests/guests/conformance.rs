@@ -3,18 +3,17 @@
 use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, Stdio};
 
-use nix::sys::signal::Signal;
-use sim_linux::{End, Options};
+use sim_linux::End;
 
-use crate::Program;
+use crate::{Options, Program};
 
 fn conforms(name: &str, flags: &[&str]) {
     let program = Program::compile(&format!("conformance/{name}.c"), flags);
     let directory = tempfile::tempdir().expect("a folder can be created");
     let mut command = Command::new(&program.path);
     let real = command.current_dir(&directory).stdin(Stdio::null()).output().expect("it runs");
-    let expected_end = match real.status.signal().map(Signal::try_from) {
-        Some(signal) => End::Failed(format!("it was killed by {}", signal.expect("it has a name"))),
+    let expected_end = match real.status.signal() {
+        Some(signal) => End::Killed(signal),
         None => End::Exited(real.status.code().expect("it exited") as u8),
     };
     let output = String::from_utf8_lossy(&real.stdout);
@@ -40,7 +39,9 @@ macro_rules! programs {
     )*};
 }
 
-programs!(files, names, streams, threads, signals, memory, process);
+programs!(
+    files, names, streams, threads, signals, memory, process, children, sockets, sharing, events
+);
 
 #[test]
 #[ignore = "needs ptrace and cc"]

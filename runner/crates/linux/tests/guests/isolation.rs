@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use sim_linux::{End, Executable, Options};
+use sim_linux::{End, Executable};
 
-use crate::Program;
+use crate::{Options, Program, start};
 
 fn program() -> Program {
     Program::compile("misbehaves.c", &[])
@@ -35,12 +35,11 @@ fn a_run_depends_only_on_its_seed() {
 fn what_is_not_simulated_is_named() {
     let program = program();
     for (action, call) in [
-        ("fork", "`clone` to start another process"),
+        ("namespace", "`clone` with the flags 0x10000000"),
         ("unknown", "`mincore`"),
         ("unnamed", "`syscall(9999)`"),
         ("option", "`openat` with the flags 0x200000"),
-        ("bind", "`bind`"),
-        ("share", "`mmap` with MAP_SHARED on a file of the disk"),
+        ("raw", "`socket` with the address family 2 and the type 3"),
     ] {
         let expected = End::Unsupported(format!("it called {call}, which is not simulated"));
         assert_eq!(program.simulate(with(&[action]), 0).1, expected);
@@ -53,8 +52,8 @@ fn what_is_not_simulated_is_named() {
 fn crashes_and_limits_end_a_guest() {
     let program = program();
     let end = |action| program.simulate(with(&[action]), 0).1;
-    assert_eq!(end("crash"), End::Failed("it was killed by SIGSEGV".into()));
-    assert_eq!(end("abort"), End::Failed("it was killed by SIGABRT".into()));
+    assert_eq!(end("crash"), End::Killed(libc::SIGSEGV));
+    assert_eq!(end("abort"), End::Killed(libc::SIGABRT));
     assert_eq!(end("flood"), sim_os::Limit::LogBytes.into());
     assert_eq!(end("yield"), End::Exited(0), "a loop that waits by yielding is within the limits");
     assert!(matches!(end("spin"), End::Unsupported(why) if why.contains("without a system call")));
@@ -93,7 +92,12 @@ fn a_guest_has_no_real_descriptor_and_ends_with_its_owner() {
     while guest.deadline().is_some() {
         guest.run().unwrap();
     }
-    assert_eq!(fs::read_dir(format!("/proc/{}/fd", children().trim())).unwrap().count(), 0);
+    let descriptors = |pid: &str| fs::read_dir(format!("/proc/{pid}/fd")).unwrap().count();
+    assert_eq!(
+        children().split_whitespace().map(descriptors).collect::<Vec<_>>(),
+        [0; 3],
+        "init, the program and its child"
+    );
     drop(guest);
     assert_eq!(children(), "");
 }
@@ -109,10 +113,9 @@ fn a_damaged_executable_is_refused_or_fails() {
         let mut damaged = intact.clone();
         damaged[offset] = byte;
         fs::write(&program.path, &damaged).unwrap();
-        let random = rand_chacha::rand_core::SeedableRng::seed_from_u64(0);
-        let guest = Executable::new(&program.path, &damaged).ok().and_then(|executable| {
-            sim_linux::Guest::start(&executable, with(&[]), &[], random).ok()
-        });
+        let guest = Executable::new(&program.path, &damaged)
+            .ok()
+            .and_then(|executable| start(executable, with(&[]), 0).ok());
         refused += u32::from(guest.is_none());
     }
     assert!(refused > 20, "only {refused} were refused");

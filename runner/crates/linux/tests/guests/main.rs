@@ -15,9 +15,33 @@ use std::process::Command;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
 use sim_core::Time;
-use sim_linux::{End, Executable, Guest, Options};
+use sim_linux::{End, Executable, Guest};
 use sim_os::Effect;
 use tempfile::TempDir;
+
+/// How a program is started.
+#[derive(Default)]
+struct Options {
+    arguments: Vec<String>,
+    image: Vec<String>,
+}
+
+fn start(
+    executable: Executable,
+    Options { arguments, image }: Options,
+    seed: u64,
+) -> Result<Guest, End> {
+    let image = executable.image(&image).expect("the paths exist");
+    let mut guest =
+        Guest::boot(image, sim_linux::Options::default(), &[], ChaCha8Rng::seed_from_u64(seed))?;
+    guest.spawn(&sim_linux::Command {
+        executable,
+        arguments,
+        environment: Vec::new(),
+        is_server: false,
+    })?;
+    Ok(guest)
+}
 
 /// A program that has been compiled into a folder of its own.
 struct Program {
@@ -40,8 +64,7 @@ impl Program {
     fn start(&self, options: Options, seed: u64) -> Guest {
         let contents = std::fs::read(&self.path).expect("it was compiled");
         let executable = Executable::new(&self.path, &contents).expect("it can run");
-        let random = ChaCha8Rng::seed_from_u64(seed);
-        Guest::start(&executable, options, &[], random).expect("it starts")
+        start(executable, options, seed).expect("it starts")
     }
 
     /// Runs it on a disk that never fails, and returns its output and its end.
@@ -54,10 +77,10 @@ impl Program {
                 match effect {
                     Effect::Output(line) => lines.push(line),
                     Effect::Barrier(ticket) => guest.machine().complete_sync(ticket, true),
-                    Effect::Log(_) | Effect::Disk(_) => {}
+                    Effect::Log(_) | Effect::ServerLog(_) | Effect::Disk(_) => {}
                 }
             }
-            if let Err(end) = result {
+            if let Err(end) | Ok(Some(sim_linux::Exit { end, .. })) = result {
                 return (lines, end);
             }
             now = guest.deadline().unwrap_or_else(|| panic!("it hangs after {:?}", lines.last()));

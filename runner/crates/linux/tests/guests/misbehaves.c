@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,12 +50,11 @@ int main(int count, char **arguments) {
             if (!entry) break;
             puts(entry->d_name);
         }
-    if (IS("fork")) return fork();
+    if (IS("namespace")) return syscall(SYS_clone, CLONE_NEWUSER | SIGCHLD, 0, 0, 0, 0);
     if (IS("unknown")) return syscall(SYS_mincore, 0, 0, 0);
     if (IS("unnamed")) return syscall(9999);
     if (IS("option")) return open(".", O_PATH);
-    if (IS("bind")) return bind(socket(AF_INET, SOCK_STREAM, 0), &(struct sockaddr_in){AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {0}}, 16);
-    if (IS("share")) mmap(NULL, 1, PROT_READ, MAP_SHARED, open("a", O_RDWR | O_CREAT, 0644), 0);
+    if (IS("raw")) return socket(AF_INET, SOCK_RAW, IPPROTO_ICMP);
     if (IS("probe")) puts(syscall(SYS_io_uring_setup, 0, NULL) < 0 ? strerror(errno) : "created");
     if (IS("crash")) *(volatile int *)8 = 0;
     if (IS("abort")) abort();
@@ -65,5 +65,10 @@ int main(int count, char **arguments) {
             if (write(2, line, 1 << 20) < 0) abort();
     if (IS("yield"))
         for (time_t end = time(NULL) + 3; time(NULL) < end;) sched_yield();
-    if (IS("wait")) pause();
+    if (IS("wait")) {
+        bind(socket(AF_INET, SOCK_STREAM, 0), &(struct sockaddr_in){AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {0}}, 16);
+        mmap(NULL, 1, PROT_READ, MAP_SHARED, open("a", O_RDWR | O_CREAT, 0644), 0);
+        fork();
+        pause();
+    }
 }

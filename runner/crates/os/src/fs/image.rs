@@ -81,12 +81,6 @@ pub enum Device {
     Zero,
     /// `/dev/urandom`.
     Random,
-    /// `/dev/stdin`.
-    Input,
-    /// `/dev/stdout`.
-    Output,
-    /// `/dev/stderr`.
-    Log,
 }
 
 impl FileSystem {

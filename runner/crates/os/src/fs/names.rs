@@ -44,6 +44,15 @@ impl FileSystem {
         self.create(&place, body, permissions).map(drop)
     }
 
+    /// Creates the name of a Unix socket.
+    pub fn create_socket(&mut self, base: Ino, path: &str, permissions: u32) -> Result<Ino> {
+        let place = self.locate(base, path, false)?;
+        if place.ino.is_some() {
+            return Err(Errno::AddrInUse.into());
+        }
+        self.create(&place, Body::Socket, permissions)
+    }
+
     /// Gives a file another name.
     pub fn link(&mut self, ino: Ino, base: Ino, path: &str) -> Result<()> {
         let place = self.locate(base, path, false)?;

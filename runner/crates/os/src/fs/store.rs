@@ -17,10 +17,14 @@ use std::collections::BTreeMap;
 
 use sim_core::files::{Call, Contents};
 
-use super::{Body, Directory, FileSystem, Ino};
+use super::shared::{PAGE, extents};
+use super::{Body, Directory, FileSystem, Ino, Inode};
 use crate::{Effect, Limit, Result};
 
 const SEPARATOR: &str = " // ";
+
+/// The key of the directory whose files are only in memory, if the front end has installed it.
+const IN_MEMORY: &str = "dev/shm/";
 
 /// The bytes that a change counts for besides its data and names, because the disk keeps a record of it.
 const COST_OF_A_CHANGE: u64 = 64;
@@ -73,6 +77,7 @@ impl FileSystem {
 
     /// Asks the disk to sync a file or directory, which takes effect at the next barrier.
     pub fn sync(&mut self, ino: Ino) -> Result<()> {
+        self.write_back(ino)?;
         let is_directory = self.directory(ino).is_ok();
         if !is_directory && let Some(file) = self.inodes[&ino].stored_as.clone() {
             self.emit(Call::Sync { file })?;
@@ -83,6 +88,41 @@ impl FileSystem {
             self.quota.unsynced -= std::mem::take(&mut self.quota.unsynced_names);
         }
         Ok(())
+    }
+
+    /// Asks the disk to sync all files and directories.
+    pub fn sync_all(&mut self) -> Result<()> {
+        self.write_back_all()?;
+        // A killed process may have left writes in the cache, so unchanged files are synced too.
+        let is_file = |inode: &&mut Inode| matches!(inode.body, Body::File(_));
+        for inode in self.inodes.values_mut().filter(is_file) {
+            if let Some(file) = inode.stored_as.clone() {
+                self.quota.unsynced -= std::mem::take(&mut inode.unsynced);
+                self.journal.effects.push(Effect::Disk(Call::Sync { file }));
+            }
+        }
+        self.sync(Ino::ROOT)
+    }
+
+    /// Calls that recreate all stored files on an empty disk. Pages of zeros become holes, because
+    /// servers fill their logs with them in advance.
+    #[must_use]
+    pub fn snapshot(&self) -> Vec<Call> {
+        let mut calls = Vec::new();
+        for inode in self.inodes.values() {
+            let Some(name) = &inode.stored_as else { continue };
+            let mut sparse = Contents::default();
+            if let Body::File(contents) = &inode.body {
+                sparse.set_len(contents.len());
+                for (at, bytes) in extents(contents) {
+                    let pages = (at..).step_by(PAGE).zip(bytes.chunks(PAGE));
+                    let used = pages.filter(|(_, page)| page.iter().any(|byte| *byte != 0));
+                    used.for_each(|(at, page)| sparse.write(at, page));
+                }
+            }
+            calls.extend(sparse.calls(name));
+        }
+        calls
     }
 
     /// Passes a call to the disk, and returns what it counts for.
@@ -108,7 +148,11 @@ impl FileSystem {
             format!("{}{name}", self.directory(*parent).expect("a parent is a directory").key)
         });
         let places = places.collect::<Vec<_>>().join(SEPARATOR);
+        let is_built_in = |it: &Inode| {
+            it.is_fixed && matches!(&it.body, Body::Directory(it) if it.key == IN_MEMORY)
+        };
         match &inode.body {
+            _ if places.starts_with(IN_MEMORY) && self.inodes.values().any(is_built_in) => None,
             Body::Directory(Directory { key, .. }) if key.strip_suffix('/') == Some(&places) => {
                 self.settings.stores_directories.then(|| key.clone())
             }
@@ -189,7 +233,8 @@ impl FileSystem {
         let mut recovered = Vec::new();
         for (name, contents) in regular {
             self.quota.bytes += contents.allocated() as u64;
-            let ino = self.add_inode(Body::File(contents), 0o644, false);
+            let ino =
+                self.add_inode(Body::File(contents), self.recovered_permissions(0o644), false);
             self.inode_mut(ino).stored_as = Some(name.into());
             for (key, entry) in name.split(SEPARATOR).map(split) {
                 if let Some(parent) = self.recover_directory(key, &mut directories)
@@ -214,6 +259,11 @@ impl FileSystem {
         Ok(())
     }
 
+    /// The disk does not store permissions.
+    const fn recovered_permissions(&self, usual: u32) -> u32 {
+        if self.journal.usage.is_server { usual & 0o700 } else { usual }
+    }
+
     fn recover_directory<'a>(&mut self, key: &'a str, all: &mut Directories<'a>) -> Option<Ino> {
         if key.is_empty() {
             return Some(Ino::ROOT);
@@ -231,7 +281,11 @@ impl FileSystem {
             None => {
                 let (entries, key) = (BTreeMap::new(), key.into());
                 let directory = Directory { entries, key, is_in_image: false, is_writable: true };
-                let ino = self.add_inode(Body::Directory(directory), 0o755, false);
+                let ino = self.add_inode(
+                    Body::Directory(directory),
+                    self.recovered_permissions(0o755),
+                    false,
+                );
                 self.attach(parent, name, ino);
                 ino
             }

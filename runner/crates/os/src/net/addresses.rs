@@ -76,6 +76,12 @@ impl Network {
         Ok(Peer { node: node.ok_or(Errno::HostUnreach)?, port: to.port() })
     }
 
+    /// The address from which this node sends to a peer.
+    #[must_use]
+    pub fn source_address(&self, to: Peer, port: u16) -> SocketAddr {
+        Peer { node: if to.node == LOOPBACK { LOOPBACK } else { self.wire.me }, port }.address()
+    }
+
     /// The Unix socket that listens at a path.
     pub fn route_to_path(&self, path: &str) -> Result<Peer> {
         Ok(Peer { node: PATHS, port: *self.paths.get(path).ok_or(Errno::NoEnt)? })

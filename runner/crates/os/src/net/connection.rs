@@ -38,6 +38,26 @@ pub(super) struct Route {
     pub(super) remote: u16,
 }
 
+/// When a connection gives up on a silent peer; see tcp(7).
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Timeouts {
+    /// The probes that it sends while it is idle.
+    pub keepalive: Option<Keepalive>,
+    /// The longest time for which sent bytes may stay unacknowledged: `TCP_USER_TIMEOUT`.
+    pub unacknowledged: Option<Duration>,
+}
+
+/// The settings of keepalive probes.
+#[derive(Clone, Copy, Debug)]
+pub struct Keepalive {
+    /// The silence before the first probe.
+    pub idle: Duration,
+    /// The time between probes.
+    pub interval: Duration,
+    /// The number of unanswered probes that break the connection.
+    pub probes: u32,
+}
+
 /// One end of a connection.
 pub struct Connection {
     stream: Stream,
@@ -54,6 +74,9 @@ pub struct Connection {
     /// The program has closed it. Its remaining bytes are still sent.
     is_closed: bool,
     pub(super) resets_on_close: bool,
+    timeouts: Timeouts,
+    /// The time of the next keepalive probe, and the number of unanswered ones.
+    next_probe: Option<(Time, u32)>,
     outgoing: Outgoing,
     incoming: Incoming,
 }
@@ -92,6 +115,8 @@ struct Outgoing {
     timeout: u64,
     attempts: u32,
     repeat_at: Option<Time>,
+    /// The time from which the oldest sent part has waited for its acknowledgement.
+    waits_since: Option<Time>,
 }
 
 #[derive(Default)]
@@ -131,6 +156,8 @@ impl Connection {
             error: None,
             is_closed: false,
             resets_on_close: false,
+            timeouts: Timeouts::default(),
+            next_probe: None,
             outgoing,
             incoming: Incoming::default(),
         }
@@ -158,9 +185,26 @@ impl Connection {
         this
     }
 
-    /// The time of the next retransmission.
+    /// The time of the next retransmission, keepalive probe or timeout.
     pub(super) fn repeats_at(&self) -> Option<Time> {
-        self.outgoing.repeat_at
+        match self.outgoing.repeat_at {
+            Some(at) => Some(self.gives_up_at().map_or(at, |end| end.min(at))),
+            None => self.next_probe.map(|(at, _)| at),
+        }
+    }
+
+    fn gives_up_at(&self) -> Option<Time> {
+        Some(self.outgoing.waits_since? + self.timeouts.unacknowledged?)
+    }
+
+    pub(super) fn set_timeouts(&mut self, wire: &Wire, timeouts: Timeouts) {
+        self.timeouts = timeouts;
+        self.restart_keepalive(wire.now);
+    }
+
+    fn restart_keepalive(&mut self, now: Time) {
+        let keepalive = self.timeouts.keepalive.filter(|_| !self.is_broken);
+        self.next_probe = keepalive.map(|keepalive| (now + keepalive.idle, 0));
     }
 
     /// The time of the delayed acknowledgement.
@@ -186,6 +230,7 @@ impl Connection {
         let has_ended = self.outgoing.has_ended;
         self.outgoing = Outgoing { has_ended, ..Outgoing::default() };
         self.incoming.early.clear();
+        self.next_probe = None;
         self.incoming.acknowledge_at = None;
         wire.report(Event::Readable(Socket::Stream(self.stream)));
         wire.report(Event::Writable(Socket::Stream(self.stream)));
@@ -272,6 +317,24 @@ impl Connection {
         self.is_write_closed() || (self.is_open && self.outgoing.buffered < BUFFER)
     }
 
+    /// The number of bytes that have arrived and are not read yet.
+    #[must_use]
+    pub const fn unread(&self) -> usize {
+        self.incoming.unread
+    }
+
+    /// Whether the handshake is complete, and the connection has not broken since.
+    #[must_use]
+    pub const fn is_established(&self) -> bool {
+        self.is_open && !self.is_broken
+    }
+
+    /// Whether it has an error that the program has not seen.
+    #[must_use]
+    pub const fn has_error(&self) -> bool {
+        self.error.is_some()
+    }
+
     /// Whether the other end will send no more.
     #[must_use]
     pub const fn is_read_closed(&self) -> bool {
@@ -325,6 +388,7 @@ impl Connection {
 /// For the network.
 impl Connection {
     pub(super) fn on_packet(&mut self, wire: &mut Wire, packet: Packet) {
+        self.restart_keepalive(wire.now);
         match packet.form {
             Form::Reset if self.outgoing.has_ended && self.incoming.has_ended => {
                 // Both ends are done, and the other one has forgotten it.
@@ -353,18 +417,32 @@ impl Connection {
         if self.incoming.acknowledge_at.is_some_and(|at| at <= now) {
             self.acknowledge(wire);
         }
-        if self.outgoing.repeat_at.is_none_or(|at| at > now) {
+        if self.repeats_at().is_none_or(|at| at > now) {
             return;
+        }
+        if self.outgoing.repeat_at.is_none() {
+            return self.probe(wire, now);
         }
         self.outgoing.attempts += 1;
         let most = if self.is_open { ATTEMPTS } else { ATTEMPTS_TO_OPEN };
-        if self.outgoing.attempts > most {
+        if self.outgoing.attempts > most || self.gives_up_at().is_some_and(|at| at <= now) {
             return self.fail(wire, Errno::TimedOut);
         }
         self.outgoing.timeout = (2 * self.outgoing.timeout).min(MOST_TIMEOUT);
         self.outgoing.measured = None;
         self.repeat(wire);
         self.outgoing.repeat_at = Some(now + Duration::from_nanos(self.outgoing.timeout));
+    }
+
+    /// Sends a keepalive probe. A peer that has restarted answers it with a reset.
+    fn probe(&mut self, wire: &mut Wire, now: Time) {
+        match self.timeouts.keepalive.zip(self.next_probe) {
+            Some((keepalive, (_, sent))) if sent < keepalive.probes => {
+                self.next_probe = Some((now + keepalive.interval, sent + 1));
+                self.send(wire, Form::Probe, self.outgoing.next, None);
+            }
+            _ => self.fail(wire, Errno::TimedOut),
+        }
     }
 
     /// Retransmits the oldest unacknowledged part, or probes the window.
@@ -386,6 +464,7 @@ impl Connection {
             outgoing.buffered -= part.and_then(|part| part.bytes).map_or(0, |bytes| bytes.len());
             has_progressed = true;
         }
+        let resends = wire.recovers_fast && has_progressed && outgoing.attempts > 0;
         if has_progressed {
             let now = wire.now;
             self.is_open = true;
@@ -395,6 +474,7 @@ impl Connection {
                 outgoing.measure(now.since(sent).as_nanos());
             }
             outgoing.timeout = outgoing.estimate();
+            outgoing.waits_since = (!outgoing.sent.is_empty()).then_some(now);
             outgoing.attempts = 0;
             outgoing.repeat_at =
                 (!outgoing.sent.is_empty()).then(|| now + Duration::from_nanos(outgoing.timeout));
@@ -404,6 +484,13 @@ impl Connection {
         } else if outgoing.sent.is_empty() {
             // The peer is alive, but has no room.
             outgoing.attempts = 0;
+        }
+        if resends {
+            // Karn's algorithm: the acknowledgement of a retransmission measures nothing.
+            outgoing.measured = None;
+            let sent = std::mem::take(&mut outgoing.sent);
+            sent.iter().for_each(|part| self.send(wire, part.form, part.at, part.bytes.clone()));
+            self.outgoing.sent = sent;
         }
         self.transmit(wire);
     }
@@ -462,6 +549,7 @@ impl Connection {
                 outgoing.measured = Some((outgoing.next, wire.now));
             }
             let (at, form, bytes) = (part.at, part.form, part.bytes.clone());
+            outgoing.waits_since.get_or_insert(wire.now);
             outgoing.sent.push_back(part);
             self.send(wire, form, at, bytes);
         }

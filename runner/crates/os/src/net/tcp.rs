@@ -6,10 +6,9 @@ use std::net::SocketAddr;
 use sim_core::NodeId;
 use sim_core::hash::content;
 
-use super::addresses::LOOPBACK;
 use super::connection::Route;
 use super::packet::Form;
-use super::{Binding, Connection, Event, Network, Packet, Peer, Socket, Stream, Wire};
+use super::{Binding, Connection, Event, Network, Packet, Peer, Socket, Stream, Timeouts, Wire};
 use crate::{Errno, Result};
 
 /// The number of connections that can wait at a Unix socket.
@@ -49,6 +48,12 @@ impl Network {
         Ok(self.listeners.at(listener).ready.pop_front().ok_or(Errno::Again)?)
     }
 
+    /// Whether a connection is waiting to be accepted.
+    #[must_use]
+    pub fn can_accept(&self, listener: Binding) -> bool {
+        !self.listeners.get(listener).ready.is_empty()
+    }
+
     /// Closes a listener. As on Linux, the connections that it has not accepted are reset.
     pub fn close_listener(&mut self, listener: Binding) {
         self.paths.retain(|_, port| Binding::of_path(*port) != listener);
@@ -82,8 +87,8 @@ impl Network {
     /// The address of this end of a TCP stream.
     #[must_use]
     pub fn local_address(&self, stream: Stream) -> SocketAddr {
-        let Route { peer, local, .. } = self.connection(stream).route;
-        Peer { node: if peer == LOOPBACK { LOOPBACK } else { self.wire.me }, port: local }.address()
+        let Route { peer, local, remote } = self.connection(stream).route;
+        self.source_address(Peer { node: peer, port: remote }, local)
     }
 
     /// The address of the other end of a TCP stream.
@@ -118,6 +123,11 @@ impl Network {
     /// time of 0 does.
     pub fn set_resets_on_close(&mut self, stream: Stream, resets: bool) {
         self.connections[stream.0].resets_on_close = resets;
+    }
+
+    /// Sets when a stream gives up on a silent peer.
+    pub fn set_timeouts(&mut self, stream: Stream, timeouts: Timeouts) {
+        self.act(stream, |connection, wire| connection.set_timeouts(wire, timeouts));
     }
 
     /// Ends writing. The peer reads all earlier bytes, and then the end of the stream.

@@ -1,6 +1,8 @@
 //! The interface that front ends rely on. The behaviour of the sockets is compared with the real
 //! kernel by the conformance tests of `sim-tokio`.
 
+use sim_core::Duration;
+
 use super::*;
 
 /// Delivers all packets between two nodes, and returns the other events of each.
@@ -56,4 +58,76 @@ fn a_connection_without_an_answer_times_out_as_on_linux() {
         node.on_timer(now);
     }
     assert_eq!((node.take_error(stream), now.as_nanos()), (Some(Errno::TimedOut), 127_000_000_000));
+}
+
+/// Connects the second node to the first, and returns the two ends.
+fn connect(nodes: &mut [Network; 2]) -> [Stream; 2] {
+    let server = ([10, 0, 0, 1], 80).into();
+    let listener = nodes[0].listen(server, 1).unwrap();
+    let client = nodes[1].connect(0, nodes[1].route(server).unwrap()).unwrap();
+    exchange(nodes);
+    [nodes[0].accept(listener).unwrap(), client]
+}
+
+/// Fires the next timer of a node, and returns its time in milliseconds.
+fn fire(node: &mut Network) -> Option<u64> {
+    let now = node.timer()?;
+    node.set_time(now);
+    node.on_timer(now);
+    Some(now.as_nanos() / 1_000_000)
+}
+
+#[test]
+fn fast_recovery_resends_all_lost_segments_after_one_timeout() {
+    for (mut nodes, expected) in [(pair(), 1), (pair().map(Network::with_fast_recovery), 10)] {
+        let [server, client] = connect(&mut nodes);
+        (0..10).for_each(|_| assert_eq!(nodes[1].write(client, b"x"), Ok(1)));
+        while nodes[1].next_event().is_some() {}
+        assert_eq!(fire(&mut nodes[1]), Some(200));
+        exchange(&mut nodes);
+        // The delayed acknowledgement.
+        nodes[0].plan_timer();
+        fire(&mut nodes[0]);
+        exchange(&mut nodes);
+        assert_eq!(nodes[0].connection(server).unread(), expected);
+    }
+}
+
+const KEEPALIVE: Timeouts = Timeouts {
+    keepalive: Some(Keepalive {
+        idle: Duration::from_secs(10),
+        interval: Duration::from_secs(2),
+        probes: 3,
+    }),
+    unacknowledged: None,
+};
+
+#[test]
+fn keepalive_probes_spare_a_live_peer_and_notice_a_restart() {
+    let mut nodes = pair();
+    let [_, client] = connect(&mut nodes);
+    nodes[1].set_timeouts(client, KEEPALIVE);
+    let wait = |nodes: &mut [Network; 2]| {
+        for _ in 0..20 {
+            fire(&mut nodes[1]);
+            exchange(nodes);
+        }
+        nodes[1].take_error(client)
+    };
+    assert_eq!(wait(&mut nodes), None);
+    [nodes[0], _] = pair();
+    assert_eq!(wait(&mut nodes), Some(Errno::ConnReset));
+}
+
+#[test]
+fn a_connection_to_a_silent_peer_ends_at_its_timeout() {
+    let impatient = Timeouts { unacknowledged: Some(Duration::from_secs(2)), ..KEEPALIVE };
+    for (timeouts, bytes, end) in [(KEEPALIVE, "", 16_000), (impatient, "x", 2_000)] {
+        let mut nodes = pair();
+        let [_, client] = connect(&mut nodes);
+        nodes[1].set_timeouts(client, timeouts);
+        nodes[1].write(client, bytes.as_bytes()).unwrap();
+        assert_eq!(std::iter::from_fn(|| fire(&mut nodes[1])).last(), Some(end));
+        assert_eq!(nodes[1].take_error(client), Some(Errno::TimedOut));
+    }
 }

@@ -52,6 +52,12 @@ impl Network {
         if is_refused { Err(Errno::ConnRefused.into()) } else { Ok(()) }
     }
 
+    /// Whether a UDP socket has a pending error.
+    #[must_use]
+    pub fn has_udp_error(&self, socket: Binding) -> bool {
+        self.mailboxes.get(socket).is_refused
+    }
+
     /// Whether receiving would not wait, because there is a datagram or an error.
     #[must_use]
     pub fn can_receive(&self, socket: Binding) -> bool {

@@ -9,8 +9,8 @@ use sim_runner_lib::scenario::Source;
 #[ignore = "needs ptrace"]
 fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
     let folder = tempfile::tempdir().expect("a folder");
-    let script = folder.path().join("forks");
-    std::fs::write(&script, "#!/bin/sh\nsleep 1 | sleep 1\n").expect("a file");
+    let script = folder.path().join("links");
+    std::fs::write(&script, "#!/bin/sh\nln -s a b\n").expect("a file");
     let text = format!(
         "protocol: maelstrom\nnodes: [n0]\nconfig: {{ program: '{}' }}\n\
          run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_runaway] }}",
@@ -22,5 +22,5 @@ fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
     summary.add(&prepared.worker().run(0));
     let verdict = format!("{:?}", summary.verdict());
     assert!(verdict.starts_with("Inconclusive"), "{verdict}");
-    assert!(verdict.contains("to start another process, which is not simulated"), "{verdict}");
+    assert!(verdict.contains("`symlinkat`, which is not simulated"), "{verdict}");
 }

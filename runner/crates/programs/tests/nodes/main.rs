@@ -6,6 +6,7 @@ mod linux;
 mod messages;
 mod published;
 mod runtimes;
+mod servers;
 mod workloads;
 
 use std::fmt::Write as _;
@@ -28,9 +29,14 @@ fn try_sweep(programs: &[String], scenario: &str) -> Result<Summary, String> {
         writeln!(text, "  - {{ name: n{node}, config: {{ program: '{}' }} }}", file.display())
             .expect("a string takes all");
     }
-    let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
-    let prepared =
-        catalogue.prepare(&Source::new("test.yaml", text)).map_err(|it| it.to_string())?;
+    sweep_source(&Source::new("test.yaml", text))
+}
+
+fn sweep_source(source: &Source) -> Result<Summary, String> {
+    let catalogue = Catalogue::empty()
+        .with_engine(sim_programs::engine())
+        .with_engine(sim_programs::server_engine());
+    let prepared = catalogue.prepare(source).map_err(|it| it.to_string())?;
     let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
     prepared.seeds().for_each(|seed| summary.add(&worker.run(seed)));
     Ok(summary)

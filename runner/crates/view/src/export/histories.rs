@@ -47,7 +47,7 @@ impl<'a> History<'a> {
         let expectations = scenario.expectations();
         Ok(Self {
             operations: scenario.history(seed, recording),
-            is_maelstrom: scenario.protocol() == maelstrom::PROTOCOL,
+            is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.protocol()),
             outcome,
             properties: [expectations.always, expectations.violated].concat(),
             models,

@@ -12,8 +12,8 @@ use super::edn::{Edn, is_keyword};
 use super::jepsen::{ABSENT, Lines, Words};
 use sim_record::history::{How, Operation};
 
-/// The protocol whose readings have this form.
-pub(super) const PROTOCOL: &str = "maelstrom";
+/// The protocols whose readings have this form.
+pub(super) const PROTOCOLS: [&str; 2] = ["maelstrom", "linux"];
 
 /// An operation of a workload.
 pub(super) struct Call {

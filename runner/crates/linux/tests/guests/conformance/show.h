@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -35,4 +36,20 @@ static char buffer[1 << 20];
 static inline void print_buffer(void) {
     for (int i = 0; i < 16; i++) putchar(buffer[i] ? buffer[i] : '0');
     putchar('\n');
+}
+
+// Runs statements in a child process, and has the id of that process as its value.
+#define CHILD(...) ({ fflush(stdout); pid_t id_ = fork(); if (!id_) { __VA_ARGS__; exit(0); } id_; })
+
+// Waits for a child, and returns its status.
+static inline int status_of(pid_t child) {
+    int status;
+    return waitpid(child, &status, 0) == child ? status : -1;
+}
+
+// The conditions of a descriptor, once it has one of those that are awaited. With 0, it does not wait.
+static inline int conditions(int fd, short awaited) {
+    if (awaited) poll(&(struct pollfd){fd, awaited, 0}, 1, 10000);
+    struct pollfd entry = {fd, POLLIN | POLLOUT | POLLRDHUP, 0};
+    return poll(&entry, 1, 0) < 0 ? -1 : entry.revents;
 }

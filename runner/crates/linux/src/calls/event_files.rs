@@ -1,0 +1,154 @@
+//! Files from which a program reads its signals or the expiries of a timer: `signalfd` and `timerfd`.
+
+use libc::{O_CLOEXEC, O_NONBLOCK};
+use sim_os::{Handle, Kind, Ready};
+
+use super::check_flags;
+use super::signals::{UNBLOCKABLE, first};
+use super::timers::Countdown;
+use crate::abi::{Struct, int};
+use crate::end::{Reply, fail, unsupported};
+use crate::guest::Guest;
+use crate::thread::Tid;
+
+const SIGNAL_SIZE: usize = size_of::<libc::signalfd_siginfo>();
+
+pub(crate) struct EventFile(Source);
+
+enum Source {
+    /// On Linux, the file shows the signals of whichever thread uses it. Here it is ready when its
+    /// `reader` has one, which is the thread that last created, changed or read it.
+    Signals {
+        mask: u64,
+        reader: Tid,
+    },
+    Timer {
+        clock: i32,
+        countdown: Countdown,
+        expiries: u64,
+    },
+}
+
+impl EventFile {
+    /// The time at which it becomes readable by itself.
+    pub(crate) const fn deadline(&self) -> Option<u64> {
+        match &self.0 {
+            Source::Timer { countdown, expiries: 0, .. } => countdown.due,
+            _ => None,
+        }
+    }
+}
+
+impl Guest {
+    pub(super) fn signalfd(&mut self, descriptor: u64, mask: u64, flags: i32) -> Reply {
+        let [mask] = self.tracee.read_words(mask)?;
+        let new = Source::Signals { mask: mask & !UNBLOCKABLE, reader: self.current };
+        if int(descriptor) == -1 {
+            return self.add_event_file(new, flags);
+        }
+        let old @ Source::Signals { .. } = self.source(self.handle(descriptor)?)? else {
+            return fail(libc::EINVAL);
+        };
+        *old = new;
+        Ok((descriptor as u32).into())
+    }
+
+    pub(super) fn timerfd(&mut self, clock: i32, flags: i32) -> Reply {
+        if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
+            return fail(libc::EINVAL);
+        }
+        self.add_event_file(
+            Source::Timer { clock, countdown: Countdown::default(), expiries: 0 },
+            flags,
+        )
+    }
+
+    /// Reports the setting of a timer, and replaces it if there is a `new` one.
+    pub(super) fn set_timerfd(
+        &mut self,
+        descriptor: u64,
+        flags: i32,
+        new: Option<u64>,
+        old: u64,
+    ) -> Reply {
+        check_flags(flags, libc::TFD_TIMER_ABSTIME)?;
+        let (handle, now) = (self.handle(descriptor)?, self.clock.now);
+        let Source::Timer { clock, ref countdown, .. } = *self.source(handle)? else {
+            return fail(libc::EINVAL);
+        };
+        let before = countdown.describe(now, 1);
+        if let Some(new) = new {
+            let countdown = self.read_countdown(new, clock, flags)?;
+            *self.source(handle)? = Source::Timer { clock, countdown, expiries: 0 };
+        }
+        self.tracee.put(old, before)
+    }
+
+    pub(super) fn read_event_file(&mut self, handle: Handle, room: usize) -> Reply<Vec<u8>> {
+        match *self.source(handle)? {
+            Source::Timer { .. } if room < 8 => fail(libc::EINVAL),
+            Source::Timer { expiries: 0, .. } => fail(libc::EAGAIN),
+            Source::Timer { ref mut expiries, .. } => {
+                Ok(std::mem::take(expiries).to_le_bytes().into())
+            }
+            Source::Signals { .. } if room < SIGNAL_SIZE => fail(libc::EINVAL),
+            Source::Signals { mask, reader } => {
+                if self.threads.get(&reader).is_some_and(|it| it.pid != self.process.pid) {
+                    return unsupported("on the `signalfd` of another process");
+                }
+                *self.source(handle)? = Source::Signals { mask, reader: self.current };
+                self.read_signals(mask, room)
+            }
+        }
+    }
+
+    fn read_signals(&mut self, mask: u64, room: usize) -> Reply<Vec<u8>> {
+        let mut records = Vec::new();
+        while records.len() + SIGNAL_SIZE <= room
+            && let Some(signal) = first(self.pending_signals(self.current) & mask)
+        {
+            // The record has the number and code, the sender, and the status of a child, as `siginfo`
+            // does, but at other offsets.
+            let info = self.take_signal(signal).pad_to(28).0;
+            let record = Struct::default().bytes(&info[..12]).bytes(&info[16..24]).pad_to(40);
+            records.extend(record.bytes(&info[24..]).pad_to(SIGNAL_SIZE).0);
+        }
+        if records.is_empty() { fail(libc::EAGAIN) } else { Ok(records) }
+    }
+
+    /// Counts the expiries of timers, and tells the machine which files are readable.
+    pub(crate) fn refresh_event_files(&mut self) {
+        let mut files = std::mem::take(&mut self.event_files);
+        for (handle, EventFile(source)) in &mut files {
+            let is_readable = match source {
+                Source::Signals { mask, reader } => self.pending_signals(*reader) & *mask != 0,
+                Source::Timer { countdown, expiries, .. } => {
+                    *expiries += countdown.take_expiries(self.clock.now);
+                    *expiries > 0
+                }
+            };
+            self.machine.set_readiness(
+                *handle,
+                Ready::NONE.with(Ready::READ, is_readable),
+                Ready::NONE,
+            );
+        }
+        self.event_files = files;
+    }
+
+    fn add_event_file(&mut self, source: Source, flags: i32) -> Reply {
+        check_flags(flags, O_CLOEXEC | O_NONBLOCK)?;
+        let handle = self.machine.external(Kind::Anonymous);
+        self.event_files.insert(handle, EventFile(source));
+        self.add_descriptor(handle, flags)
+    }
+
+    /// The state of a file that is about to change. If it is readable afterwards, that is a new edge.
+    fn source(&mut self, handle: Handle) -> Reply<&mut Source> {
+        let Some(EventFile(source)) = self.event_files.get_mut(&handle) else {
+            return fail(libc::EINVAL);
+        };
+        self.machine.set_readiness(handle, Ready::NONE, Ready::NONE);
+        Ok(source)
+    }
+}

@@ -1,0 +1,110 @@
+//! Futexes. Those in shared memory work across processes.
+
+use crate::abi::int;
+use crate::end::{Reply, fail, unsupported};
+use crate::guest::Guest;
+use crate::thread::Wait;
+
+/// `FUTEX_BITSET_MATCH_ANY`.
+pub(super) const ANY: u32 = u32::MAX;
+
+impl Guest {
+    pub(super) fn futex(&mut self, arguments: [u64; 6]) -> Reply {
+        let [address, operation, value, timeout, other, third] = arguments;
+        let clock = match int(operation) & libc::FUTEX_CLOCK_REALTIME {
+            0 => libc::CLOCK_MONOTONIC,
+            _ => libc::CLOCK_REALTIME,
+        };
+        let count = |argument: u64| usize::try_from(int(argument)).unwrap_or(0);
+        // The private flag only saves the kernel from looking up the mapping.
+        match int(operation) & !(libc::FUTEX_PRIVATE_FLAG | libc::FUTEX_CLOCK_REALTIME) {
+            _ if !address.is_multiple_of(4) => fail(libc::EINVAL),
+            libc::FUTEX_WAIT_BITSET | libc::FUTEX_WAKE_BITSET if third as u32 == 0 => {
+                fail(libc::EINVAL)
+            }
+            libc::FUTEX_WAIT | libc::FUTEX_WAIT_BITSET if self.thread().call.wait.is_some() => {
+                self.continue_futex_wait()
+            }
+            libc::FUTEX_WAIT => {
+                self.futex_wait(address, value as u32, ANY, self.tracee.read_time(timeout, 1)?)
+            }
+            libc::FUTEX_WAIT_BITSET => {
+                let now = self.clock.read(clock)?;
+                let timeout = self.tracee.read_time(timeout, 1)?.map(|end| end.saturating_sub(now));
+                self.futex_wait(address, value as u32, third as u32, timeout)
+            }
+            // Linux wakes one waiter even if it is asked for none.
+            libc::FUTEX_WAKE => Ok(self.wake(address, ANY, count(value).max(1), None)),
+            libc::FUTEX_WAKE_BITSET => {
+                Ok(self.wake(address, third as u32, count(value).max(1), None))
+            }
+            libc::FUTEX_CMP_REQUEUE if self.tracee.read_u32(address)? != third as u32 => {
+                fail(libc::EAGAIN)
+            }
+            libc::FUTEX_REQUEUE | libc::FUTEX_CMP_REQUEUE => {
+                let woken = self.wake(address, ANY, count(value), None);
+                Ok(woken + self.wake(address, ANY, count(timeout), Some(other)))
+            }
+            operation => unsupported(format!("with the operation {operation}")),
+        }
+    }
+
+    fn futex_wait(
+        &mut self,
+        address: u64,
+        expected: u32,
+        bits: u32,
+        timeout: Option<u64>,
+    ) -> Reply {
+        if self.tracee.read_u32(address)? != expected {
+            return fail(libc::EAGAIN);
+        }
+        self.scheduler.futex_waits += 1;
+        let wait = Wait::Futex {
+            place: self.place_of(address),
+            bits,
+            arrival: self.scheduler.futex_waits,
+        };
+        if timeout.is_none() {
+            return Err(self.block(wait));
+        }
+        self.sleep(wait, timeout).and(fail(libc::ETIMEDOUT))
+    }
+
+    fn continue_futex_wait(&mut self) -> Reply {
+        let call = &self.thread().call;
+        match (call.wait, call.deadline) {
+            (Some(wait @ Wait::Futex { .. }), None) => Err(self.block(wait)),
+            (Some(wait @ Wait::Futex { .. }), Some(_)) => {
+                self.sleep(wait, None).and(fail(libc::ETIMEDOUT))
+            }
+            _ => Ok(0),
+        }
+    }
+
+    /// Wakes the threads that have waited longest for a futex, or moves them to another futex.
+    pub(super) fn wake(
+        &mut self,
+        futex: u64,
+        wanted: u32,
+        most: usize,
+        move_to: Option<u64>,
+    ) -> u64 {
+        let (futex, move_to) = (self.place_of(futex), move_to.map(|it| self.place_of(it)));
+        let waits = self.threads.values_mut().filter_map(|thread| thread.call.wait.as_mut());
+        let matching = waits.filter_map(|wait| match *wait {
+            Wait::Futex { place, bits, arrival } if place == futex && bits & wanted != 0 => {
+                Some((arrival, bits, wait))
+            }
+            _ => None,
+        });
+        let mut waiters: Vec<_> = matching.collect();
+        waiters.sort_unstable_by_key(|(arrival, ..)| *arrival);
+        waiters.truncate(most);
+        let count = waiters.len() as u64;
+        for (arrival, bits, wait) in waiters {
+            *wait = move_to.map_or(Wait::Woken, |place| Wait::Futex { place, bits, arrival });
+        }
+        count
+    }
+}

@@ -1,0 +1,91 @@
+//! Advisory locks on files.
+
+use sim_os::{Errno, Handle, Lock, LockOwner, RecordLock, Seek};
+
+use crate::abi::{Struct, field, int};
+use crate::end::{Reply, fail, unsupported};
+use crate::guest::Guest;
+
+impl Guest {
+    pub(super) fn flock(&mut self, descriptor: u64, operation: i32) -> Reply {
+        let lock = match operation & !libc::LOCK_NB {
+            libc::LOCK_SH => Some(Lock::Shared),
+            libc::LOCK_EX => Some(Lock::Exclusive),
+            libc::LOCK_UN => None,
+            _ => return fail(libc::EINVAL),
+        };
+        let result = self.machine.lock(self.handle(descriptor)?, lock);
+        self.finish_locking(result, operation & libc::LOCK_NB == 0)
+    }
+
+    /// Executes a command of `fcntl` whose argument is a `struct flock`.
+    pub(super) fn record_lock(&mut self, handle: Handle, command: i32, argument: u64) -> Reply {
+        let file = self.machine.ino(handle);
+        let owner = match command {
+            libc::F_OFD_GETLK.. => LockOwner::File(handle),
+            _ => LockOwner::Process(self.process.pid),
+        };
+        let wanted = self.read_lock(handle, owner, argument)?;
+        if matches!(command, libc::F_GETLK | libc::F_OFD_GETLK) {
+            let conflict = file.and_then(|file| self.machine.conflicting_lock(file, wanted));
+            return self.tracee.put(argument, describe(conflict));
+        }
+        let Some(file) = file else { return unsupported("to lock something other than a file") };
+        let access = self.machine.flags(handle);
+        if wanted
+            .mode
+            .is_some_and(|mode| if mode == Lock::Shared { !access.read } else { !access.write })
+        {
+            return fail(libc::EBADF);
+        }
+        let result = self.machine.lock_range(file, wanted);
+        self.finish_locking(result, matches!(command, libc::F_SETLKW | libc::F_OFD_SETLKW))
+    }
+
+    fn read_lock(&mut self, handle: Handle, owner: LockOwner, address: u64) -> Reply<RecordLock> {
+        let lock = self.tracee.read(address, size_of::<libc::flock>())?;
+        let mode = match int(field(&lock, 0, 2)) {
+            libc::F_RDLCK => Some(Lock::Shared),
+            libc::F_WRLCK => Some(Lock::Exclusive),
+            libc::F_UNLCK => None,
+            _ => return fail(libc::EINVAL),
+        };
+        let origin = match int(field(&lock, 2, 2)) {
+            libc::SEEK_SET => 0,
+            libc::SEEK_CUR => self.machine.seek(handle, Seek::Current, 0)?,
+            libc::SEEK_END => self.machine.metadata(handle).length,
+            _ => return fail(libc::EINVAL),
+        };
+        let [distance, length] = [8, 16].map(|offset| field(&lock, offset, 8).cast_signed());
+        let from = origin.checked_add_signed(distance);
+        // A length of 0 includes whatever is appended later, and a negative one extends backwards.
+        let to = if length == 0 {
+            Some(u64::MAX)
+        } else {
+            from.and_then(|it| it.checked_add_signed(length))
+        };
+        let Some((from, to)) = from.zip(to) else { return fail(libc::EINVAL) };
+        Ok(RecordLock { owner, mode, start: from.min(to), end: from.max(to) })
+    }
+
+    fn finish_locking(&self, result: sim_os::Result<()>, waits: bool) -> Reply {
+        if waits && result == Err(Errno::Again.into()) {
+            return Err(self.block(self.any_change()));
+        }
+        Ok(result.map(|()| 0)?)
+    }
+}
+
+/// The `struct flock` that reports a conflict. Without one, only the first field changes.
+fn describe(conflict: Option<RecordLock>) -> Struct {
+    let Some(RecordLock { owner, mode, start, end }) = conflict else {
+        return Struct::default().u16(libc::F_UNLCK as u16);
+    };
+    let mode = if mode == Some(Lock::Shared) { libc::F_RDLCK } else { libc::F_WRLCK };
+    let length = if end == u64::MAX { 0 } else { end - start };
+    let pid = match owner {
+        LockOwner::Process(pid) => pid,
+        LockOwner::File(_) => u32::MAX,
+    };
+    Struct::default().u16(mode as u16).pad_to(8).words([start, length]).u32(pid)
+}

@@ -1,0 +1,181 @@
+//! Memory that several mappings share: files of the disk, and System V segments.
+//!
+//! Each lives in an anonymous file of `sim` itself, which the real processes map.
+
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::ops::Range;
+use std::os::fd::AsRawFd as _;
+use std::os::unix::fs::FileExt as _;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use nix::sys::memfd::{MFdFlags, memfd_create};
+use nix::unistd::{Whence, lseek};
+use sim_os::{Ino, SharedPages};
+
+use crate::address_space::{Backing, Place};
+use crate::calls::segments::Segment;
+use crate::end::{Abort, End, Reply};
+use crate::guest::Guest;
+
+/// The shared memory of a guest.
+#[derive(Default)]
+pub(crate) struct SharedMemory {
+    files: BTreeMap<Ino, Arc<Pages>>,
+    pub(crate) segments: BTreeMap<i32, Segment>,
+    /// The last number given to a segment or an anonymous mapping.
+    pub(crate) last_number: u64,
+    /// A file or segment may have lost its last mapping.
+    pub(crate) may_be_unmapped: bool,
+}
+
+/// An anonymous file of the host.
+pub(crate) struct Pages {
+    file: File,
+    /// Some mapping has been allowed to write to it. Databases such as bbolt only read through theirs.
+    is_writable: AtomicBool,
+}
+
+impl Pages {
+    pub(crate) fn new() -> Result<Self, End> {
+        let file = memfd_create("sim-shared", MFdFlags::MFD_CLOEXEC).map_err(|error| {
+            End::Unsupported(format!("the host cannot provide shared memory ({error})"))
+        })?;
+        Ok(Self { file: file.into(), is_writable: false.into() })
+    }
+
+    /// The path by which a real process opens it.
+    fn path(&self) -> PathBuf {
+        format!("/proc/{}/fd/{}", std::process::id(), self.file.as_raw_fd()).into()
+    }
+}
+
+/// Like an allocation, these operations only fail if the host is out of memory.
+impl SharedPages for Pages {
+    fn read(&self, offset: u64, length: usize) -> Vec<u8> {
+        let mut bytes = vec![0; length];
+        self.file.read_exact_at(&mut bytes, offset).expect("the range is within the shared memory");
+        bytes
+    }
+
+    fn write(&self, offset: u64, bytes: &[u8]) {
+        self.file.write_all_at(bytes, offset).expect("the host has room for the shared memory");
+    }
+
+    fn set_len(&self, length: u64) {
+        self.file.set_len(length).expect("the host has room for the shared memory");
+    }
+
+    fn changeable(&self) -> Vec<Range<u64>> {
+        // A page that no program has touched is still a hole.
+        let next = |from: u64| {
+            let start = lseek(&self.file, from.cast_signed(), Whence::SeekData).ok()?;
+            let end = lseek(&self.file, start, Whence::SeekHole).ok()?;
+            Some(start.cast_unsigned()..end.cast_unsigned())
+        };
+        let first = if self.is_writable.load(Ordering::Relaxed) { next(0) } else { None };
+        std::iter::successors(first, |previous| next(previous.end)).collect()
+    }
+}
+
+impl Guest {
+    /// The memory that holds a file of the disk.
+    pub(crate) fn pages_of(&mut self, ino: Ino) -> Reply<Arc<Pages>> {
+        if let Some(pages) = self.shared_memory.files.get(&ino) {
+            return Ok(pages.clone());
+        }
+        let pages = Arc::new(Pages::new()?);
+        self.machine.fs().share(ino, pages.clone())?;
+        self.shared_memory.files.insert(ino, pages.clone());
+        Ok(pages)
+    }
+
+    /// Maps shared memory from its byte `first` on. `may_write` says whether the protection may ever
+    /// allow writing.
+    pub(crate) fn map_shared(
+        &mut self,
+        pages: &Pages,
+        addresses: Range<u64>,
+        first: Place,
+        protection: i32,
+        may_write: bool,
+    ) -> Reply {
+        let (start, length) = (addresses.start, addresses.end - addresses.start);
+        let flags = libc::MAP_SHARED | libc::MAP_FIXED;
+        let access = if may_write { libc::O_RDWR } else { libc::O_RDONLY };
+        let arguments = [start, length, protection as u64, flags as u64, 0, first.offset];
+        self.tracee.map_host_file(&pages.path(), access, arguments).map_err(|abort| {
+            abort.into_end(|error| format!("the host cannot map its shared memory ({error})"))
+        })?;
+        self.process.memory.borrow_mut().insert_shared(start, length, first);
+        self.note_protection(start, length, protection);
+        Ok(start)
+    }
+
+    /// Records the new protection of a range, which may allow writing to files.
+    pub(crate) fn note_protection(&self, start: u64, length: u64, protection: i32) {
+        for ino in self.mapped_files(start, length) {
+            self.shared_memory.files[&ino]
+                .is_writable
+                .fetch_or(protection & libc::PROT_WRITE != 0, Ordering::Relaxed);
+        }
+    }
+
+    /// The files of the disk that the current process shares in this range.
+    pub(crate) fn mapped_files(&self, start: u64, length: u64) -> Vec<Ino> {
+        let memory = self.process.memory.borrow();
+        let files =
+            memory.shared_within(start, length).filter_map(|range| match range.first.backing {
+                Backing::File(ino) => Some(ino),
+                _ => None,
+            });
+        files.collect()
+    }
+
+    /// The byte at an address of the current process.
+    pub(crate) fn place_of(&self, address: u64) -> Place {
+        let private = Place { backing: Backing::Private(self.process.pid), offset: address };
+        self.process
+            .memory
+            .borrow()
+            .shared_within(address, 1)
+            .next()
+            .map_or(private, |range| range.place(address))
+    }
+
+    /// How often something is mapped, in all processes together.
+    pub(crate) fn mappings(&self, backing: Backing) -> usize {
+        let memories = self.processes().map(|process| process.memory.borrow());
+        memories
+            .map(|it| it.shared.iter().filter(|range| range.first.backing == backing).count())
+            .sum()
+    }
+
+    /// Frees the memory of files and removed segments that nothing maps.
+    pub(crate) fn release_unmapped(&mut self) -> Result<(), End> {
+        if !std::mem::take(&mut self.shared_memory.may_be_unmapped) {
+            return Ok(());
+        }
+        let mut segments = std::mem::take(&mut self.shared_memory.segments);
+        segments
+            .retain(|id, segment| !segment.is_removed || self.mappings(Backing::Segment(*id)) > 0);
+        self.shared_memory.segments = segments;
+        for ino in self.shared_memory.files.keys().copied().collect::<Vec<_>>() {
+            if self.mappings(Backing::File(ino)) == 0 {
+                self.shared_memory.files.remove(&ino);
+                self.machine.fs().unshare(ino).map_err(not_written)?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(crate) fn write_back_mappings(&mut self) -> Result<(), End> {
+        self.machine.fs().write_back_all().map_err(not_written)
+    }
+}
+
+fn not_written(error: sim_os::Error) -> End {
+    Abort::from(error).into_end(|error| format!("a mapped file cannot be written ({error})"))
+}

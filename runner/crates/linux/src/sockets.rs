@@ -1,0 +1,221 @@
+//! The sockets of a guest, with the states and errors that Linux gives them.
+//!
+//! TCP and UDP use the node's [`Network`], and connected Unix sockets are pairs of pipes in the
+//! [`Machine`]. Nothing here waits: an operation that would fails with `EAGAIN` or `EINPROGRESS`.
+
+mod address;
+mod connecting;
+mod options;
+mod transfer;
+
+use std::collections::{BTreeMap, VecDeque};
+
+use sim_core::{NodeId, Time};
+use sim_os::net::{self, Binding, Event, Network, Packet, Stream};
+use sim_os::{Handle, Kind, Machine, Ready};
+
+pub(crate) use self::address::{Address, UnixName};
+use self::options::SocketOptions;
+use crate::end::{Reply, fail};
+use crate::thread::Tid;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Protocol {
+    Tcp,
+    Udp,
+    Unix,
+    /// Programs use it to look for a system logger. Sending to a socket that exists is not simulated.
+    UnixDatagram,
+}
+
+impl Protocol {
+    pub(crate) const fn family(self) -> i32 {
+        match self {
+            Self::Tcp | Self::Udp => libc::AF_INET,
+            Self::Unix | Self::UnixDatagram => libc::AF_UNIX,
+        }
+    }
+}
+
+pub(crate) struct Socket {
+    pub(crate) protocol: Protocol,
+    pub(crate) local: Option<Address>,
+    pub(crate) peer: Option<Address>,
+    pub(crate) options: SocketOptions,
+    state: State,
+    /// The process that created it or, once a Unix socket is connected, its peer.
+    process: Tid,
+    /// `connect` has not reported the result of the handshake yet.
+    is_connecting: bool,
+    is_shut_for_reading: bool,
+}
+
+enum State {
+    Unconnected,
+    Listener(Binding),
+    Stream(Stream),
+    Datagram(Binding),
+    UnixListener { backlog: usize, waiting: VecDeque<Handle> },
+    UnixStream,
+}
+
+impl Socket {
+    fn new(protocol: Protocol, process: Tid) -> Self {
+        Self {
+            protocol,
+            local: None,
+            peer: None,
+            options: SocketOptions::default(),
+            state: State::Unconnected,
+            process,
+            is_connecting: false,
+            is_shut_for_reading: false,
+        }
+    }
+
+    /// Its address as `getsockname` reports it.
+    pub(crate) fn name(&self) -> Address {
+        self.local.clone().unwrap_or_else(|| Address::unnamed(self.protocol.family()))
+    }
+}
+
+impl State {
+    const fn in_network(&self) -> Option<net::Socket> {
+        match *self {
+            Self::Listener(binding) => Some(net::Socket::Listener(binding)),
+            Self::Stream(stream) => Some(net::Socket::Stream(stream)),
+            Self::Datagram(binding) => Some(net::Socket::Datagram(binding)),
+            _ => None,
+        }
+    }
+}
+
+pub(crate) struct Sockets {
+    pub(crate) network: Network,
+    /// The packets for other machines, until the simulation takes them.
+    pub(crate) outgoing: Vec<(NodeId, Packet)>,
+    open: BTreeMap<Handle, Socket>,
+    handles: BTreeMap<net::Socket, Handle>,
+    unix_names: BTreeMap<UnixName, Handle>,
+    /// The sockets whose readiness may have changed, each with the conditions that have a new edge.
+    changed: Vec<(Handle, Ready)>,
+    /// The number of ports that have been chosen for `bind`.
+    chosen_ports: u16,
+}
+
+impl Sockets {
+    pub(crate) fn new(network: Network) -> Self {
+        let (outgoing, open, handles, unix_names, changed) = Default::default();
+        Self { network, outgoing, open, handles, unix_names, changed, chosen_ports: 0 }
+    }
+
+    pub(crate) fn create(
+        &mut self,
+        machine: &mut Machine,
+        protocol: Protocol,
+        process: Tid,
+    ) -> Handle {
+        let handle = machine.external(Kind::Socket);
+        self.open.insert(handle, Socket::new(protocol, process));
+        self.changed.push((handle, Ready::NONE));
+        handle
+    }
+
+    pub(crate) fn contains(&self, handle: Handle) -> bool {
+        self.open.contains_key(&handle)
+    }
+
+    pub(crate) fn get(&self, handle: Handle) -> Reply<&Socket> {
+        self.open.get(&handle).map_or(fail(libc::ENOTSOCK), Ok)
+    }
+
+    /// A socket whose readiness may be about to change.
+    fn change(&mut self, handle: Handle) -> Reply<&mut Socket> {
+        self.changed.push((handle, Ready::NONE));
+        self.open.get_mut(&handle).map_or(fail(libc::ENOTSOCK), Ok)
+    }
+
+    /// Moves a socket to another state, and closes what it had in the network.
+    fn set_state(&mut self, handle: Handle, state: State) -> Reply<()> {
+        self.handles.extend(state.in_network().map(|socket| (socket, handle)));
+        let old = std::mem::replace(&mut self.change(handle)?.state, state);
+        self.leave_network(&old);
+        self.apply_options(handle)
+    }
+
+    fn leave_network(&mut self, state: &State) {
+        let Some(socket) = state.in_network() else { return };
+        self.handles.remove(&socket);
+        match socket {
+            net::Socket::Listener(binding) => self.network.close_listener(binding),
+            net::Socket::Stream(stream) => self.network.close(stream),
+            net::Socket::Datagram(binding) => self.network.close_udp(binding),
+        }
+    }
+
+    /// Forgets an open file that has been closed, if it is a socket.
+    pub(crate) fn close(&mut self, machine: &mut Machine, handle: Handle) {
+        let Some(Socket { state, .. }) = self.open.remove(&handle) else { return };
+        self.leave_network(&state);
+        self.unix_names.retain(|_, named| *named != handle);
+        if let State::UnixListener { waiting, .. } = state {
+            waiting.into_iter().for_each(|connection| machine.release(connection));
+        }
+    }
+
+    /// Fires the network's timer, delivers local packets, and tells the machine which sockets are ready.
+    pub(crate) fn settle(&mut self, machine: &mut Machine, now: Time) {
+        self.network.set_time(now);
+        if self.network.timer().is_some_and(|at| at <= now) {
+            self.network.on_timer(now);
+        }
+        while self.network.deliver_local_packet() {}
+        while let Some(event) = self.network.next_event() {
+            let edge = |socket, edge| self.handles.get(&socket).map(|handle| (*handle, edge));
+            match event {
+                Event::Send(to, packet) => self.outgoing.push((to, packet)),
+                Event::Readable(socket) => self.changed.extend(edge(socket, Ready::READ)),
+                // Linux only wakes a writer when the buffer had been full, not at each acknowledgement.
+                Event::Writable(socket) => self.changed.extend(edge(socket, Ready::NONE)),
+                Event::Gone(_) => {}
+            }
+        }
+        while let Some((handle, renewed)) = self.changed.pop() {
+            if let Some(socket) = self.open.get(&handle) {
+                machine.set_readiness(handle, self.readiness(socket), renewed);
+            }
+        }
+    }
+
+    /// The conditions that `tcp_poll`, `udp_poll` and `unix_poll` of Linux would report.
+    fn readiness(&self, socket: &Socket) -> Ready {
+        match socket.state {
+            State::Unconnected => Ready::WRITE
+                .with(Ready::HANG_UP, matches!(socket.protocol, Protocol::Tcp | Protocol::Unix)),
+            State::Listener(binding) => {
+                Ready::NONE.with(Ready::READ, self.network.can_accept(binding))
+            }
+            State::UnixListener { ref waiting, .. } => {
+                Ready::NONE.with(Ready::READ, !waiting.is_empty())
+            }
+            // The machine knows the readiness of its pipes.
+            State::UnixStream => Ready::NONE,
+            State::Datagram(binding) if self.network.has_udp_error(binding) => {
+                Ready::WRITE.with(Ready::ERROR, true)
+            }
+            State::Datagram(binding) => {
+                Ready::WRITE.with(Ready::READ, self.network.can_receive(binding))
+            }
+            State::Stream(stream) => {
+                let connection = self.network.connection(stream);
+                let has_ended = connection.is_read_closed() || socket.is_shut_for_reading;
+                Ready::NONE
+                    .with(Ready::READ, connection.can_read() || has_ended)
+                    .with(Ready::WRITE, connection.can_write())
+                    .with(Ready::READ_HANG_UP, has_ended)
+                    .with(Ready::HANG_UP, has_ended && connection.is_write_closed())
+                    .with(Ready::ERROR, connection.has_error())
+            }
+        }
+    }
+}

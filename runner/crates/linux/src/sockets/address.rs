@@ -1,0 +1,69 @@
+//! The addresses of sockets, and their form in a guest's memory; see ip(7) and unix(7).
+
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
+
+use libc::{AF_INET, AF_UNIX};
+use sim_os::Ino;
+
+use crate::abi::{Struct, field, int};
+use crate::end::{Reply, fail, unsupported};
+
+/// Any address and any port.
+pub(super) const ANY: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
+
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum Address {
+    Internet(SocketAddrV4),
+    /// A path with its terminator, an abstract name after a zero, or nothing.
+    Unix(Vec<u8>),
+}
+
+/// What the address of a Unix socket refers to.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum UnixName {
+    File(Ino),
+    Abstract(Vec<u8>),
+}
+
+impl Address {
+    pub(super) const fn unnamed(family: i32) -> Self {
+        if family == AF_INET { Self::Internet(ANY) } else { Self::Unix(Vec::new()) }
+    }
+
+    /// Reads a `sockaddr` for a socket of this family.
+    pub(crate) fn decode(family: i32, bytes: &[u8]) -> Reply<Self> {
+        let Some((written, rest)) = bytes.split_at_checked(2) else { return fail(libc::EINVAL) };
+        match (family, int(field(written, 0, 2)), rest) {
+            (_, libc::AF_UNSPEC, _) => unsupported("with AF_UNSPEC"),
+            (AF_INET, ..) if bytes.len() < size_of::<libc::sockaddr_in>() => fail(libc::EINVAL),
+            (AF_INET, AF_INET, &[high, low, a, b, c, d, ..]) => Ok(Self::Internet(
+                SocketAddrV4::new([a, b, c, d].into(), u16::from_be_bytes([high, low])),
+            )),
+            (AF_INET, ..) => fail(libc::EAFNOSUPPORT),
+            (_, AF_UNIX, [] | [0, ..]) => Ok(Self::Unix(rest.into())),
+            (_, AF_UNIX, _) => Ok(Self::Unix(
+                rest.iter().copied().take_while(|byte| *byte != 0).chain([0]).collect(),
+            )),
+            _ => fail(libc::EINVAL),
+        }
+    }
+
+    pub(crate) fn encode(&self) -> Struct {
+        match self {
+            Self::Internet(at) => {
+                let start = Struct::default().u16(AF_INET as u16).bytes(&at.port().to_be_bytes());
+                start.bytes(&at.ip().octets()).pad_to(size_of::<libc::sockaddr_in>())
+            }
+            Self::Unix(name) => Struct::default().u16(AF_UNIX as u16).bytes(name),
+        }
+    }
+}
+
+impl From<SocketAddr> for Address {
+    fn from(address: SocketAddr) -> Self {
+        let SocketAddr::V4(address) = address else {
+            unreachable!("nodes only have IPv4 addresses")
+        };
+        Self::Internet(address)
+    }
+}

@@ -1,0 +1,171 @@
+//! The options of sockets; see socket(7), tcp(7) and ip(7).
+
+use std::collections::BTreeMap;
+
+use libc::{IPPROTO_IP, IPPROTO_TCP, SOL_SOCKET};
+use sim_core::Duration;
+use sim_os::Handle;
+use sim_os::net::{Keepalive, Timeouts};
+
+use super::{Protocol, Sockets, State};
+use crate::abi::{MICROSECOND, SECOND, Struct, field, int};
+use crate::end::{Abort, Reply, fail, unsupported};
+use crate::guest::USER;
+
+/// The level and the number of an option.
+type Name = [i32; 2];
+
+/// The type of an option's value.
+#[derive(Clone, Copy)]
+enum Form {
+    /// An `int` that is 0 by default, and otherwise 1.
+    Switch,
+    /// An `int` with a default and a least value.
+    Number { default: u64, least: i32 },
+    /// The size of a buffer, which Linux doubles.
+    Size,
+    /// A `timeval`, which is stored as nanoseconds.
+    Time,
+    /// A `struct linger`.
+    Linger,
+}
+
+/// The form of an option that can be set.
+fn form(name: Name) -> Reply<Form> {
+    Ok(match name {
+        [SOL_SOCKET, libc::SO_REUSEADDR | libc::SO_REUSEPORT | libc::SO_KEEPALIVE] => Form::Switch,
+        [SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO] => Form::Time,
+        [SOL_SOCKET, libc::SO_LINGER] => Form::Linger,
+        [IPPROTO_TCP, libc::TCP_KEEPIDLE] => Form::Number { default: 7_200, least: 1 },
+        [IPPROTO_TCP, libc::TCP_KEEPINTVL] => Form::Number { default: 75, least: 1 },
+        [IPPROTO_TCP, libc::TCP_KEEPCNT] => Form::Number { default: 9, least: 1 },
+        [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => Form::Number { default: 0, least: 0 },
+        // The others are only remembered. They tune performance, or concern broadcasts, for which
+        // there is no route.
+        [SOL_SOCKET, libc::SO_RCVBUF | libc::SO_SNDBUF] => Form::Size,
+        [SOL_SOCKET, libc::SO_BROADCAST]
+        | [IPPROTO_TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_QUICKACK] => Form::Switch,
+        [SOL_SOCKET, libc::SO_PRIORITY]
+        | [IPPROTO_IP, libc::IP_TOS]
+        | [IPPROTO_TCP, libc::TCP_DEFER_ACCEPT | libc::TCP_FASTOPEN] => {
+            Form::Number { default: 0, least: 0 }
+        }
+        [level, option] => return unsupported(format!("with option {option} of level {level}")),
+    })
+}
+
+/// The options that have been set on a socket.
+#[derive(Clone, Default)]
+pub(crate) struct SocketOptions(BTreeMap<Name, u64>);
+
+impl SocketOptions {
+    fn value(&self, name: Name) -> u64 {
+        self.0.get(&name).copied().unwrap_or_else(|| match form(name) {
+            Ok(Form::Number { default, .. }) => default,
+            Ok(Form::Size) => 128 << 10,
+            _ => 0,
+        })
+    }
+
+    pub(super) fn is_on(&self, option: i32) -> bool {
+        self.value([SOL_SOCKET, option]) != 0
+    }
+
+    /// `SO_RCVTIMEO` or `SO_SNDTIMEO` in nanoseconds, if it is set.
+    pub(crate) fn timeout(&self, option: i32) -> Option<u64> {
+        self.is_on(option).then(|| self.value([SOL_SOCKET, option]))
+    }
+
+    fn timeouts(&self) -> Timeouts {
+        let tcp = |option| self.value([IPPROTO_TCP, option]);
+        Timeouts {
+            keepalive: self.is_on(libc::SO_KEEPALIVE).then(|| Keepalive {
+                idle: Duration::from_secs(tcp(libc::TCP_KEEPIDLE)),
+                interval: Duration::from_secs(tcp(libc::TCP_KEEPINTVL)),
+                probes: tcp(libc::TCP_KEEPCNT) as u32,
+            }),
+            unacknowledged: Some(Duration::from_millis(tcp(libc::TCP_USER_TIMEOUT)))
+                .filter(|it| !it.is_zero()),
+        }
+    }
+}
+
+impl Sockets {
+    pub(crate) fn option(&mut self, handle: Handle, name: Name) -> Reply<Struct> {
+        let socket = self.get(handle)?;
+        let (empty, value) = (Struct::default(), socket.options.value(name));
+        let number = match (name, socket.protocol) {
+            ([SOL_SOCKET, libc::SO_TYPE], Protocol::Tcp | Protocol::Unix) => libc::SOCK_STREAM,
+            ([SOL_SOCKET, libc::SO_TYPE], _) => libc::SOCK_DGRAM,
+            ([SOL_SOCKET, libc::SO_DOMAIN], protocol) => protocol.family(),
+            ([SOL_SOCKET, libc::SO_PROTOCOL], Protocol::Tcp) => IPPROTO_TCP,
+            ([SOL_SOCKET, libc::SO_PROTOCOL], Protocol::Udp) => libc::IPPROTO_UDP,
+            ([SOL_SOCKET, libc::SO_PROTOCOL], _) => 0,
+            ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => {
+                matches!(socket.state, State::Listener(_) | State::UnixListener { .. }).into()
+            }
+            ([SOL_SOCKET, libc::SO_PEERCRED], Protocol::Unix) => {
+                return Ok(empty.u32(socket.process).u32(USER).u32(USER));
+            }
+            ([SOL_SOCKET, libc::SO_ERROR], _) => match self.take_error(handle) {
+                Err(Abort::Errno(errno)) => errno,
+                other => other.map(|()| 0)?,
+            },
+            ([IPPROTO_TCP, _], protocol) if protocol != Protocol::Tcp => {
+                return fail(libc::EOPNOTSUPP);
+            }
+            _ => match form(name)? {
+                Form::Time => return Ok(empty.time(value, MICROSECOND)),
+                Form::Linger => return Ok(empty.u64(value)),
+                _ => int(value),
+            },
+        };
+        Ok(empty.u32(number.cast_unsigned()))
+    }
+
+    pub(crate) fn set_option(&mut self, handle: Handle, name: Name, bytes: &[u8]) -> Reply<()> {
+        /// The default of `net.core.rmem_max` and `wmem_max`.
+        const LARGEST_BUFFER: u64 = 212_992;
+        let socket = self.change(handle)?;
+        match (name[0], socket.protocol) {
+            (IPPROTO_TCP, Protocol::Udp) => return fail(libc::ENOPROTOOPT),
+            (IPPROTO_TCP | IPPROTO_IP, Protocol::Unix | Protocol::UnixDatagram) => {
+                return fail(libc::EOPNOTSUPP);
+            }
+            _ => {}
+        }
+        let read = |offset, size| {
+            if offset + size <= bytes.len() {
+                Ok(field(bytes, offset, size))
+            } else {
+                fail(libc::EINVAL)
+            }
+        };
+        let value = match form(name)? {
+            Form::Switch => read(0, 4)?.min(1),
+            Form::Number { least, .. } if int(read(0, 4)?) < least => return fail(libc::EINVAL),
+            Form::Number { .. } => read(0, 4)?,
+            Form::Size => 2 * read(0, 4)?.min(LARGEST_BUFFER),
+            Form::Time if read(8, 8)? >= SECOND / MICROSECOND => return fail(libc::EDOM),
+            Form::Time => {
+                read(0, 8)?.saturating_mul(SECOND).saturating_add(read(8, 8)? * MICROSECOND)
+            }
+            Form::Linger => read(0, 4)?.min(1) | read(4, 4)? << 32,
+        };
+        socket.options.0.insert(name, value);
+        self.apply_options(handle)
+    }
+
+    /// Passes the options of a socket on to its connection, if it has one.
+    pub(super) fn apply_options(&mut self, handle: Handle) -> Reply<()> {
+        /// A `struct linger` that is switched on, with a time of 0.
+        const RESET: u64 = 1;
+        let socket = self.get(handle)?;
+        if let State::Stream(stream) = socket.state {
+            let resets = socket.options.value([SOL_SOCKET, libc::SO_LINGER]) == RESET;
+            self.network.set_timeouts(stream, socket.options.timeouts());
+            self.network.set_resets_on_close(stream, resets);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,46 @@
+//! Open files that a front end implements, such as network sockets. The machine only knows when they
+//! are ready, which is all that descriptors and pollers need.
+
+use crate::machine::{BOTH, Object};
+use crate::{Handle, Kind, Machine, Ready};
+
+pub(crate) struct External {
+    pub(crate) kind: Kind,
+    pub(crate) ready: Ready,
+    /// How often a reader and a writer have had a reason to wake up.
+    pub(crate) reader_edges: u64,
+    pub(crate) writer_edges: u64,
+}
+
+impl Machine {
+    /// Creates an open file whose reads and writes the front end handles. It is not ready yet.
+    pub fn external(&mut self, kind: Kind) -> Handle {
+        let file = External { kind, ready: Ready::NONE, reader_edges: 0, writer_edges: 0 };
+        self.add(Object::External(file), BOTH)
+    }
+
+    /// Sets the conditions that hold for an external file. Each new one is an edge, and so is each of
+    /// `renewed`, such as [`Ready::READ`] when more bytes arrive. A closed file is ignored.
+    pub fn set_readiness(&mut self, handle: Handle, ready: Ready, renewed: Ready) {
+        let Some(Object::External(file)) =
+            self.descriptions.get_mut(&handle).map(|it| &mut it.object)
+        else {
+            return;
+        };
+        let edges = ready.0 & (!file.ready.0 | renewed.0);
+        file.ready = ready;
+        file.reader_edges += u64::from(edges & !Ready::WRITE.0 != 0);
+        file.writer_edges += u64::from(edges & !Ready::READ.0 != 0);
+        self.changes += u64::from(edges != 0);
+    }
+
+    /// Advances [`changes`](Self::changes) for a reason that no file's readiness shows.
+    pub const fn note_change(&mut self) {
+        self.changes += 1;
+    }
+
+    /// Removes and returns an external file or a socket whose last descriptor has been closed.
+    pub fn next_closed(&mut self) -> Option<Handle> {
+        self.closed.pop()
+    }
+}

@@ -1,0 +1,76 @@
+//! Files that are mapped with `MAP_SHARED`.
+//!
+//! A program changes such a file without a system call. We find the changes by comparing the memory
+//! with the contents of the inode, and turn them into ordinary writes, which a crash can lose.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use sim_core::files::{Call, Contents, SECTOR};
+
+use super::{FileSystem, Ino, index};
+use crate::Result;
+
+pub(super) const PAGE: usize = 4_096;
+
+/// Memory that holds the contents of a file, and that programs have mapped.
+pub trait SharedPages: Send + Sync {
+    /// Reads a range within its length.
+    fn read(&self, offset: u64, length: usize) -> Vec<u8>;
+
+    /// Writes bytes, and grows if necessary.
+    fn write(&self, offset: u64, bytes: &[u8]);
+
+    /// Truncates it, or extends it with zeros.
+    fn set_len(&self, length: u64);
+
+    /// The ranges that a program may have changed. Each starts at a page boundary.
+    fn changeable(&self) -> Vec<Range<u64>>;
+}
+
+/// The offset and the bytes of each part of a file between its holes.
+pub(super) fn extents(contents: &Contents) -> impl Iterator<Item = (usize, Vec<u8>)> + use<> {
+    contents.calls("").into_iter().filter_map(|call| match call {
+        Call::Write { at, bytes, .. } => Some((at, bytes)),
+        _ => None,
+    })
+}
+
+impl FileSystem {
+    /// Copies a file into empty memory, and keeps the two the same until [`unshare`](Self::unshare).
+    pub fn share(&mut self, ino: Ino, pages: Arc<dyn SharedPages>) -> Result<()> {
+        let contents = self.contents(ino)?;
+        pages.set_len(contents.len() as u64);
+        extents(contents).for_each(|(at, bytes)| pages.write(at as u64, &bytes));
+        self.retain(ino);
+        self.shared.insert(ino, pages);
+        Ok(())
+    }
+
+    /// Takes the last changes from the memory of a file that is no longer mapped.
+    pub fn unshare(&mut self, ino: Ino) -> Result<()> {
+        self.write_back(ino)?;
+        self.shared.remove(&ino);
+        self.release(ino);
+        Ok(())
+    }
+
+    /// Passes the changes to all mapped files to the disk's cache.
+    pub fn write_back_all(&mut self) -> Result<()> {
+        let stored = self.shared.keys().filter(|ino| self.inodes[ino].stored_as.is_some());
+        stored.copied().collect::<Vec<_>>().into_iter().try_for_each(|ino| self.write_back(ino))
+    }
+
+    pub(super) fn write_back(&mut self, ino: Ino) -> Result<()> {
+        let Some(pages) = self.shared.get(&ino).cloned() else { return Ok(()) };
+        for Range { start, end } in pages.changeable() {
+            let old = self.contents(ino)?.read(index(start), index(end - start));
+            let new = pages.read(start, old.len());
+            let sectors = (start..).step_by(SECTOR).zip(old.chunks(SECTOR).zip(new.chunks(SECTOR)));
+            for (offset, (_, new)) in sectors.filter(|(_, (old, new))| old != new) {
+                self.write(ino, offset, new)?;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,107 @@
+//! Advisory locks: those of `flock` on whole files, and those of `fcntl` on ranges. As on Linux, the
+//! two kinds do not exclude each other.
+
+use crate::machine::{Description, Object};
+use crate::{Errno, Handle, Ino, Machine, Result};
+
+/// The mode of a lock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Lock {
+    /// Others can hold shared locks too.
+    Shared,
+    /// Nobody else can hold a lock.
+    Exclusive,
+}
+
+/// Who holds a [`RecordLock`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LockOwner {
+    /// The process with this id, until it closes any descriptor of the file.
+    Process(u32),
+    /// An open file description, until that is closed.
+    File(Handle),
+}
+
+/// A lock on a range of bytes, or a request to change the locks on one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RecordLock {
+    /// Its holder.
+    pub owner: LockOwner,
+    /// `None` in a request to unlock.
+    pub mode: Option<Lock>,
+    /// The first byte.
+    pub start: u64,
+    /// The byte after the last.
+    pub end: u64,
+}
+
+impl RecordLock {
+    fn excludes(&self, wanted: &Self) -> bool {
+        self.owner != wanted.owner
+            && self.start < wanted.end
+            && wanted.start < self.end
+            && wanted.mode.is_some()
+            && [self.mode, wanted.mode].contains(&Some(Lock::Exclusive))
+    }
+}
+
+impl Machine {
+    /// Takes, changes or drops the lock of an open file.
+    pub fn lock(&mut self, handle: Handle, wanted: Option<Lock>) -> Result<()> {
+        let file = self.ino(handle).ok_or(Errno::Inval)?;
+        let conflicts = |(other, description): (&Handle, &Description)| match description.object {
+            Object::File { ino, lock: Some(held), .. } if ino == file && *other != handle => {
+                wanted.is_some_and(|wanted| [held, wanted].contains(&Lock::Exclusive))
+            }
+            _ => false,
+        };
+        let is_refused = self.descriptions.iter().any(conflicts);
+        let Object::File { lock, .. } = &mut self.description_mut(handle).object else {
+            unreachable!("it has an inode")
+        };
+        // As flock(2) describes, a conversion first drops the old lock.
+        let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
+        self.changes += u64::from(old.is_some());
+        if is_refused { Err(Errno::Again.into()) } else { Ok(()) }
+    }
+
+    /// The lowest lock that conflicts with a request.
+    #[must_use]
+    pub fn conflicting_lock(&self, file: Ino, wanted: RecordLock) -> Option<RecordLock> {
+        let conflicts =
+            self.record_locks.iter().filter(|(ino, held)| *ino == file && held.excludes(&wanted));
+        conflicts.map(|(_, held)| *held).min_by_key(|held| held.start)
+    }
+
+    /// Locks or unlocks a range. The owner's other locks are split or merged as fcntl(2) describes.
+    pub fn lock_range(&mut self, file: Ino, mut wanted: RecordLock) -> Result<()> {
+        if self.conflicting_lock(file, wanted).is_some() {
+            return Err(Errno::Again.into());
+        }
+        let RecordLock { owner, mode, start, end } = wanted;
+        let touches = |(ino, held): &mut (Ino, RecordLock)| {
+            *ino == file && held.owner == owner && held.start <= end && start <= held.end
+        };
+        let mut parts = Vec::new();
+        for (_, held) in self.record_locks.extract_if(.., touches) {
+            if held.mode == mode {
+                (wanted.start, wanted.end) =
+                    (wanted.start.min(held.start), wanted.end.max(held.end));
+            } else {
+                parts
+                    .extend([RecordLock { end: start, ..held }, RecordLock { start: end, ..held }]);
+            }
+        }
+        parts.push(wanted);
+        parts.retain(|part| part.mode.is_some() && part.start < part.end);
+        self.record_locks.extend(parts.into_iter().map(|part| (file, part)));
+        self.changes += 1;
+        Ok(())
+    }
+
+    pub(crate) fn drop_record_locks(&mut self, file: Ino, owner: LockOwner) {
+        let dropped =
+            self.record_locks.extract_if(.., |(ino, held)| (*ino, held.owner) == (file, owner));
+        self.changes += dropped.count() as u64;
+    }
+}

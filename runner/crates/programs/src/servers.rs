@@ -1,0 +1,73 @@
+//! The protocol `linux`: each node is a machine that runs a real server, and a client program that
+//! translates the requests of Maelstrom's workloads for it.
+//!
+//! The cluster is installed once, without faults, and every run starts from a copy of the resulting
+//! disks. A slow step such as `initdb` is therefore not repeated for each seed, and a server that
+//! cannot start is an error in the scenario rather than a failing seed.
+
+mod config;
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "servers/unavailable.rs")]
+mod node;
+
+use sim_core::Duration;
+use sim_core::check::{Invariant, Step};
+use sim_core::subject::{
+    Described, FaultModel, Hazard, OperationsOf, Point, Property, Review, Subject,
+};
+use sim_os::net::Packet;
+
+use self::config::Config;
+pub(crate) use self::node::Server;
+use crate::ask::Ask;
+use crate::client::ServerCaller;
+use crate::{judge, published};
+
+const READY: &str = "ready";
+const EXITED: &str = "exited";
+
+/// Real servers under the workloads of Maelstrom.
+pub(crate) struct Servers;
+
+impl Subject for Servers {
+    type Protocol = Server;
+    type Client = ServerCaller;
+
+    const NAME: &'static str = "linux";
+    const PROMISE: &'static str =
+        "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";
+    const MESSAGES: &'static [&'static str] = Packet::KINDS;
+    const TIMERS: &'static [&'static str] = &["Wake"];
+    const OPERATIONS: OperationsOf<Self> = Ask::OPERATIONS;
+    const ROLES: &'static [&'static str] = published::ROLES;
+    const PROPERTIES: &'static [Property<Self>] = judge::OF_SERVERS;
+    const POINTS: &'static [Point] = &[
+        Point { name: READY, about: "a server became ready for requests" },
+        Point { name: EXITED, about: "a server ended by itself, and is restarted" },
+        Point { name: "elected", about: "a server logged that it became the leader" },
+        Point { name: "recovered", about: "a server logged that it recovered from a crash" },
+        Point { name: "snapshot", about: "a server logged a snapshot or checkpoint" },
+        Point { name: "point_1", about: "a server logged the first custom event" },
+        Point { name: "point_2", about: "a server logged the second custom event" },
+        Point { name: "point_3", about: "a server logged the third custom event" },
+    ];
+    /// Few servers claim to survive a failed `fsync` (Rebello et al. 2020, "Can Applications Recover
+    /// from fsync Failures?") or a clock that stands still, so a scenario has to ask for those.
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .without(&[Hazard::DiskErrors, Hazard::StoppedClocks, Hazard::SilentClients])
+        .cluster_sizes(&[1])
+        .starts_within(Duration::from_secs(3));
+
+    fn review(review: &mut Review<'_, Config>) {
+        node::review(review);
+    }
+}
+
+/// `stays_up`: no server ends by itself, unless its disk has reported an error.
+#[derive(Clone, Default, Hash, Described)]
+pub(crate) struct StaysUp;
+
+impl Invariant<Server> for StaysUp {
+    fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
+        step.state.and_then(Server::unexpected_exit).map_or(Ok(()), |exit| Err(exit.into()))
+    }
+}

@@ -1,0 +1,174 @@
+//! A machine with a server, as a node of the simulation.
+
+mod host;
+mod installation;
+mod plan;
+
+use std::fmt;
+use std::sync::Arc;
+
+use sim_core::check::fail_node;
+use sim_core::files::Call;
+use sim_core::protocol::{DiskDone, Kind, Medium, Recovered, Tag};
+use sim_core::subject::{Finding, Review};
+use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
+use sim_os::Ticket;
+use sim_os::net::Packet;
+
+use self::host::{Event, Host, Input};
+use self::installation::{Installation, TIME_LIMIT};
+use self::plan::Plan;
+use super::{Config, EXITED};
+use crate::node::{Request, Wake};
+use crate::published::ROLES;
+
+/// Why a node cannot run with its settings.
+#[derive(Clone)]
+struct Problem {
+    node: NodeId,
+    /// The key under `config` that it concerns.
+    key: &'static str,
+    what: String,
+    fix: String,
+}
+
+impl Problem {
+    /// Makes the run inconclusive, because this is no evidence against the server.
+    fn end_run(self) -> ! {
+        fail_node(format!("sim cannot simulate this run: {}", self.what))
+    }
+}
+
+/// Installs the cluster, and refuses the scenario if that fails.
+pub(super) fn review(review: &mut Review<'_, Config>) {
+    if let Err(Problem { node, key, what, fix }) =
+        Installation::of(review.cluster()).and_then(|it| it.check())
+    {
+        review.remark(node, Finding::Unusable { key, fix }, &what);
+    }
+}
+
+/// A node, from a start to the next crash.
+pub(crate) struct Server {
+    plan: Arc<Plan>,
+    /// The contents of the disk, until the machine has booted from them.
+    disk: Vec<Call>,
+    host: Option<Host>,
+    role: &'static str,
+    /// The time for which the timer is set.
+    wakes: Option<Time>,
+    has_disk_error: bool,
+    unexpected_exit: Option<String>,
+}
+
+impl Protocol for Server {
+    type Config = Config;
+    type Message = Packet;
+    type Timer = Wake;
+    type Request = Request;
+    type Reply = Request;
+    type Record = Call;
+    const DISK: Medium<Call> = Medium::FILES;
+
+    fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
+        Self {
+            plan: Installation::of(cluster).unwrap_or_else(|it| it.end_run()).plan(me),
+            disk: Vec::new(),
+            host: None,
+            role: ROLES[0],
+            wakes: None,
+            has_disk_error: false,
+            unexpected_exit: None,
+        }
+    }
+
+    fn initial_disk(me: NodeId, cluster: &Cluster<Config>) -> Vec<Call> {
+        Installation::of(cluster).and_then(|it| it.disk(me)).unwrap_or_else(|it| it.end_run())
+    }
+
+    fn restore(&mut self, found: Recovered<Call>) {
+        self.disk = found.records().collect();
+    }
+
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        let host = Host::boot(self.plan.clone(), &std::mem::take(&mut self.disk), cx.entropy());
+        self.host = Some(host.unwrap_or_else(|it| it.end_run()));
+        self.step(cx, Input::Start);
+    }
+
+    fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet) {
+        self.step(cx, Input::Packet(from, packet));
+    }
+
+    fn on_timer(&mut self, cx: &mut Context<Self>, _: Wake) {
+        self.wakes = None;
+        self.step(cx, Input::Timer);
+    }
+
+    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
+        if self.plan.client.is_some() {
+            self.step(cx, Input::Request(id, request));
+        } else {
+            cx.redirect(id, None);
+        }
+    }
+
+    fn on_disk(&mut self, cx: &mut Context<Self>, done: DiskDone) {
+        let (DiskDone::Synced(Tag(ticket)) | DiskDone::Failed(Tag(ticket))) = done;
+        let is_durable = matches!(done, DiskDone::Synced(_));
+        self.has_disk_error |= !is_durable;
+        self.step(cx, Input::Synced { ticket: Ticket(ticket), is_durable });
+    }
+
+    fn kind(packet: &Packet) -> Kind {
+        packet.kind()
+    }
+
+    fn role(&self) -> &'static str {
+        self.role
+    }
+}
+
+impl Server {
+    /// How the server ended, if it did although its disk had reported no error.
+    pub(super) fn unexpected_exit(&self) -> Option<&str> {
+        self.unexpected_exit.as_deref()
+    }
+
+    fn step(&mut self, cx: &mut Context<Self>, input: Input) {
+        let host = self.host.as_mut().expect("a node starts before it gets other input");
+        // The dates on the disk must not be in the future.
+        let events =
+            host.step(cx.now(), cx.wall() + TIME_LIMIT, input).unwrap_or_else(|it| it.end_run());
+        let deadline = host.deadline();
+        events.into_iter().for_each(|event| self.carry_out(cx, event));
+        Wake::reschedule(cx, &mut self.wakes, deadline);
+    }
+
+    fn carry_out(&mut self, cx: &mut Context<Self>, event: Event) {
+        match event {
+            Event::Send(to, packet) => cx.send(to, packet),
+            Event::Write(call) => cx.write(call),
+            Event::Sync(Ticket(ticket)) => cx.sync(Tag(ticket)),
+            Event::Reply(id, reply) => cx.reply(id, reply),
+            Event::Reached(point) => cx.reached(point),
+            Event::Role(role) => self.role = role,
+            Event::ServerLog(line) => tracing::info!(target: "server", "{line}"),
+            Event::ClientLog(line) => tracing::info!(target: "client", "{line}"),
+            Event::Exited(report) => {
+                cx.reached(EXITED);
+                self.role = ROLES[0];
+                if !self.has_disk_error {
+                    self.unexpected_exit = Some(report);
+                }
+            }
+        }
+    }
+}
+
+impl fmt::Debug for Server {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let is_ready = self.host.as_ref().is_some_and(Host::is_ready);
+        f.debug_struct("Server").field("role", &self.role).field("ready", &is_ready).finish()
+    }
+}

@@ -1,0 +1,311 @@
+//! The programs on one machine. Like a service manager, a host starts them, reads their logs, and
+//! restarts a server that has ended.
+
+use std::sync::Arc;
+
+use rand_chacha::ChaCha8Rng;
+use sim_core::files::Call;
+use sim_core::{Duration, NodeId, RequestId, Time};
+use sim_linux::{Command, End, Exit, Guest, Job};
+use sim_os::net::Packet;
+use sim_os::{Effect, Ticket};
+
+use super::{Plan, Problem};
+use crate::envelope::{Line, client, envelope};
+use crate::log::{Log, clipped};
+use crate::node::Request;
+use crate::servers::READY;
+use crate::setup::{self, Setup};
+
+/// The time after which a server that has ended is started again.
+const RESTART_DELAY: Duration = Duration::from_secs(1);
+
+/// The number of lines of a server's log that an error quotes.
+const QUOTED_LINES: usize = 8;
+
+/// Why a host takes a step.
+pub(super) enum Input {
+    /// Run the set-up script, and then start the server.
+    SetUp,
+    Start,
+    /// Kill the client, and ask the server to shut down.
+    Stop,
+    Timer,
+    Packet(NodeId, Packet),
+    Request(RequestId, Request),
+    Synced {
+        ticket: Ticket,
+        is_durable: bool,
+    },
+}
+
+/// Something that happened during a step.
+pub(super) enum Event {
+    Send(NodeId, Packet),
+    Write(Call),
+    Sync(Ticket),
+    Reply(RequestId, Request),
+    ServerLog(String),
+    ClientLog(String),
+    Reached(&'static str),
+    Role(&'static str),
+    /// The server ended by itself, as this report says.
+    Exited(String),
+}
+
+/// The state of the server.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Phase {
+    SettingUp,
+    Starting(Job),
+    /// There is no job if the node only has a client.
+    Ready(Option<Job>),
+    RestartsAt(Time),
+    Stopping,
+    Stopped,
+}
+
+pub(super) struct Host {
+    pub(super) plan: Arc<Plan>,
+    pub(super) phase: Phase,
+    guest: Guest,
+    server_log: Log,
+    /// The client is only started once it has something to do, because that is expensive.
+    client: Option<Job>,
+    client_log: Log,
+    /// The `init` message, and the requests that wait for its reply.
+    greeting: Setup,
+    has_requests: bool,
+    events: Vec<Event>,
+}
+
+impl Host {
+    pub(super) fn boot(
+        plan: Arc<Plan>,
+        disk: &[Call],
+        random: ChaCha8Rng,
+    ) -> Result<Self, Problem> {
+        let guest = Guest::boot(plan.image.clone(), plan.machine.clone(), disk, random);
+        Ok(Self {
+            guest: guest.map_err(|end| not_simulated(&plan, &end))?,
+            phase: Phase::Stopped,
+            server_log: Log::quoting(QUOTED_LINES),
+            client: None,
+            client_log: Log::default(),
+            greeting: Setup::new(plan.host(), &plan.machine.hosts.iter().collect::<Vec<_>>(), None),
+            has_requests: false,
+            events: Vec::new(),
+            plan,
+        })
+    }
+
+    /// Handles an input at these times of the node's clocks, and runs the programs.
+    pub(super) fn step(
+        &mut self,
+        now: Time,
+        wall: Time,
+        input: Input,
+    ) -> Result<Vec<Event>, Problem> {
+        self.guest.set_clocks(now, wall);
+        self.accept(now, input)?;
+        let exit = self.guest.run().map_err(|end| not_simulated(&self.plan, &end))?;
+        if exit.is_some() {
+            self.guest.machine().flush_server_log();
+        }
+        self.guest
+            .machine()
+            .take_effects()
+            .into_iter()
+            .try_for_each(|effect| self.on_effect(effect))?;
+        self.events.extend(
+            self.guest.take_packets().into_iter().map(|(to, packet)| Event::Send(to, packet)),
+        );
+        if let Some(exit) = exit {
+            self.on_exit(now, exit)?;
+        }
+        self.serve_waiting_requests(now)?;
+        Ok(std::mem::take(&mut self.events))
+    }
+
+    /// The time of its next step, if it gets no other input.
+    pub(super) fn deadline(&self) -> Option<Time> {
+        let restart = if let Phase::RestartsAt(at) = self.phase { Some(at) } else { None };
+        self.guest.deadline().into_iter().chain(restart).min()
+    }
+
+    pub(super) const fn is_ready(&self) -> bool {
+        matches!(self.phase, Phase::Ready(_))
+    }
+
+    /// The lines of the server's log to append to an error.
+    pub(super) const fn server_log(&self) -> &Log {
+        &self.server_log
+    }
+
+    /// The files as they would be after a sync of everything.
+    pub(super) fn disk(&mut self) -> Vec<Call> {
+        self.guest.machine().fs().snapshot()
+    }
+
+    fn accept(&mut self, now: Time, input: Input) -> Result<(), Problem> {
+        match input {
+            Input::SetUp => match self.spawn(|plan| plan.setup.as_ref())? {
+                Some(_) => self.phase = Phase::SettingUp,
+                None => self.start_server()?,
+            },
+            Input::Start => self.start_server()?,
+            Input::Stop => self.stop(),
+            Input::Timer if matches!(self.phase, Phase::RestartsAt(at) if at <= now) => {
+                self.start_server()?
+            }
+            Input::Timer => {}
+            Input::Packet(from, packet) => self.guest.on_packet(from, packet),
+            Input::Request(id, request) => {
+                let (from, body) = request.sent_as(id);
+                let admitted = self.greeting.admit(from, body);
+                self.send_to_client(admitted);
+                self.has_requests = true;
+            }
+            Input::Synced { ticket, is_durable } => {
+                self.guest.machine().complete_sync(ticket, is_durable)
+            }
+        }
+        Ok(())
+    }
+
+    /// Starts one of the plan's commands, if the node has that one.
+    fn spawn(&mut self, which: fn(&Plan) -> Option<&Command>) -> Result<Option<Job>, Problem> {
+        let job = which(&self.plan).map(|command| self.guest.spawn(command));
+        job.transpose().map_err(|end| not_simulated(&self.plan, &end))
+    }
+
+    fn start_server(&mut self) -> Result<(), Problem> {
+        self.server_log = Log::quoting(QUOTED_LINES);
+        match self.spawn(|plan| plan.server.as_ref())? {
+            Some(job) if self.plan.ready.is_some() => self.phase = Phase::Starting(job),
+            job => self.become_ready(job),
+        }
+        Ok(())
+    }
+
+    fn become_ready(&mut self, server: Option<Job>) {
+        self.phase = Phase::Ready(server);
+        self.events.extend(server.map(|_| Event::Reached(READY)));
+    }
+
+    fn stop(&mut self) {
+        if let Some(client) = self.client.take() {
+            self.guest.kill_job(client);
+        }
+        self.phase = match self.phase {
+            Phase::Ready(Some(server)) => {
+                self.guest.terminate(server);
+                Phase::Stopping
+            }
+            _ => Phase::Stopped,
+        };
+    }
+
+    fn on_effect(&mut self, effect: Effect) -> Result<(), Problem> {
+        match effect {
+            Effect::Disk(call) => self.events.push(Event::Write(call)),
+            Effect::Barrier(ticket) => self.events.push(Event::Sync(ticket)),
+            Effect::ServerLog(line) => self.on_server_log(&line),
+            Effect::Log(line) => {
+                self.client_log.add(&line);
+                self.events.push(Event::ClientLog(line));
+            }
+            Effect::Output(line) => {
+                self.on_client_output(&line).map_err(|what| self.client_problem(&what))?
+            }
+        }
+        Ok(())
+    }
+
+    fn on_server_log(&mut self, line: &str) {
+        self.server_log.add(line);
+        self.events.push(Event::ServerLog(line.into()));
+        if let Phase::Starting(job) = self.phase
+            && self.plan.ready.as_ref().is_some_and(|it| it.is_match(line))
+        {
+            self.become_ready(Some(job));
+        }
+        let [roles, points] = [&self.plan.roles, &self.plan.points].map(|patterns| {
+            patterns.iter().filter(|(_, pattern)| pattern.is_match(line)).map(|(name, _)| *name)
+        });
+        self.events.extend(roles.map(Event::Role).chain(points.map(Event::Reached)));
+    }
+
+    fn on_client_output(&mut self, text: &str) -> Result<(), String> {
+        let invalid =
+            || format!("wrote a line to standard output that is not a reply: {}", clipped(text));
+        let line: Line<'_> = serde_json::from_str(text).map_err(|_| invalid())?;
+        self.client_log.survived();
+        if line.dest == setup::CLIENT {
+            return self.greeting.replied(line.body.get());
+        }
+        let (client, number) = client(&line.dest).zip(line.in_reply_to()).ok_or_else(invalid)?;
+        self.events
+            .push(Event::Reply(RequestId { client, number }, Request::from_text(line.body.get())));
+        Ok(())
+    }
+
+    fn on_exit(&mut self, now: Time, Exit { job, end }: Exit) -> Result<(), Problem> {
+        let (host, log) = (self.plan.host(), &self.server_log);
+        match self.phase {
+            _ if self.client == Some(job) => {
+                return Err(self.client_problem(&format!("ended: {end}")));
+            }
+            Phase::SettingUp if end == End::Exited(0) => self.start_server()?,
+            Phase::SettingUp => {
+                let what = format!("the set-up script on {host} failed: {end}{log}");
+                return Err(self.plan.problem(
+                    "setup",
+                    what,
+                    "correct the script, which `sh -e` runs in /data",
+                ));
+            }
+            Phase::Stopping => self.phase = Phase::Stopped,
+            _ => {
+                self.events.push(Event::Exited(format!("the server on {host} ended: {end}{log}")));
+                self.phase = Phase::RestartsAt(now + RESTART_DELAY);
+            }
+        }
+        Ok(())
+    }
+
+    /// Once the server is ready, starts the client, greets it, and gives it the requests so far.
+    fn serve_waiting_requests(&mut self, now: Time) -> Result<(), Problem> {
+        if self.client.is_none() && self.has_requests && self.is_ready() {
+            self.client = self.spawn(|plan| plan.client.as_ref())?;
+        }
+        if self.client.is_some() {
+            let messages = self.greeting.next(now);
+            self.send_to_client(messages);
+        }
+        Ok(())
+    }
+
+    fn send_to_client(&mut self, messages: impl IntoIterator<Item = (String, String)>) {
+        for (from, body) in messages {
+            self.guest.machine().push_input(&envelope(&from, self.plan.host(), &body));
+        }
+    }
+
+    /// A problem with the client, given what it did.
+    pub(super) fn client_problem(&self, what: &str) -> Problem {
+        let what = format!("the client on {} {what}{}", self.plan.host(), self.client_log);
+        let fix = "check that the client's libraries are installed, and that it answers `init`, `setup` and every \
+                   request with one line on standard output";
+        self.plan.problem("client", what, fix)
+    }
+}
+
+fn not_simulated(plan: &Plan, end: &End) -> Problem {
+    let what = format!("a program on {} cannot run: {end}", plan.host());
+    plan.problem(
+        "command",
+        what,
+        "look for a setting that avoids this; docs/guides/linux.md lists the limits",
+    )
+}

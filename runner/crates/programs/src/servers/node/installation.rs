@@ -1,0 +1,229 @@
+//! Installing a cluster: a run without faults, whose disks all other runs start from.
+//!
+//! Each node runs its set-up script and starts its server. When all servers are ready, the clients get
+//! a `setup` request one after another. Then the servers are shut down. The result depends only on the
+//! configs and the host's files, so it is the same for every seed, thread and shard.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use rand_chacha::ChaCha8Rng;
+use rand_chacha::rand_core::SeedableRng as _;
+use serde_json::json;
+use sim_core::files::Call;
+use sim_core::id::ClientId;
+use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
+use sim_text::inputs;
+
+use super::host::{Event, Host, Input, Phase};
+use super::{Plan, Problem};
+use crate::log::clipped;
+use crate::node::Request;
+use crate::servers::Config;
+
+/// The simulated time that an installation can take, and the part of it in which it must get ready.
+pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);
+const READY_LIMIT: Duration = Duration::from_secs(50);
+
+/// The time that a packet or a sync takes.
+const LATENCY: Duration = Duration::from_micros(500);
+
+/// The time after which a `setup` request that failed is sent again.
+const RETRY: Duration = Duration::from_millis(500);
+
+/// Maelstrom's error for a request that a program does not know.
+const NOT_SUPPORTED: u64 = 10;
+
+/// Each node takes several processes of the host, in each run that is in progress.
+const MOST_NODES: usize = 32;
+
+/// The plans of a cluster, and its disks once they are needed.
+pub(super) struct Installation {
+    configs: Vec<Config>,
+    plans: Vec<Arc<Plan>>,
+    installed: OnceLock<Result<Installed, Problem>>,
+}
+
+struct Installed {
+    disks: Vec<Vec<Call>>,
+    /// The files of the host that the disks depend on.
+    inputs: BTreeSet<PathBuf>,
+}
+
+impl Installation {
+    /// The installation of a cluster. It is cached, because `shrink` compiles hundreds of scenarios.
+    pub(super) fn of(cluster: &Cluster<Config>) -> Result<Arc<Self>, Problem> {
+        static KNOWN: Mutex<Vec<Arc<Installation>>> = Mutex::new(Vec::new());
+        if cluster.len() > MOST_NODES {
+            let what = format!("a cluster of real servers can have at most {MOST_NODES} nodes");
+            return Err(Problem {
+                node: NodeId(0),
+                key: "command",
+                what,
+                fix: "list fewer under `nodes`".into(),
+            });
+        }
+        let nodes = (0..cluster.size()).map(NodeId);
+        let configs: Vec<Config> = nodes.clone().map(|node| cluster.config(node).clone()).collect();
+        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(installation) = known.iter().find(|it| it.configs == configs) {
+            return Ok(installation.clone());
+        }
+        let plans =
+            nodes.map(|node| Plan::new(node, &configs).map(Arc::new)).collect::<Result<_, _>>()?;
+        let installation = Arc::new(Self { configs, plans, installed: OnceLock::new() });
+        known.push(installation.clone());
+        Ok(installation)
+    }
+
+    pub(super) fn plan(&self, node: NodeId) -> Arc<Plan> {
+        self.plans[node.index()].clone()
+    }
+
+    /// Checks that the cluster can be installed.
+    pub(super) fn check(&self) -> Result<(), Problem> {
+        self.installed().map(drop)
+    }
+
+    /// The disk with which a node starts each run.
+    pub(super) fn disk(&self, node: NodeId) -> Result<Vec<Call>, Problem> {
+        let installed = self.installed()?;
+        installed.inputs.iter().for_each(|file| inputs::note(file));
+        Ok(installed.disks[node.index()].clone())
+    }
+
+    fn installed(&self) -> Result<&Installed, Problem> {
+        let installed = self.installed.get_or_init(|| {
+            let (disks, inputs) = inputs::collect(|| Installer::boot(&self.plans)?.install());
+            Ok(Installed { disks: disks?, inputs })
+        });
+        installed.as_ref().map_err(Problem::clone)
+    }
+}
+
+/// The hosts of a cluster on a network and disks that never fail.
+struct Installer {
+    hosts: Vec<Host>,
+    now: Time,
+    /// The inputs that are on their way to each node, by their time and their number.
+    pending: BTreeMap<(Time, u32), (usize, Input)>,
+    sent: u32,
+    /// The reply to the current `setup` request.
+    reply: Option<Request>,
+}
+
+impl Installer {
+    fn boot(plans: &[Arc<Plan>]) -> Result<Self, Problem> {
+        let boot = |(seed, plan): (u64, &Arc<Plan>)| {
+            Host::boot(plan.clone(), &plan.files, ChaCha8Rng::seed_from_u64(seed))
+        };
+        let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
+        Ok(Self { hosts, now: Time::ZERO, pending: BTreeMap::new(), sent: 0, reply: None })
+    }
+
+    fn install(mut self) -> Result<Vec<Vec<Call>>, Problem> {
+        let nodes = 0..self.hosts.len();
+        nodes.clone().for_each(|node| self.send(node, Duration::ZERO, Input::SetUp));
+        self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;
+        if let Some(host) = self.hosts.iter().find(|host| !host.is_ready()) {
+            return Err(not_ready(host));
+        }
+        for node in nodes.clone() {
+            if self.hosts[node].plan.client.is_some() {
+                self.set_up_client(node)?;
+            }
+        }
+        // The delay lets the replicas catch up. A server that ignores the signal is killed in the end.
+        nodes.for_each(|node| self.send(node, RETRY, Input::Stop));
+        let end = self.now + (TIME_LIMIT - READY_LIMIT);
+        self.run_until(end, |it| it.hosts.iter().all(|host| host.phase == Phase::Stopped))?;
+        Ok(self.hosts.iter_mut().map(Host::disk).collect())
+    }
+
+    /// Sends `setup` to a client until that succeeds.
+    fn set_up_client(&mut self, node: usize) -> Result<(), Problem> {
+        let (mut delay, mut last) = (Duration::ZERO, String::new());
+        loop {
+            let id = RequestId { client: ClientId(0), number: self.sent };
+            self.send(node, delay, Input::Request(id, Request::new(&json!({ "type": "setup" }))));
+            self.run_until(Time::ZERO + READY_LIMIT, |it| it.reply.is_some())?;
+            let Some(reply) = self.reply.take() else {
+                let what =
+                    format!("did not complete `init` and `setup` within {READY_LIMIT}{last}");
+                return Err(self.hosts[node].client_problem(&what));
+            };
+            let body = reply.value();
+            if body["type"] == "setup_ok" || body["code"] == NOT_SUPPORTED {
+                return Ok(());
+            }
+            (delay, last) = (RETRY, format!("; its last reply was {}", clipped(reply.body())));
+        }
+    }
+
+    fn send(&mut self, node: usize, delay: Duration, input: Input) {
+        self.sent += 1;
+        self.pending.insert((self.now + delay, self.sent), (node, input));
+    }
+
+    /// Runs the hosts until a condition holds, or until `end`.
+    fn run_until(&mut self, end: Time, is_done: fn(&Self) -> bool) -> Result<(), Problem> {
+        while !is_done(self)
+            && let Some((at, node, input)) = self.next_input().filter(|(at, ..)| *at < end)
+        {
+            self.now = self.now.max(at);
+            for event in self.hosts[node].step(self.now, self.now, input)? {
+                match event {
+                    Event::Send(to, packet) => {
+                        self.send(to.index(), LATENCY, Input::Packet(NodeId(node as u32), packet))
+                    }
+                    Event::Sync(ticket) => {
+                        self.send(node, LATENCY, Input::Synced { ticket, is_durable: true })
+                    }
+                    Event::Reply(_, reply) => self.reply = Some(reply),
+                    Event::Exited(report) => {
+                        let fix = "correct its command or its files; a server must stay in the foreground";
+                        return Err(self.hosts[node].plan.problem("command", report, fix));
+                    }
+                    _ => {}
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The earliest pending input or timer, with its time and its node.
+    fn next_input(&mut self) -> Option<(Time, usize, Input)> {
+        let timer = self
+            .hosts
+            .iter()
+            .enumerate()
+            .filter_map(|(node, host)| Some((host.deadline()?, node)))
+            .min();
+        match self
+            .pending
+            .first_entry()
+            .filter(|first| timer.is_none_or(|(at, _)| first.key().0 <= at))
+        {
+            Some(first) => {
+                let ((at, _), (node, input)) = first.remove_entry();
+                Some((at, node, input))
+            }
+            None => timer.map(|(at, node)| (at, node, Input::Timer)),
+        }
+    }
+}
+
+fn not_ready(host: &Host) -> Problem {
+    let (name, log) = (host.plan.host(), host.server_log());
+    if host.phase == Phase::SettingUp {
+        let what = format!("the set-up script on {name} did not end within {READY_LIMIT}{log}");
+        return host.plan.problem("setup", what, "check what it waits for");
+    }
+    let what = format!("the server on {name} did not log this within {READY_LIMIT}{log}");
+    host.plan.problem(
+        "ready",
+        what,
+        "write a pattern for a line that it prints to standard output or standard error",
+    )
+}

@@ -1,0 +1,310 @@
+//! The settings of a node with its templates filled in, its programs found and its patterns compiled.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use minijinja::value::merge_maps;
+use minijinja::{Environment, UndefinedBehavior, Value, context};
+use regex_lite::Regex;
+use sim_core::NodeId;
+use sim_core::files::Call;
+use sim_core::subject::Subject as _;
+use sim_linux::{Command, Executable, HostImage, Options};
+use sim_os::net::address;
+
+use super::Problem;
+use crate::config::Fsync;
+use crate::servers::{Config, EXITED, READY, Servers};
+
+/// The variables that every template has.
+const VARIABLES: [&str; 4] = ["name", "index", "address", "nodes"];
+
+/// Everything that is needed to start a node.
+pub(super) struct Plan {
+    pub(super) image: HostImage,
+    pub(super) machine: Options,
+    /// The files that are on the disk before the set-up script runs.
+    pub(super) files: Vec<Call>,
+    pub(super) setup: Option<Command>,
+    pub(super) server: Option<Command>,
+    pub(super) client: Option<Command>,
+    pub(super) ready: Option<Regex>,
+    pub(super) roles: Vec<(&'static str, Regex)>,
+    pub(super) points: Vec<(&'static str, Regex)>,
+}
+
+impl Plan {
+    /// The plan of one of the nodes that have these configs.
+    pub(super) fn new(node: NodeId, configs: &[Config]) -> Result<Self, Problem> {
+        let host = |(index, config): (usize, &Config)| {
+            config.host.clone().unwrap_or_else(|| format!("n{index}"))
+        };
+        let hosts: Vec<String> = configs.iter().enumerate().map(host).collect();
+        let config = &configs[node.index()];
+        let planner = Planner::new(node, config, &hosts)?;
+        if configs.iter().all(|config| config.client.is_none()) {
+            return Err(planner.problem(
+                "client",
+                "no node has a client",
+                "set `config.client` to the program that passes requests on to the servers",
+            ));
+        }
+        let ready = config.ready.as_deref().map(|it| planner.pattern("ready", it)).transpose()?;
+        let roles = planner.patterns("roles", &config.roles, Servers::ROLES)?;
+        let points =
+            Servers::POINTS.iter().map(|it| it.name).filter(|it| ![READY, EXITED].contains(it));
+        let points = planner.patterns("points", &config.points, &points.collect::<Vec<_>>())?;
+        let (fixed, files) = planner.files()?;
+        let (server, client) = (planner.server()?, planner.client()?);
+        let Some(main) = server.as_ref().or(client.as_ref()) else {
+            return Err(planner.problem(
+                "command",
+                "this node runs nothing",
+                "give it a `command` or a `client`",
+            ));
+        };
+        let script = config.setup.as_deref().map(|it| planner.render("setup", it)).transpose()?;
+        let setup = script
+            .map(|script| planner.command(main.executable.shell(), vec![script], true))
+            .transpose()?;
+        let image_of = |command: &Command, paths| {
+            command.executable.image(paths).map_err(|why| planner.clause("image", &why))
+        };
+        let mut image = image_of(client.as_ref().unwrap_or(main), &config.image)?;
+        image.extend(image_of(main, &[])?);
+        let machine = Options {
+            hosts,
+            node: node.0,
+            files: fixed,
+            is_server: true,
+            strict_fsync: config.fsync == Fsync::Posix,
+            trace_calls: config.strace,
+        };
+        Ok(Self { image, machine, files, setup, server, client, ready, roles, points })
+    }
+
+    pub(super) fn host(&self) -> &str {
+        &self.machine.hosts[self.machine.node as usize]
+    }
+
+    pub(super) fn problem(&self, key: &'static str, what: String, fix: &str) -> Problem {
+        Problem { node: NodeId(self.machine.node), key, what, fix: fix.into() }
+    }
+}
+
+/// Reads the settings of one node.
+struct Planner<'a> {
+    node: NodeId,
+    config: &'a Config,
+    templates: Environment<'static>,
+    variables: Value,
+}
+
+impl<'a> Planner<'a> {
+    fn new(node: NodeId, config: &'a Config, hosts: &[String]) -> Result<Self, Problem> {
+        let describe =
+            |(index, name)| context! { name, index, address => address(NodeId(index)).to_string() };
+        let nodes: Vec<Value> = (0..).zip(hosts).map(describe).collect();
+        let own = nodes[node.index()].clone();
+        let variables = merge_maps([context! { nodes }, own, Value::from_serialize(&config.vars)]);
+        let mut templates = Environment::new();
+        templates.set_undefined_behavior(UndefinedBehavior::Strict);
+        templates.set_keep_trailing_newline(true);
+        let planner = Self { node, config, templates, variables };
+
+        if let Some(taken) = VARIABLES.iter().find(|name| config.vars.contains_key(**name)) {
+            return Err(planner.problem(
+                "vars",
+                format!("`{taken}` is a built-in variable"),
+                "choose another name",
+            ));
+        }
+        let host = &hosts[node.index()];
+        if host.is_empty()
+            || !host.chars().all(|it| it.is_ascii_alphanumeric() || "-._".contains(it))
+        {
+            return Err(planner.problem(
+                "host",
+                format!("{host:?} is not a host name"),
+                "use letters, digits, `-`, `_` and `.`",
+            ));
+        }
+        if hosts[..node.index()].contains(host) {
+            return Err(planner.problem(
+                "host",
+                format!("two nodes have the host name {host}"),
+                "give each node its own",
+            ));
+        }
+        Ok(planner)
+    }
+
+    fn problem(
+        &self,
+        key: &'static str,
+        what: impl Into<String>,
+        fix: impl Into<String>,
+    ) -> Problem {
+        Problem { node: self.node, key, what: what.into(), fix: fix.into() }
+    }
+
+    /// A problem from a text that has its suggested fix after a semicolon.
+    fn clause(&self, key: &'static str, text: &str) -> Problem {
+        let (what, fix) = text.rsplit_once("; ").unwrap_or((text, "check the path"));
+        self.problem(key, what, fix)
+    }
+
+    fn render(&self, key: &'static str, template: &str) -> Result<String, Problem> {
+        let text =
+            self.templates.render_named_str(key, template, &self.variables).map_err(|error| {
+                let names: Vec<&str> = VARIABLES
+                    .into_iter()
+                    .chain(self.config.vars.keys().map(String::as_str))
+                    .collect();
+                let fix =
+                    format!("it is a Jinja template, whose variables are {}", names.join(", "));
+                self.problem(key, format!("this text cannot be filled in: {error}"), fix)
+            })?;
+        if text.contains('\0') {
+            return Err(self.problem(key, "this text contains a NUL character", "remove it"));
+        }
+        Ok(text)
+    }
+
+    fn pattern(&self, key: &'static str, template: &str) -> Result<Regex, Problem> {
+        // A block of YAML ends with a line break, which no line of a log contains.
+        Regex::new(self.render(key, template)?.trim_end_matches('\n')).map_err(|error| {
+            let what = format!("`{template}` is not a regular expression: {error}");
+            self.problem(
+                key,
+                what,
+                "put a backslash before a bracket or other symbol to match it literally",
+            )
+        })
+    }
+
+    fn patterns(
+        &self,
+        key: &'static str,
+        written: &BTreeMap<String, String>,
+        names: &[&'static str],
+    ) -> Result<Vec<(&'static str, Regex)>, Problem> {
+        let compile = |(name, pattern): (&String, &String)| {
+            let known = names.iter().find(|known| *known == name).ok_or_else(|| {
+                self.problem(
+                    key,
+                    format!("`{name}` cannot be set under `{key}`"),
+                    format!("use one of {}", names.join(", ")),
+                )
+            })?;
+            Ok((*known, self.pattern(key, pattern)?))
+        };
+        written.iter().map(compile).collect()
+    }
+
+    /// The read-only files by path, and the calls that put the others on the disk.
+    fn files(&self) -> Result<(BTreeMap<String, String>, Vec<Call>), Problem> {
+        let (mut fixed, mut stored) = (BTreeMap::new(), Vec::new());
+        for (path, template) in &self.config.files {
+            let is_name = |name: &str| !["", ".", ".."].contains(&name) && !name.contains('\0');
+            let is_folder =
+                self.config.files.keys().any(|other| other.starts_with(&format!("{path}/")));
+            if is_folder || !path.strip_prefix('/').unwrap_or(path).split('/').all(is_name) {
+                let fix = "write a path such as `server.conf` or `/etc/server.conf`";
+                return Err(self.problem(
+                    "files",
+                    format!("{path:?} cannot be the path of a file"),
+                    fix,
+                ));
+            }
+            let text = self.render("files", template)?;
+            match path.strip_prefix("/data/").unwrap_or(path) {
+                absolute if absolute.starts_with('/') => drop(fixed.insert(absolute.into(), text)),
+                relative => stored.push(Call::Write {
+                    file: format!("data/{relative}"),
+                    at: 0,
+                    bytes: text.into(),
+                }),
+            }
+        }
+        Ok((fixed, stored))
+    }
+
+    fn server(&self) -> Result<Option<Command>, Problem> {
+        let Some(template) = &self.config.command else { return Ok(None) };
+        let words = shlex::split(&self.render("command", template)?).unwrap_or_default();
+        let Some((name, arguments)) = words.split_first() else {
+            return Err(self.problem(
+                "command",
+                "this command is empty, or has a quote that is not closed",
+                "write it as in a shell",
+            ));
+        };
+        let executable = Executable::installed(name, &self.directories()?).ok_or_else(|| {
+            let package = self
+                .config
+                .package
+                .as_ref()
+                .map_or_else(|| "it".into(), |it| format!("the package {it}"));
+            self.problem(
+                "command",
+                format!("`{name}` was not found"),
+                format!("install {package}, or list its directory under `config.path`"),
+            )
+        })?;
+        self.command(executable, arguments.into(), true).map(Some)
+    }
+
+    fn directories(&self) -> Result<Vec<PathBuf>, Problem> {
+        let mut directories = Vec::new();
+        for pattern in &self.config.path {
+            let found = glob::glob(pattern).map_err(|error| {
+                self.problem(
+                    "path",
+                    format!("`{pattern}` is not a valid pattern: {}", error.msg),
+                    "write a path, with `*` for any name",
+                )
+            })?;
+            directories.extend(found.flatten());
+        }
+        Ok(directories)
+    }
+
+    fn client(&self) -> Result<Option<Command>, Problem> {
+        let Some(path) = &self.config.client else { return Ok(None) };
+        let contents = std::fs::read(path).map_err(|error| {
+            self.problem(
+                "client",
+                format!("cannot read {path}: {error}"),
+                "the path starts in the folder in which you run `sim`",
+            )
+        })?;
+        let executable = Executable::new(Path::new(path), &contents)
+            .map_err(|why| self.clause("client", &format!("cannot run {path}: {why}")))?;
+        self.command(executable, Vec::new(), false).map(Some)
+    }
+
+    fn command(
+        &self,
+        executable: Executable,
+        arguments: Vec<String>,
+        is_server: bool,
+    ) -> Result<Command, Problem> {
+        let variable = |(name, value): (&String, &String)| {
+            if name.is_empty() || name.contains(['=', '\0']) {
+                return Err(self.problem(
+                    "env",
+                    format!("{name:?} cannot be set in `env`"),
+                    "use a name without `=`",
+                ));
+            }
+            Ok(format!("{name}={}", self.render("env", value)?))
+        };
+        let mut written = self.config.env.clone();
+        // With more, Go's garbage collector can spin without a system call until another thread has
+        // finished sweeping, and that thread would never get to run.
+        written.entry("GOMAXPROCS".into()).or_insert_with(|| "1".into());
+        let environment = written.iter().map(variable).collect::<Result<_, _>>()?;
+        Ok(Command { executable, arguments, environment, is_server })
+    }
+}

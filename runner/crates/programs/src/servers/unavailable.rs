@@ -1,0 +1,41 @@
+//! Takes the place of `node.rs` on platforms that cannot run Linux programs.
+
+use sim_core::protocol::Never;
+use sim_core::subject::{Finding, Review};
+use sim_core::{Cluster, Context, NodeId, Protocol};
+
+use super::Config;
+use crate::node::Request;
+
+/// There is no such node here, because every scenario is refused.
+#[derive(Debug)]
+pub(crate) enum Server {}
+
+impl Server {
+    pub(super) const fn unexpected_exit(&self) -> Option<&str> {
+        match *self {}
+    }
+}
+
+impl Protocol for Server {
+    type Config = Config;
+    type Message = Never;
+    type Timer = Never;
+    type Request = Request;
+    type Reply = Request;
+    type Record = Never;
+
+    fn new(_: NodeId, _: &Cluster<Config>) -> Self {
+        unreachable!("the review refuses every scenario")
+    }
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, message: Never) {
+        match message {}
+    }
+}
+
+pub(super) fn review(review: &mut Review<'_, Config>) {
+    let fix = "run `sim` in an x86-64 virtual machine, or in CI".into();
+    let finding = Finding::Unusable { key: "command", fix };
+    review.remark(NodeId(0), finding, "`sim` can only run real servers on x86-64 Linux");
+}

@@ -1,0 +1,138 @@
+//! The protocol `linux`, with the server of `counter.c` on one node and its client on another.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use std::process::Command;
+use std::sync::LazyLock;
+
+use sim_runner_lib::scenario::Source;
+use sim_runner_lib::summary::Summary;
+
+use crate::{faults, sweep_source, violation};
+
+static COUNTER: LazyLock<&str> = LazyLock::new(|| {
+    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/counter.c");
+    let program = concat!(env!("CARGO_TARGET_TMPDIR"), "/counter");
+    assert!(
+        Command::new("cc")
+            .args([source, "-o", program])
+            .status()
+            .expect("`cc` is installed")
+            .success()
+    );
+    program
+});
+
+const SCENARIO: &str = r#"
+protocol: linux
+nodes:
+  - { name: n0, config: { host: db, command: "'COUNTER' {{ mode }}" } }
+  - { name: n1, config: { client: "COUNTER" } }
+config:
+  vars: { mode: sync }
+  env: { SERVER: "{{ nodes[0].name }}" }
+  files: { size: "8", /etc/name: count }
+  setup: head -c $(cat size) /dev/zero > $(cat /etc/name)
+  ready: ^serving
+  roles: { leader: ^serving }
+  points: { recovered: "from [1-9]" }
+network: { latency: 1ms..5ms }
+disk: { fsync: 1ms }
+script:
+  - { at: 0s, through: n1, do: generate }
+  - { at: 1s, through: n1, do: generate }
+  - { at: 3s, through: n1, do: generate }
+  - { at: 5s, through: n0, do: generate, expect: ok }
+run: { for: 6s, seeds: 0..2 }
+expect: { always: [well_formed, unique_ids, stays_up] }
+"#;
+
+fn try_sweep(overrides: &[&str]) -> Result<Summary, String> {
+    let overrides: Vec<String> = overrides.iter().map(|it| it.to_string()).collect();
+    let source = Source::new("test.yaml", SCENARIO.replace("COUNTER", &COUNTER));
+    sweep_source(&source.with_overrides(&overrides).expect("the keys exist"))
+}
+
+fn sweep(overrides: &[&str]) -> Summary {
+    try_sweep(overrides).unwrap_or_else(|errors| panic!("{errors}"))
+}
+
+#[track_caller]
+fn passes(overrides: &[&str]) -> Summary {
+    let summary = sweep(overrides);
+    assert_eq!(format!("{:?}", summary.verdict()), "Held", "{}", violation(&summary));
+    summary
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn only_a_power_cut_loses_the_unsynced_pages_of_a_mapping() {
+    let (crash, lazy) =
+        ("faults=[{ crash: leader, at: 2s, until: 2100ms }]", "config.vars.mode=lazy");
+    passes(&[crash, "expect.sometimes=[recovered]"]);
+    passes(&[&crash.replace("crash", "kill"), lazy, "expect.sometimes=[recovered]"]);
+    assert!(violation(&sweep(&[crash, lazy])).starts_with("unique_ids: "));
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn the_installed_files_survive_a_crash_at_the_start_and_other_faults_apply() {
+    let plan = "faults=[{ crash: n0, at: 1ns, until: 1ms }, { partition: n0 | n1, at: 900ms, until: 1500ms }, \
+                { pause: n0, at: 2900ms, until: 3100ms }, { jump: n0, by: -1s, at: 4s }, \
+                { disk_slow: it, fsync: 50ms, when: { reached: ready, times: 1 }, lasting: 1s }]";
+    let summary = passes(&[plan]);
+    assert_eq!(faults(&summary), 10);
+    assert_eq!(format!("{summary:?}"), format!("{:?}", sweep(&[plan])));
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_server_that_ends_is_restarted_and_only_a_disk_error_excuses_it() {
+    let (fragile, exits) = ("config.vars.mode=fragile", "expect.sometimes=[exited]");
+    assert_eq!(
+        violation(&sweep(&[fragile])),
+        "stays_up: the server on db ended: it was killed by SIGABRT\nits log ends with:\n  serving from 0"
+    );
+    passes(&[fragile, exits, "expect.always=[unique_ids]"]);
+    passes(&["faults=[{ disk_fails: n0, at: 900ms, until: 1500ms }]", exits]);
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_client_that_ends_makes_the_run_inconclusive() {
+    let verdict =
+        format!("{:?}", sweep(&["script=[{ at: 1s, through: n1, do: echo 1 }]"]).verdict());
+    assert!(
+        verdict.starts_with("Inconclusive")
+            && verdict.contains("client on n1 ended: it exited with code 5"),
+        "{verdict}"
+    );
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_cluster_that_cannot_be_installed_is_an_error_in_the_scenario() {
+    for (setting, expected) in [
+        (
+            "setup=true",
+            "the server on db ended: it exited with code 3 its log ends with: there is no counter",
+        ),
+        ("setup=echo oops; false; true", "failed: it exited with code 1 its log ends with: oops"),
+        ("setup=sleep 99", "the set-up script on db did not end within 50s"),
+        ("setup=ln -s a b", "it called `symlinkat`, which is not simulated"),
+        ("ready=listening", "did not log this within 50s its log ends with: serving from 0"),
+        ("ready=(", "`(` is not a regular expression"),
+        ("setup='{{ typo }}'", "whose variables are name, index, address, nodes, mode"),
+        ("vars.name=x", "`name` is a built-in variable"),
+        ("roles.boss=x", "use one of node, leader, follower, candidate"),
+        ("host=db", "two nodes have the host name db"),
+        ("files={ ../up: x }", "cannot be the path of a file"),
+        ("client=absent.py", "cannot read absent.py"),
+    ] {
+        let error = try_sweep(&[&format!("config.{setting}")]).expect_err(setting);
+        assert!(
+            error.split_whitespace().collect::<Vec<_>>().join(" ").contains(expected),
+            "{error}"
+        );
+    }
+}
