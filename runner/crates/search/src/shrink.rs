@@ -23,6 +23,7 @@ mod recount;
 mod recovery;
 mod requests;
 mod search;
+mod servers;
 mod settings;
 mod size;
 mod times;
@@ -173,6 +174,10 @@ const OTHERS: u64 = 24;
 pub fn shrink(options: &ShrinkOptions<'_>) -> Shrunk {
     let mut search = Search::of(options);
     prepare(&mut search);
+    if servers::are_used_by(&search.best) {
+        servers::shrink(&mut search);
+        return search.end(Found::of(&search));
+    }
     let (first, outcome) = (search.best.clone(), search.outcome.clone());
     for way in &WAYS {
         if search.is_over() {
@@ -219,7 +224,8 @@ impl<'a> Search<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
         let mut first = Draft::new(&options.text, options.seed);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
-        let preconditions = match options.control.is_same_code() {
+        // A server's config is never simplified, whatever the control.
+        let preconditions = match options.control.is_same_code() && !servers::are_used_by(&first) {
             true => Preconditions::waived(property),
             false => {
                 Preconditions::of(&mut first, property, options.outcome.ended, has_drawn_faults)
@@ -327,7 +333,8 @@ impl<'a> Search<'a> {
             true => ControlResult::Unsuitable,
             false => self.judge.try_control(&found.draft, CONTROL_SEEDS, &self.deadline),
         };
-        let failing_seeds = match found.needs_no_chance {
+        // With real servers, the sample would take as long as the search.
+        let failing_seeds = match found.needs_no_chance || servers::are_used_by(&found.draft) {
             true => None,
             false => self.judge.failing_seeds(&found.draft, SAMPLE, &self.deadline),
         };

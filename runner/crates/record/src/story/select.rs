@@ -269,13 +269,19 @@ fn is_of(block: &Block, operations: &BTreeSet<RequestId>) -> bool {
 /// The last blocks before the violation, the operations that it names, and the last faults before these blocks,
 /// with the writes that they lost.
 fn most_telling(blocks: &VecDeque<Block>, turn: usize, named: &BTreeSet<RequestId>) -> Vec<Part> {
-    let first = turn.saturating_sub(LAST_BLOCKS);
+    // A program with threads wakes up many times between two messages, which would crowd out the operations.
+    let is_idle = |block: &Block| block.lines.iter().all(|line| line.sort == Sort::Timer);
+    let idle = blocks.range(..turn).rev().take(LAST_BLOCKS).filter(|block| is_idle(block)).count();
+    let skips_idle = !named.is_empty() && 2 * idle > LAST_BLOCKS;
+    let is_shown = |block: &Block| !(skips_idle && is_idle(block));
+    let first =
+        (0..turn).rev().filter(|place| is_shown(&blocks[*place])).nth(LAST_BLOCKS - 1).unwrap_or(0);
     let mut faults_left = LAST_FAULTS;
     let mut parts = vec![Part::Hidden; blocks.len()];
     for (place, (part, block)) in parts.iter_mut().zip(blocks).enumerate().rev() {
         let fault = (block.is_banner() || block.loses_writes()) && place < first && faults_left > 0;
         faults_left -= usize::from(fault && block.is_banner());
-        if (first..turn).contains(&place) || fault || is_of(block, named) {
+        if ((first..turn).contains(&place) && is_shown(block)) || fault || is_of(block, named) {
             *part = Part::All;
         }
     }

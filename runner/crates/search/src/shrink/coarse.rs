@@ -35,15 +35,7 @@ fn cut(search: &mut Search<'_>) {
     if without_faults.text() != search.best.text() {
         search.takes(without_faults);
     }
-    if requests::spell_out(search) {
-        let mut script = search.best.list("script").to_vec();
-        script.sort_by_key(|line| length(line.get("at")));
-        search.takes(search.best.with_list("script", script));
-    }
-    let groupings: [Grouping; 3] = [key, operation, client];
-    for grouping in groupings {
-        drop_groups(search, grouping);
-    }
+    drop_request_groups(search);
     loop {
         let mut changed = lists::drop_ranges(search, "script");
         changed |= times::trim_end(search);
@@ -52,6 +44,19 @@ fn cut(search: &mut Search<'_>) {
         if !changed || search.is_over() {
             return;
         }
+    }
+}
+
+/// Writes the workload out as a script, and removes whole keys, operations and clients from it.
+pub(super) fn drop_request_groups(search: &mut Search<'_>) {
+    if requests::spell_out(search) {
+        let mut script = search.best.list("script").to_vec();
+        script.sort_by_key(|line| length(line.get("at")));
+        search.takes(search.best.with_list("script", script));
+    }
+    let groupings: [Grouping; 3] = [key, operation, client];
+    for grouping in groupings {
+        drop_groups(search, grouping);
     }
 }
 

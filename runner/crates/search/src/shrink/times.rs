@@ -46,7 +46,7 @@ pub(super) fn trim_end(search: &mut Search<'_>) -> bool {
 }
 
 /// The time after which a run may end. For a liveness property, a fault that is cut off would count as permanent.
-fn earliest_end(search: &Search<'_>) -> u64 {
+pub(super) fn earliest_end(search: &Search<'_>) -> u64 {
     let Search { judge, best, .. } = search;
     let must_recover =
         judge.must_recover() || (judge.preconditions.are_enforced && best.has_goal(judge.property));

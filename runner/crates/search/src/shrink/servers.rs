@@ -1,0 +1,70 @@
+//! The strategy for real servers, whose runs take seconds.
+//!
+//! Any change alters the timing of everything after it, and there is no time to try other seeds. So faults are removed
+//! first, while the full workload still makes the failure likely, and requests afterwards. The nodes and their configs
+//! stay, because they are the system under test.
+
+use std::collections::BTreeSet;
+
+use sim_core::Duration;
+use sim_yaml::Node;
+
+use super::draft::Draft;
+use super::search::Search;
+use super::{coarse, lists, recovery, settings, times};
+
+/// Whether the nodes of a scenario are real servers.
+pub(super) fn are_used_by(draft: &Draft) -> bool {
+    draft.get("protocol").and_then(Node::text) == Some("linux")
+}
+
+pub(super) fn shrink(search: &mut Search<'_>) {
+    drop_kinds(search, "schedule");
+    drop_kinds(search, "faults");
+    bisect_end(search);
+    drop_faults(search);
+    coarse::drop_request_groups(search);
+    loop {
+        lists::drop_ranges(search, "script");
+        times::trim_end(search);
+        if !(drop_faults(search) | settings::drop_settings(search)) {
+            break;
+        }
+    }
+    recovery::leave_time(search);
+    search.takes(times::with_whole_milliseconds(&search.best));
+    search.takes(settings::with_short_quantities(&search.best, &search.judge.preconditions));
+}
+
+fn drop_faults(search: &mut Search<'_>) -> bool {
+    lists::drop_ranges(search, "faults") | lists::drop_ranges(search, "schedule")
+}
+
+/// The kind of a fault or decision, which is its first key.
+fn kind(entry: &Node) -> Option<&str> {
+    entry.entries().first()?.0.text()
+}
+
+/// Removes all entries of one kind from a list, for one kind after another.
+fn drop_kinds(search: &mut Search<'_>, list: &str) {
+    let original = search.best.list(list).to_vec();
+    for dropped in original.iter().map(kind).collect::<BTreeSet<_>>() {
+        let others = search.best.list(list).iter().filter(|entry| kind(entry) != dropped);
+        search.takes(search.best.with_list(list, others.cloned().collect()));
+    }
+}
+
+/// Ends the run soon after its history has become invalid. That changes nothing before the new end.
+fn bisect_end(search: &mut Search<'_>) {
+    const GRAIN: u64 = 500_000_000;
+    let mut too_early = times::earliest_end(search) / GRAIN;
+    let mut late_enough = search.best.lasting().as_nanos().div_ceil(GRAIN);
+    while too_early + 1 < late_enough {
+        let end = too_early.midpoint(late_enough);
+        if search.takes(times::ending_at(&search.best, Duration::from_nanos(end * GRAIN))) {
+            late_enough = end;
+        } else {
+            too_early = end;
+        }
+    }
+}
