@@ -6,6 +6,7 @@ use std::{env, fs};
 fn main() {
     // The exercises are a part of the program, also those that are added.
     println!("cargo::rerun-if-changed=learn/exercises");
+    println!("cargo::rerun-if-changed=servers");
 
     let package = env::var_os("CARGO_MANIFEST_DIR").expect("Cargo sets it");
     let root = Path::new(&package).parent().expect("a package is in a folder");

@@ -27,6 +27,7 @@ jobs:
           - { step: diagnosis }
           - { step: programs }
           - { step: linux }
+          - { step: servers }
           - { step: learn }
           - { step: loader }
           - { step: starters }

@@ -1,4 +1,4 @@
-//! The files of `sim learn`.
+//! The files of `sim learn` and `sim new --server`.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,17 @@ use include_dir::{Dir, include_dir};
 /// The texts of all exercises by their paths.
 pub(crate) fn exercises() -> BTreeMap<String, String> {
     static EXERCISES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/learn/exercises");
-    let (mut texts, mut folders) = (BTreeMap::new(), vec![&EXERCISES]);
+    texts(&EXERCISES)
+}
+
+/// The scenarios and clients for real servers by their paths.
+pub(crate) fn servers() -> BTreeMap<String, String> {
+    static SERVERS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/servers");
+    texts(&SERVERS)
+}
+
+fn texts(root: &Dir<'_>) -> BTreeMap<String, String> {
+    let (mut texts, mut folders) = (BTreeMap::new(), vec![root]);
     while let Some(folder) = folders.pop() {
         folders.extend(folder.dirs());
         for file in folder.files() {

@@ -38,7 +38,7 @@ pub use sim_runner_lib::*;
 
 pub mod catalogue;
 #[cfg(feature = "programs")]
-mod course;
+mod embedded;
 
 use std::process::ExitCode;
 
@@ -51,7 +51,9 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     let assets = Assets::default().with_starter(STARTER, ASYNC).with_service_starter(SERVICE);
     let assets = with_origin(assets.with_workload_starter(WITH_WORKLOAD));
     #[cfg(feature = "programs")]
-    let assets = assets.with_course(course::exercises, course::libraries);
+    let assets = assets
+        .with_course(embedded::exercises, embedded::libraries)
+        .with_server_starters(embedded::servers);
     main_with(&catalogue.0.with_scenarios(scenario::BuiltIn::new(sim_scenarios::ALL)), assets)
 }
 

@@ -17,6 +17,7 @@ pub struct Assets {
     pub(crate) starter: Option<(&'static [File], File)>,
     pub(crate) service_starter: Option<&'static [File]>,
     pub(crate) workload_starter: Option<&'static [File]>,
+    pub(crate) server_starters: Option<fn() -> Files>,
     pub(crate) origin: Option<Origin>,
     /// The exercises, and the support library of each language.
     pub(crate) course: Option<[fn() -> Files; 2]>,
@@ -58,6 +59,12 @@ impl Assets {
     #[must_use]
     pub fn with_service_starter(self, files: &'static [File]) -> Self {
         Self { service_starter: Some(files), ..self }
+    }
+
+    /// Sets the files that `sim new --server` writes: one folder per server, and the files that all of them share.
+    #[must_use]
+    pub fn with_server_starters(self, files: fn() -> Files) -> Self {
+        Self { server_starters: Some(files), ..self }
     }
 
     /// Sets the exercises of `sim learn`, with one folder per exercise, and the support libraries, with one folder per

@@ -26,6 +26,7 @@ mod results;
 mod round_trips;
 mod scenarios;
 mod schedules;
+mod servers;
 mod shards;
 mod shrinks;
 #[cfg(unix)]

@@ -575,6 +575,11 @@ pub(crate) struct New {
     #[arg(long, value_name = "NAME", conflicts_with_all = ["is_async", "is_service"])]
     pub(crate) workload: Option<Workload>,
 
+    /// Instead of a crate, write a scenario and a client for a real server: etcd, nats, postgres or
+    /// redis
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["is_async", "is_service", "workload", "path", "git"])]
+    pub(crate) server: Option<String>,
+
     /// Depend on this checkout of `sim` [default: the source that this program was built from]
     #[arg(long, value_name = "CHECKOUT")]
     pub(crate) path: Option<PathBuf>,

@@ -1,5 +1,6 @@
 //! `sim new`: writes a crate with a protocol, its scenarios and its tests.
 
+mod server;
 mod service;
 mod source;
 mod versions;
@@ -23,6 +24,9 @@ pub(super) fn new(assets: &Assets, args: &New, color: Color) -> anyhow::Result<u
         return service::new(assets, args, color);
     }
     let folder = &args.folder;
+    if let Some(server) = &args.server {
+        return server::new(assets, server, folder, color);
+    }
     let name = crate_name(folder)?;
     check_vacant(folder)?;
     let (files, scenario) = match args.workload {

@@ -1,0 +1,92 @@
+# Real servers, from the starters of `sim new --server`.
+
+# Installs Debian's packages, unless they are there.
+has_packages() {
+    [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" != installed ] || return 0
+    local apt=(env DEBIAN_FRONTEND=noninteractive apt-get --yes --no-install-recommends)
+    [ "$(id -u)" = 0 ] || apt=(sudo --non-interactive "${apt[@]}")
+    { "${apt[@]}" update && "${apt[@]}" install "$@"; } >/dev/null 2>&1
+}
+
+# Creates a virtual environment with the libraries of all clients, and the tools that check them.
+clients=$scratch/clients
+has_client_libraries() {
+    python3 -m venv "$clients" >/dev/null 2>&1 &&
+        "$clients/bin/pip" install --quiet redis==5.2.1 nats-py psycopg2-binary types-psycopg2 ruff mypy >/dev/null 2>&1
+}
+
+lint_clients() {
+    local client
+    show "$clients/bin/ruff" check --no-cache runner/servers
+    for client in runner/servers/*/client.py; do
+        show "$clients/bin/mypy" --strict --untyped-calls-exclude redis --cache-dir "$scratch/mypy" \
+            runner/servers/adapter.py "$client"
+    done
+}
+
+# Runs a function in a new starter, if the server can be installed.
+with_server() { # the starter, its package, and the function
+    has_packages "$2" || { skip "the server $1: the package $2 cannot be installed"; return; }
+    "$sim" new "$scratch/servers/$1" --server "$1" >/dev/null
+    pushd "$scratch/servers/$1" >/dev/null || exit
+    PATH=$clients/bin:$PATH "$3"
+    popd >/dev/null || exit
+}
+
+# The sweep passes, and gives the same runs again as two shards.
+passes_twice() {
+    local sweep=(run swarm.yaml --seeds "$(is_nightly && echo 40 || echo 8)") fingerprint
+    expect_sim 0 '^PASSED' "${sweep[@]}"
+    fingerprint=$(grep '^fingerprint' "$scratch/report")
+    show "$sim" "${sweep[@]}" --quiet --shard 1/2 --out shards/1 --jobs 1
+    show "$sim" "${sweep[@]}" --quiet --shard 2/2 --out shards/2
+    expect_sim 0 "$fingerprint" merge shards/1 shards/2
+}
+
+# The sweep finds a violation, which replays. Sets `failure` to its file.
+violates() { # the property, the scenario, and further flags
+    rm -rf failing
+    expect_sim 1 "^FAILED: $1" run "${@:2}" --set "expect.always=[$1]" --seeds 100 --fail-fast --out failing
+    failure=$(find failing -name "$1-*.json" | head -n 1)
+    expect_sim 1 "VIOLATED: $1" replay "$failure"
+}
+
+shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20m "$@"; }
+
+check_redis() {
+    passes_twice
+    violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
+    "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
+    expect_sim 1 linearizable check history.edn
+    shrinks --runs "$(is_nightly && echo 300 || echo 30)"
+    ! is_nightly || violates unique_ids failover.yaml
+}
+
+check_etcd() {
+    passes_twice
+    violates linearizable swarm.yaml --set config.env.READS=serializable
+    violates linearizable swarm.yaml --set config.vars.no_fsync=true
+    shrinks
+}
+
+check_postgres() {
+    passes_twice
+    violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
+}
+
+check_nats() {
+    violates unique_ids swarm.yaml
+    shrinks
+}
+
+step_servers() {
+    needs_release_build
+    has_client_libraries || { skip "real servers: the libraries of their clients cannot be installed"; return; }
+    lint_clients
+    runs_linux_programs || { skip "real servers: this machine cannot run Linux programs"; return; }
+    with_server redis redis-server check_redis
+    is_nightly || return 0
+    with_server etcd etcd-server check_etcd
+    with_server postgres postgresql check_postgres
+    with_server nats nats-server check_nats
+}

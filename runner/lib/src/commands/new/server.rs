@@ -1,0 +1,47 @@
+//! `sim new --server`: writes the scenarios and the client for a real server.
+
+use std::collections::BTreeSet;
+use std::io::Write as _;
+use std::path::Path;
+
+use anyhow::{Context as _, ensure};
+use sim_text::files;
+use sim_text::paths::shown;
+use sim_view::invocation::quoted;
+use sim_view::terminal::{Color, Out};
+
+use super::check_vacant;
+use crate::assets::Assets;
+
+pub(super) fn new(
+    assets: &Assets,
+    server: &str,
+    folder: &Path,
+    color: Color,
+) -> anyhow::Result<u8> {
+    let starters = assets
+        .server_starters
+        .context("this build cannot run real servers: build `sim` with the feature `programs`")?(
+    );
+    let servers: BTreeSet<&str> =
+        starters.keys().filter_map(|path| Some(path.split_once('/')?.0)).collect();
+    ensure!(
+        servers.contains(server),
+        "there is no starter for `{server}`: choose one of {}, and adapt it",
+        Vec::from_iter(servers).join(", ")
+    );
+    check_vacant(folder)?;
+    for (path, text) in &starters {
+        let (owner, name) = path.split_once('/').unwrap_or((server, path));
+        if owner == server {
+            files::place_text(&folder.join(name), text)?;
+        }
+    }
+    let mut out = Out::new(color);
+    writeln!(out, "Created a scenario and a client for {server}. Try them:\n")?;
+    writeln!(out, "  cd {}", quoted(&shown(folder)))?;
+    writeln!(out, "  sim run swarm.yaml --seeds 5")?;
+    writeln!(out, "\nThe first lines of swarm.yaml say how to make the server lose data.")?;
+    out.flush()?;
+    Ok(0)
+}
