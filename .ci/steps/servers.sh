@@ -51,7 +51,7 @@ violates() { # the property, the scenario, and further flags
     expect_sim 1 "VIOLATED: $1" replay "$failure"
 }
 
-shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20m "$@"; }
+shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20min "$@"; }
 
 check_redis() {
     passes_twice

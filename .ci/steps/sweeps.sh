@@ -81,7 +81,7 @@ step_grids() {
 
 # Seeds that no earlier run has tried. The time budget, not a number of seeds, keeps the job within its limit.
 step_swarms() {
-    sweep --salt "${SALT:-$(date -u +%F)}" --budget "${BUDGET:-20m}" \
+    sweep --salt "${SALT:-$(date -u +%F)}" --budget "${BUDGET:-20min}" \
         <<<"$(scenario_files -L | grep -E '/swarm(_everything)?\.yaml$'; default_swarms)"
 }
 

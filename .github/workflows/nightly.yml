@@ -52,7 +52,7 @@ jobs:
           SHARD: ${{ matrix.shard }}
           # Other seeds and other mutants every night, whether or not anything has changed.
           SALT: ${{ github.sha }}-${{ github.run_number }}
-          BUDGET: 120m
+          BUDGET: 120min
           OUT: results
           STRICT: "1"
       - uses: actions/upload-artifact@v4
