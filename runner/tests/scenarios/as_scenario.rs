@@ -74,6 +74,14 @@ fn every_draw_of_a_swarm_can_be_written() {
 }
 
 #[test]
+fn faults_that_wait_for_the_nodes_to_start_can_be_written() {
+    let source = Source::new("slow.yaml", "protocol: raft\nswarm: { extends: all, startup: 2s }\n");
+    let texts: String = (1..8).map(|seed| check(&source, seed)).collect();
+    let (traps, delayed) = (texts.matches("when:").count(), texts.matches("from: 2s").count());
+    assert!(traps > 0 && delayed == traps, "{texts}");
+}
+
+#[test]
 fn planned_and_drawn_faults_may_overlap() {
     let planned = "faults=[{ crash: A, at: 1s }, { restart: A, at: 2s }, { pause: B, at: 1s, until: 4s }, \
                    { partition: 'A | B,C', at: 3s, until: 4s }, \

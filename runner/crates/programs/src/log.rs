@@ -72,7 +72,8 @@ impl Log {
 
     pub(crate) fn add(&mut self, line: &str) {
         let line = clipped(line);
-        if line.is_empty() {
+        // The stack frames of Java would push its exception out of the last lines.
+        if line.is_empty() || line.starts_with("\tat ") {
             return;
         }
         self.within = self.read(&line);
@@ -213,6 +214,12 @@ sys:1: RuntimeWarning: coroutine 'main' was never awaited";
              OSError: [Errno 58] Not supported\n\
              WASI has no sockets, which asyncio needs; run the script as a Linux program instead"
         );
+    }
+
+    #[test]
+    fn a_java_exception_is_quoted_without_its_frames() {
+        let text = format!("java.io.EOFException\n{}", "\tat Log.read(Log.java:7)\n".repeat(20));
+        assert_eq!(log(&text).to_string(), "\nits log ends with:\n  java.io.EOFException");
     }
 
     #[test]

@@ -227,6 +227,8 @@ impl Made<'_> {
             (trap.chance != Chance::ALWAYS).then(|| ("chance", scalar(trap.chance.to_string()))),
             strikes_nodes.then(|| ("after", delay(trap.after))),
             (!trap.rest.is_zero()).then(|| ("every", scalar(trap.rest.to_string()))),
+            (trap.from > Time::ZERO)
+                .then(|| ("from", scalar(trap.from.since(Time::ZERO).to_string()))),
             Some(("until", scalar(trap.until.since(Time::ZERO).to_string()))),
         ];
         let when = ("when", map(when.into_iter().flatten()));

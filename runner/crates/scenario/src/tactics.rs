@@ -160,11 +160,14 @@ impl Tactics {
         world.faults.retain(|fault| {
             fault.at >= started || !is_outage(fault) || written.faults.contains(fault)
         });
-        for trap in world.traps.iter_mut().skip(written.traps.len()) {
-            trap.from = trap.from.max(started).min(trap.until);
+        let mut drawn = world.traps.split_off(written.traps.len());
+        drawn.retain(|trap| trap.until > started);
+        for mut trap in drawn {
+            trap.from = trap.from.max(started);
             if !matches!(trap.blow, Blow::Tamper(_)) {
                 trap.rest = trap.rest.max(self.startup);
             }
+            world.traps.push(trap);
         }
     }
 

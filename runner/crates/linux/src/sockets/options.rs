@@ -12,6 +12,8 @@ use crate::abi::{MICROSECOND, SECOND, Struct, field, int};
 use crate::end::{Abort, Reply, fail, unsupported};
 use crate::guest::USER;
 
+const SO_INCOMING_NAPI_ID: i32 = 56;
+
 /// The level and the number of an option.
 type Name = [i32; 2];
 
@@ -101,6 +103,8 @@ impl Sockets {
             ([SOL_SOCKET, libc::SO_PROTOCOL], Protocol::Tcp) => IPPROTO_TCP,
             ([SOL_SOCKET, libc::SO_PROTOCOL], Protocol::Udp) => libc::IPPROTO_UDP,
             ([SOL_SOCKET, libc::SO_PROTOCOL], _) => 0,
+            // Java asks for the receive queue of the network card, and there is none.
+            ([SOL_SOCKET, SO_INCOMING_NAPI_ID], _) => 0,
             ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => {
                 matches!(socket.state, State::Listener(_) | State::UnixListener { .. }).into()
             }

@@ -54,6 +54,7 @@ static void tcp(void) {
     SHOW(setsockopt(listener, IPPROTO_TCP, TCP_NODELAY, &(int){5}, 4));
     SHOW(setsockopt(listener, IPPROTO_TCP, TCP_KEEPIDLE, &(int){0}, 4));
     SHOW(setsockopt(listener, SOL_SOCKET, SO_KEEPALIVE, &(int){1}, 1));
+    SHOW(option(listener, SOL_SOCKET, SO_INCOMING_NAPI_ID));
     SHOW(listen(listener, 5));
     SHOW(option(listener, SOL_SOCKET, SO_ACCEPTCONN));
     SHOW(accept(listener, NULL, NULL));

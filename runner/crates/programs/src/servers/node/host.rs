@@ -21,7 +21,7 @@ use crate::setup::{self, Setup};
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 
 /// The number of lines of a server's log that an error quotes.
-const QUOTED_LINES: usize = 8;
+const QUOTED_LINES: usize = 5;
 
 /// Why a host takes a step.
 pub(super) enum Input {
