@@ -6,7 +6,7 @@
 
 use sim_core::chance::{Chance, Delay};
 use sim_core::engine::Facts;
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::fault::{Family, Fault, FaultKind};
 use sim_core::hash::content;
 use sim_core::id::Seat;
 use sim_core::protocol::Kind;
@@ -144,22 +144,21 @@ impl Tactics {
         }
     }
 
-    /// Drops the drawn faults that would end a node's first start, and keeps traps from ending every later one. A node
+    /// Keeps the drawn faults out of the cluster's first start, and keeps traps from ending every later one. A node
     /// that never gets to serve a request has nothing to lose.
     fn leave_time_to_start(&self, written: &World, world: &mut World) {
         if self.startup.is_zero() {
             return;
         }
         let started = Time::ZERO + self.startup.min(percent(world.chaos.since(Time::ZERO), 75));
-        let is_outage = |fault: &Fault| {
-            matches!(
-                fault.kind,
-                FaultKind::Crash { .. } | FaultKind::Pause { .. } | FaultKind::Partition { .. }
-            )
-        };
-        world.faults.retain(|fault| {
-            fault.at >= started || !is_outage(fault) || written.faults.contains(fault)
+        world.faults.retain_mut(|fault| {
+            if written.faults.contains(fault) || fault.kind.family() == Family::Corrupt {
+                return true;
+            }
+            fault.at = fault.at.max(started);
+            fault.until.is_none_or(|until| until > started)
         });
+        world.faults.sort_by_key(|fault| fault.at);
         let mut drawn = world.traps.split_off(written.traps.len());
         drawn.retain(|trap| trap.until > started);
         for mut trap in drawn {
