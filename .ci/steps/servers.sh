@@ -12,7 +12,7 @@ has_packages() {
 clients=$scratch/clients
 has_client_libraries() {
     python3 -m venv "$clients" >/dev/null 2>&1 &&
-        "$clients/bin/pip" install --quiet redis==5.2.1 nats-py psycopg2-binary types-psycopg2 ruff mypy >/dev/null 2>&1
+        "$clients/bin/pip" install --quiet redis==5.2.1 nats-py types-psycopg2 ruff mypy >/dev/null 2>&1
 }
 
 lint_clients() {
@@ -24,12 +24,12 @@ lint_clients() {
     done
 }
 
-# Runs a function in a new starter, if the server can be installed.
-with_server() { # the starter, its package, and the function
-    has_packages "$2" || { skip "the server $1: the package $2 cannot be installed"; return; }
+# Runs `check_SERVER` in a new starter. Debian's Python is always at the same path, so the runs are the same each time.
+with_server() { # the starter, and its packages
+    has_packages "${@:2}" || { skip "the server $1: the packages ${*:2} cannot be installed"; return; }
     "$sim" new "$scratch/servers/$1" --server "$1" >/dev/null
     pushd "$scratch/servers/$1" >/dev/null || exit
-    PATH=$clients/bin:$PATH "$3"
+    PATH=/usr/bin:/bin "check_$1"
     popd >/dev/null || exit
 }
 
@@ -51,14 +51,14 @@ violates() { # the property, the scenario, and further flags
     expect_sim 1 "VIOLATED: $1" replay "$failure"
 }
 
-shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20min "$@"; }
+shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20min; }
 
 check_redis() {
     passes_twice
     violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
     "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
     expect_sim 1 linearizable check history.edn
-    shrinks --runs "$(is_nightly && echo 300 || echo 30)"
+    shrinks
     ! is_nightly || violates unique_ids failover.yaml
 }
 
@@ -75,6 +75,8 @@ check_postgres() {
 }
 
 check_nats() {
+    # Debian has no package of its library.
+    local PATH=$clients/bin:$PATH
     violates unique_ids swarm.yaml
     shrinks
 }
@@ -84,9 +86,9 @@ step_servers() {
     has_client_libraries || { skip "real servers: the libraries of their clients cannot be installed"; return; }
     lint_clients
     runs_linux_programs || { skip "real servers: this machine cannot run Linux programs"; return; }
-    with_server redis redis-server check_redis
+    with_server redis redis-server python3-redis
     is_nightly || return 0
-    with_server etcd etcd-server check_etcd
-    with_server postgres postgresql check_postgres
-    with_server nats nats-server check_nats
+    with_server etcd etcd-server python3
+    with_server postgres postgresql python3-psycopg2
+    with_server nats nats-server
 }

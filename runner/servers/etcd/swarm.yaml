@@ -19,7 +19,9 @@ config:
 clients: { count: 3, think: 20ms..300ms, keys: 3, mix: { read: 50%, overwrite: 50% } }
 swarm:
   extends: all
+  # It can take several elections, of 1 to 2 seconds each, to get a leader.
+  startup: 6s
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
-run: { calm: 8s, seeds: 0..20 }
+run: { chaos: 14s, calm: 12s, seeds: 0..20 }
 expect: { always: [well_formed, linearizable, stays_up] }

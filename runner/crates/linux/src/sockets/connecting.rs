@@ -18,11 +18,8 @@ const FREE_PORTS: u16 = 16_384;
 impl Sockets {
     pub(crate) fn bind(&mut self, handle: Handle, mut at: SocketAddrV4) -> Reply<()> {
         self.network.check_local(at.into())?;
-        let is_any_port = at.port() == 0;
-        // A guest has too few descriptors to use up the free ports.
-        while at.port() == 0 || (is_any_port && self.sockets_at(at).next().is_some()) {
-            self.chosen_ports = (self.chosen_ports + 1) % FREE_PORTS;
-            at.set_port(FIRST_FREE_PORT + self.chosen_ports);
+        if at.port() == 0 {
+            at = self.with_free_port(at)?;
         }
         let socket = self.get(handle)?;
         let is_udp = socket.protocol == Protocol::Udp;
@@ -41,6 +38,17 @@ impl Sockets {
         }
         self.change(handle)?.local = Some(Address::Internet(at));
         Ok(())
+    }
+
+    fn with_free_port(&mut self, mut at: SocketAddrV4) -> Reply<SocketAddrV4> {
+        for _ in 0..FREE_PORTS {
+            self.chosen_ports = (self.chosen_ports + 1) % FREE_PORTS;
+            at.set_port(FIRST_FREE_PORT + self.chosen_ports);
+            if self.sockets_at(at).next().is_none() {
+                return Ok(at);
+            }
+        }
+        fail(libc::EADDRINUSE)
     }
 
     /// The sockets whose local address overlaps this one.
