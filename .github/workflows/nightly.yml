@@ -47,6 +47,8 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component clippy
       - if: matrix.step == 'loader'
         run: rustup toolchain install nightly --profile minimal && cargo install --locked cargo-fuzz
+      - if: matrix.step == 'tokio'
+        run: rustup toolchain install nightly --profile minimal && rustup component add rustfmt
       - run: .ci/run nightly ${{ matrix.step }}
         env:
           SHARD: ${{ matrix.shard }}
