@@ -47,6 +47,26 @@ fn an_optional_schedule_passes_and_says_what_was_not_applied() {
 }
 
 #[test]
+fn an_optional_schedule_allows_a_trap_that_is_never_triggered() {
+    let place = Place::new();
+    let scenario = "\
+protocol: raft
+nodes: [A, B, C]
+faults:
+  - { crash: A, at: 1ms, until: 2ms }
+  - { pause: it, when: { reached: leader_deposed }, lasting: 10ms }
+run: { for: 100ms, seeds: 0..1 }
+expect: { always: [one_leader_per_term] }
+";
+    place.write("trap.yaml", scenario);
+    for (value, code) in [("required", 3), ("optional", 0)] {
+        let setting = format!("--set=expect.schedule={value}");
+        let said = place.sim(&["run", "trap.yaml", &setting]).ends_with(code);
+        assert!(said.words().contains("was never triggered"), "{}", said.out);
+    }
+}
+
+#[test]
 fn decisions_that_are_taken_are_a_success() {
     let place = scheduled("  - message: A -> B Token#2\n    delay: 100ms\n");
     let said = place.ring(&["run", "scenarios/scheduled.yaml"]).ends_with(0);

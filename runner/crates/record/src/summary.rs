@@ -71,7 +71,7 @@ pub(crate) struct Conditions {
     pub(crate) scheduled: Vec<Family>,
     /// Whether a coverage point can end a run.
     pub(crate) may_end_early: bool,
-    /// Whether a sweep may pass although it never applies a decision of the schedule.
+    /// Whether a sweep may pass although it never applies a decision of the schedule, or never triggers a trap.
     pub(crate) is_schedule_optional: bool,
 }
 

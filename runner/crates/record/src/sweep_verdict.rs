@@ -84,7 +84,9 @@ impl Summary {
             _ => checklist.doubt(self.idle()),
         }
         checklist.doubt(self.estimates.iter().filter_map(far_from_its_law));
-        if !self.judges_sometimes() && self.broken_runs() == 0 {
+        if self.conditions.is_schedule_optional && self.broken_runs() == 0 {
+            checklist.qualify(self.unsprung());
+        } else if !self.judges_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);
             checklist.qualify(
                 self.unsprung()
@@ -241,7 +243,7 @@ impl Summary {
                 missing.map(|it| format!("the scenario's {} fault was never injected", it.name())),
             );
         }
-        if self.judges_sometimes() {
+        if self.judges_sometimes() && !self.conditions.is_schedule_optional {
             reasons.extend(self.unsprung());
         }
         reasons

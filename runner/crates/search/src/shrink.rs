@@ -354,13 +354,15 @@ impl<'a> Search<'a> {
     }
 
     /// The same scenario with an optional schedule, unless the fixed code is known to apply all of it. A fix may remove
-    /// the very message that a decision delays.
+    /// the very message that a decision delays, or that triggers a trap.
     fn as_regression_test(&self, draft: Draft) -> Draft {
         let is_applied = || {
             let result = self.judge.try_control(&draft, 1, &self.deadline);
             self.judge.control.is_same_code() && result == ControlResult::Passed(1)
         };
-        let optional = (draft.has("schedule") && !is_applied()).then(|| scalar("optional"));
+        let has_trap = draft.list("faults").iter().any(|fault| fault.get("when").is_some());
+        let depends_on_events = has_trap || draft.has("schedule");
+        let optional = (depends_on_events && !is_applied()).then(|| scalar("optional"));
         draft.with_at(&draft::path(&["expect", "schedule"]), optional)
     }
 
