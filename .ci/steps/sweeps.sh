@@ -82,7 +82,7 @@ step_grids() {
 # Seeds that no earlier run has tried. The time budget, not a number of seeds, keeps the job within its limit.
 step_swarms() {
     sweep --salt "${SALT:-$(date -u +%F)}" --budget "${BUDGET:-20min}" \
-        <<<"$(scenario_files -L | grep -E '/swarm(_everything)?\.yaml$'; default_swarms)"
+        <<<"$(scenario_files -L | grep -E '/swarm(_everything|_tuned)?\.yaml$'; default_swarms)"
 }
 
 # Each known flaw is found by the property that it is said to violate, and the same seeds pass without it.

@@ -19,14 +19,22 @@ pub enum Flaw {
     ///
     /// A leader commits entries of earlier terms as soon as a majority has them.
     #[breaks(leader_completeness)]
-    #[flaw(trigger = "old_term_counted", scenario = "raft/hunted_leaders")]
+    #[flaw(
+        trigger = "old_term_counted",
+        scenario = "raft/hunted_leaders",
+        swarm = "raft/swarm_tuned"
+    )]
     CommitsOldTerms,
     /// A follower commits entries beyond the last one that the leader sent, although they may be
     /// left over from an earlier leader.
     ///
     /// A follower commits up to its leader's commit index, as far as its own log reaches.
     #[breaks(state_machine_safety)]
-    #[flaw(trigger = "commit_beyond_message", scenario = "raft/left_behind")]
+    #[flaw(
+        trigger = "commit_beyond_message",
+        scenario = "raft/left_behind",
+        swarm = "raft/swarm_tuned"
+    )]
     CommitsOwnTail,
     /// A voter does not compare the candidate's log with its own (Raft §5.4.1).
     #[breaks(leader_completeness)]
