@@ -17,7 +17,8 @@ pub struct Command {
 }
 
 fn refuse<T>(command: &std::process::Command) -> io::Result<T> {
-    let call = format_args!("`Command::spawn` for {:?}", command.get_program());
+    let program = command.get_program();
+    let call = format_args!("`Command::spawn` for {program:?}");
     try_with(|kernel| kernel.guard.allows_kind(Kind::Process, call));
     let text = format!(
         "a simulated node cannot start {:?}: child processes are not supported",
