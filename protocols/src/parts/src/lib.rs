@@ -25,6 +25,8 @@ pub mod ring;
 #[doc(hidden)]
 pub mod rows;
 pub mod sessions;
+#[doc(hidden)]
+pub mod sorted;
 pub mod state;
 #[doc(hidden)]
 pub mod tables;

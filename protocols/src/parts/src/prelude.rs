@@ -28,4 +28,5 @@ pub use sim_core::subject::{
 pub use sim_core::time::{Duration, Time};
 
 pub use crate::kv::Key;
+pub use crate::sorted::{SortedMap, SortedSet};
 pub use crate::tables::point;
