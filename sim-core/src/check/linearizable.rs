@@ -1,8 +1,8 @@
 //! Linearizability: does every operation of a history seem to take effect at one instant between
 //! its invocation and its return (Herlihy & Wing, TOPLAS 1990)?
 //!
-//! The problem is NP-complete (Gibbons & Korach, SIAM J. Comput. 1997), so a usable checker must
-//! keep the search narrow. This one does so by six ideas:
+//! The problem is NP-complete (Gibbons & Korach, SIAM J. Comput. 1997), so a usable checker must prune its search. This
+//! one uses six techniques:
 //!
 //! * *One key at a time.* Linearizability is local (Herlihy & Wing, theorem 1): a history of many
 //!   independent objects is linearizable if and only if that of each object is. Horn & Kroening
@@ -68,7 +68,7 @@ pub trait Model {
     type Operation: PartialEq + fmt::Debug;
     /// The reply to a client.
     type Result: PartialEq + fmt::Debug;
-    /// The object of an operation. Histories of different keys are judged independently.
+    /// The object that an operation accesses. The histories of different keys are checked independently.
     type Key: Ord + Clone + fmt::Debug;
     /// The state of one key.
     type State: Clone + Eq + Hash + fmt::Debug;
@@ -118,8 +118,8 @@ pub trait Model {
     }
 }
 
-/// Judges histories, one after another. All of them share its buffers. So a warm checker allocates
-/// nothing for a linearizable history, unless its states do or the search is hard.
+/// Checks histories for linearizability, reusing its buffers between them. Once these have grown, checking a
+/// linearizable history allocates nothing, unless the model's states do or the search is hard.
 ///
 /// ```
 /// use sim_core::Simulation;
@@ -152,8 +152,8 @@ pub struct Checker<M: Model> {
 }
 
 impl<M: Model> Checker<M> {
-    /// A checker that gives up on a key after exploring this many configurations of it. A
-    /// configuration costs some hundred bytes and up to some microseconds.
+    /// Creates a checker that gives up on a key after exploring `budget` configurations. Each costs a few hundred bytes
+    /// and up to a few microseconds.
     #[must_use]
     pub fn new(budget: u64) -> Self {
         Self {
@@ -166,7 +166,7 @@ impl<M: Model> Checker<M> {
         }
     }
 
-    /// Judges a history. A violation of one key outweighs a search given up on another.
+    /// Checks a history. A violation on one key takes precedence over an unfinished search on another.
     ///
     /// The keys are searched in rounds, each with a larger part of the budget for every undecided
     /// key. So a violation that is easy to find does not wait until the budget of a hard key is
@@ -175,8 +175,8 @@ impl<M: Model> Checker<M> {
         self.check_while(history, &|| true)
     }
 
-    /// The same, but gives up soon after `goes_on` returns `false`. A caller can bound the search by time or memory, which
-    /// this crate does not know.
+    /// Like [`check`](Self::check), but gives up soon after `goes_on` returns `false`. This lets a caller limit time or
+    /// memory, which this crate cannot measure.
     ///
     /// ```
     /// use sim_core::check::linearizable::{Checker, Verdict};
@@ -234,7 +234,7 @@ impl<M: Model> Checker<M> {
         verdict
     }
 
-    /// Searches for an order of one key, given by its index.
+    /// Searches for a linearization of the key with the given index.
     fn search(
         &mut self,
         place: usize,
@@ -268,8 +268,8 @@ impl<M: Model> Checker<M> {
     }
 }
 
-/// A judge for the properties of a [`Subject`](crate::subject::Subject), by the model of its
-/// clients' operations.
+/// Creates a linearizability check against the model `M`, for use as a property of a
+/// [`Subject`](crate::subject::Subject).
 ///
 /// ```
 /// use sim_core::check::linearizable;
@@ -287,7 +287,7 @@ pub fn judge<M: Model + 'static>() -> Box<dyn Judge<M::Operation, M::Result>> {
     Box::new(Checker::<M>::new(BUDGET))
 }
 
-/// The budget of [`judge`] for each key: some twenty megabytes, and some tens of milliseconds.
+/// The budget of [`judge`] for each key, which corresponds to about 20 MB and tens of milliseconds.
 const BUDGET: u64 = 200_000;
 
 impl<M: Model> Judge<M::Operation, M::Result> for Checker<M> {
@@ -302,8 +302,7 @@ impl<M: Model> Judge<M::Operation, M::Result> for Checker<M> {
     }
 }
 
-/// The growth of a key's budget from round to round. All rounds together cost little more than the
-/// last two.
+/// The factor by which a key's budget grows in each round. All rounds together cost little more than the last two.
 const GROWTH: u64 = 8;
 
 impl<M: Model> fmt::Debug for Checker<M> {
@@ -333,13 +332,13 @@ impl<M: Model> fmt::Debug for Checker<M> {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// An order of all operations exists that the model and the clients' clocks allow.
+    /// There is an order of all operations that is consistent with both the model and real time.
     Linearizable,
     /// No such order exists.
     Violated(Counterexample),
     /// The budget ran out on some key before the answer was found, and no other key is violated.
     Unknown {
-        /// The number of configurations explored, of all keys.
+        /// The total number of configurations explored across all keys.
         explored: u64,
     },
 }

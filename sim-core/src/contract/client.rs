@@ -1,4 +1,4 @@
-//! Clients: from a task to the outcome of an operation.
+//! Clients, which turn tasks into requests and record the outcome of each operation.
 //!
 //! A client is a pure state machine, as a node is, and uses the same faulty network. The history
 //! records its *operations*. An operation may be one request, the same request to every node, or
@@ -90,19 +90,19 @@ pub trait Client<P: Protocol>: Sized + 'static {
     /// The result that the history records.
     type Told: Clone + fmt::Debug + Hash + PartialEq;
 
-    /// Whether its operations are independent, so that they may overlap: a request of an open load that arrives while
-    /// this client is busy is sent by a further client. Otherwise it waits, and counts from its arrival. So it must be where a
-    /// client holds something from one operation to the next, such as a lock or a transaction.
+    /// Whether operations are independent and may overlap. If so, an open-loop request that arrives while this client
+    /// is busy is sent by an extra client. Otherwise the request waits, and the wait counts towards its latency. This
+    /// must be `false` if a client holds something between operations, such as a lock or a transaction.
     const OVERLAPS: bool = false;
 
-    /// A client that has not done anything yet.
+    /// Creates a client in its initial state.
     fn new(setup: &ClientSetup) -> Self;
 
     /// Starts a task. Called only after the last operation was completed. Calls
     /// [`invoke`](ClientContext::invoke) when the operation begins.
     fn next(&mut self, cx: &mut ClientContext<P, Self>, task: Self::Task);
 
-    /// A node answered a request.
+    /// Called when a node answers a request.
     fn on_answer(
         &mut self,
         cx: &mut ClientContext<P, Self>,
@@ -111,7 +111,7 @@ pub trait Client<P: Protocol>: Sized + 'static {
         answer: Answer<P::Reply>,
     );
 
-    /// The timer fired.
+    /// Called when the client's timer fires.
     fn on_timer(&mut self, cx: &mut ClientContext<P, Self>);
 }
 
@@ -139,9 +139,9 @@ pub struct ClientSetup {
     pub me: ClientId,
     /// The number of nodes.
     pub nodes: u32,
-    /// The node that it sits beside, if there is one. Its first request goes to that node.
+    /// The node that the client is co-located with, if any. The first request goes to that node.
     pub beside: Option<NodeId>,
-    /// The time after which an operation is given up.
+    /// How long the client waits before it abandons an operation.
     pub timeout: Duration,
     /// The time after which a request is retried.
     pub retry: Duration,
@@ -229,7 +229,7 @@ pub struct ClientContext<P: Protocol, C: Client<P>> {
     pub(crate) now: Time,
     pub(crate) draw: Draw,
     pub(crate) acts: Vec<ClientAct<P, C>>,
-    /// In a run that is followed: the line of code of each act that a trace shows.
+    /// The source location of each traced action. Only collected in traced runs.
     pub(crate) lines: Option<Vec<Line>>,
 }
 
@@ -258,19 +258,19 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
         self.now
     }
 
-    /// A random node, each equally likely.
+    /// Picks a node uniformly at random.
     pub fn any_node(&mut self) -> NodeId {
         let node = self.draw.below(u64::from(self.setup.nodes));
         NodeId(u32::try_from(node).expect("below a u32"))
     }
 
-    /// The operation begins: from now on it may take effect.
+    /// Records the start of an operation, which may take effect from now on.
     #[track_caller]
     pub fn invoke(&mut self, id: RequestId, asked: C::Asked) {
         self.record(ClientAct::Invoke { id, asked });
     }
 
-    /// The invoked operation ends.
+    /// Records the outcome of the current operation.
     #[track_caller]
     pub fn complete(&mut self, outcome: Outcome<C::Told>) {
         self.record(ClientAct::Complete { outcome });
@@ -290,7 +290,7 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
         }
     }
 
-    /// Sets the timer, in place of an earlier setting.
+    /// Sets the client's timer, replacing any pending deadline.
     pub fn set_timer(&mut self, after: Duration) {
         self.acts.push(ClientAct::SetTimer { after });
     }
@@ -300,7 +300,7 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
         self.acts.push(ClientAct::CancelTimer);
     }
 
-    /// Records an act that a trace shows.
+    /// Records an action that appears in traces.
     #[track_caller]
     fn record(&mut self, act: ClientAct<P, C>) {
         if let Some(lines) = &mut self.lines {
@@ -353,7 +353,7 @@ struct Waiting<P: Protocol> {
     unanswered: u32,
     /// The number of redirects followed since the last pause: two nodes may redirect to each other.
     hops: u32,
-    /// Whether it waits for the next retry, not for an answer.
+    /// Whether the client is backing off before a retry, rather than waiting for an answer.
     pausing: bool,
 }
 
@@ -398,7 +398,7 @@ impl<P: Protocol<Reply: PartialEq>> Client<P> for OneReply<P> {
                 cx.cancel_timer();
                 cx.complete(Outcome::Ok(reply));
             }
-            // A redirect for an attempt that had timed out: that attempt has had no effect.
+            // A late redirect shows that an attempt which timed out had no effect.
             Answer::Redirect(_) if from != self.target || waiting.pausing => {
                 waiting.unanswered = waiting.unanswered.saturating_sub(1);
             }
@@ -441,7 +441,7 @@ impl<P: Protocol<Reply: PartialEq>> OneReply<P> {
         cx.set_timer(left.min(cx.setup().retry));
     }
 
-    /// No leader is known: tries another node after a short back-off.
+    /// Backs off briefly and then tries another node, because no leader is known.
     fn pause(&mut self, cx: &mut ClientContext<P, Self>) {
         const PAUSE: Duration = Duration::from_millis(20);
         let Some(waiting) = &mut self.waiting else { return };
@@ -515,10 +515,10 @@ impl<P: Protocol> Client<P> for NoClient {
 /// ```
 #[derive(Clone, Debug)]
 pub struct Scripted<T, R> {
-    /// The time.
+    /// When the task is submitted.
     pub at: Time,
-    /// The node that the client sits beside. The client reaches it directly, and other nodes over
-    /// that node's links.
+    /// The node that the client is co-located with. The client reaches it directly, and other nodes over that node's
+    /// links.
     pub through: NodeId,
     /// The task.
     pub task: T,
@@ -542,7 +542,7 @@ pub struct Scripted<T, R> {
 pub enum Expected<R> {
     /// Answered, with any result.
     Ok,
-    /// Certainly without effect.
+    /// Refused, so the operation definitely had no effect.
     Refused,
     /// Refused or unknown, but not acknowledged.
     NotOk,

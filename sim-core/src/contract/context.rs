@@ -1,4 +1,4 @@
-//! The context of a handler: it reads the node's clocks, makes random choices and records effects.
+//! The [`Context`] through which a handler reads its clocks, makes random choices and records effects.
 //!
 //! The context is owned and borrows nothing, so protocol code needs no lifetimes. It only records;
 //! the simulation applies the effects afterwards. A test calls a handler with a bare context
@@ -33,7 +33,7 @@ use crate::values::time::Time;
 /// // Or compare the effect as it prints, which is shorter:
 /// assert_eq!(cx.effects(), ["-> n1 7"]);
 /// ```
-// An explicit tag: one hidden in the niche of a field cost about ten more instructions a message.
+// An explicit tag saves about ten instructions per message, compared with one stored in a field's niche.
 #[repr(u8)]
 pub enum Effect<P: Protocol> {
     /// Sends a message to one node, several nodes, or all others.
@@ -43,16 +43,16 @@ pub enum Effect<P: Protocol> {
         /// The message.
         message: P::Message,
     },
-    /// Sets a timer, in place of an earlier one of that name.
+    /// Sets a timer, replacing any pending timer with the same name.
     SetTimer {
-        /// Its name.
+        /// The name of the timer.
         timer: P::Timer,
         /// The time until it fires, by the node's own clock.
         delay: Delay,
     },
     /// Cancels a timer.
     CancelTimer {
-        /// Its name.
+        /// The name of the timer.
         timer: P::Timer,
     },
     /// Writes a record to the disk. It is buffered, and not yet durable.
@@ -60,14 +60,14 @@ pub enum Effect<P: Protocol> {
         /// The record.
         record: P::Record,
     },
-    /// Replaces everything written so far by these records. They are buffered, and not yet durable.
+    /// Replaces everything written so far with these records. They are buffered, and not yet durable.
     Checkpoint {
         /// The new records, oldest first.
         records: Vec<P::Record>,
     },
     /// Makes earlier writes durable, and reports the result through [`on_disk`](Protocol::on_disk).
     Sync {
-        /// The name of the report.
+        /// Identifies this sync in the completion that the node receives.
         tag: Tag,
     },
     /// Makes earlier writes durable, and blocks the node until they are (rule 3).
@@ -88,7 +88,7 @@ pub enum Effect<P: Protocol> {
     },
     /// Notes that the run reached a coverage point.
     Reached {
-        /// Its name, from the list of the subject.
+        /// The name of the point, which the protocol must declare.
         point: &'static str,
     },
     /// Ends the process, as a crash would.
@@ -119,8 +119,7 @@ pub enum Destination {
     Others,
 }
 
-/// The context of a handler, its only access to the world: it reads clocks, makes choices and
-/// records effects.
+/// A handler's only access to its environment. It provides clocks and random choices, and records effects.
 ///
 /// ```
 /// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, id::ClientId};
@@ -139,26 +138,25 @@ pub struct Context<P: Protocol> {
     now: Time,
     wall: Time,
     choices: Choices,
-    /// The sites of `buggify` that are armed.
+    /// The `buggify` sites that are currently enabled.
     armed: Vec<&'static str>,
     effects: Vec<Effect<P>>,
-    /// In a run that is followed: the line of code that recorded each effect.
+    /// The source location that recorded each effect. Only collected in traced runs.
     lines: Option<Vec<Line>>,
     /// Whether one of the effects is [`Effect::Halt`].
     halts: bool,
-    /// Whether the reason for that is a failed sync.
+    /// Whether the process halts because a sync failed.
     disk_error: bool,
-    /// Contexts of inner protocols that [`within`](Self::within) created before, kept for their
-    /// buffers.
+    /// The contexts that [`within`](Self::within) has created for embedded protocols, kept to reuse their buffers.
     inner: Vec<Box<dyn Any>>,
 }
 
-/// A line of code.
+/// A location in the source code.
 pub(crate) type Line = &'static Location<'static>;
 
-/// Reading.
+/// Identity and clocks.
 impl<P: Protocol> Context<P> {
-    /// The node that this process runs as.
+    /// The ID of this node.
     #[must_use]
     pub const fn me(&self) -> NodeId {
         self.me
@@ -192,9 +190,9 @@ impl<P: Protocol> Context<P> {
     }
 }
 
-/// Choosing. Each choice is recorded in the step, so that an explorer can enumerate them.
+/// Random choices. Each is recorded with the step, so that an exhaustive search can enumerate them.
 impl<P: Protocol> Context<P> {
-    /// A number below `of`, each equally likely.
+    /// Returns a uniformly random number in `0..of`.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -211,7 +209,7 @@ impl<P: Protocol> Context<P> {
         self.choices.below(of)
     }
 
-    /// Whether an event of this probability happens.
+    /// Returns `true` with the given probability.
     ///
     /// ```
     /// use sim_core::chance::Chance;
@@ -226,7 +224,7 @@ impl<P: Protocol> Context<P> {
         self.choices.chance(chance)
     }
 
-    /// That many different peers, or all of them if there are fewer. Each set is equally likely.
+    /// Picks `count` distinct peers uniformly at random, or all peers if there are fewer.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -239,7 +237,7 @@ impl<P: Protocol> Context<P> {
     pub fn sample(&mut self, count: usize) -> NodeSet {
         let peers = self.peers();
         let mut picked = NodeSet::new();
-        // Floyd's algorithm (Bentley & Floyd 1987): as many choices as members.
+        // Floyd's algorithm (Bentley & Floyd 1987) needs exactly one random choice per member.
         for last in peers.len() - count.min(peers.len())..peers.len() {
             let position = usize::try_from(self.choose(last as u64 + 1)).expect("below a usize");
             if !picked.insert(peers.get(position)) {
@@ -249,8 +247,8 @@ impl<P: Protocol> Context<P> {
         picked
     }
 
-    /// A generator of raw randomness, for a library that needs one. Its draws are reproducible but
-    /// cannot be enumerated, so a protocol that calls this cannot be explored.
+    /// Returns a random number generator, for a library that needs one. Its output is reproducible but cannot be
+    /// enumerated, so a protocol that calls this cannot be explored exhaustively.
     ///
     /// ```
     /// use rand_core::Rng;
@@ -266,7 +264,7 @@ impl<P: Protocol> Context<P> {
     }
 }
 
-/// Acting.
+/// Effects.
 impl<P: Protocol> Context<P> {
     /// Sends a message to one node.
     #[inline]
@@ -289,8 +287,7 @@ impl<P: Protocol> Context<P> {
         self.record(Effect::Send { to: Destination::Others, message });
     }
 
-    /// Sets a timer, in place of an earlier one of that name. The simulation draws its length from
-    /// the delay.
+    /// Sets a timer, replacing any pending timer with the same name. Its duration is sampled from `delay`.
     ///
     /// ```
     /// use sim_core::Duration;
@@ -322,8 +319,8 @@ impl<P: Protocol> Context<P> {
         self.record(Effect::Write { record });
     }
 
-    /// Replaces everything on the disk by these records. The replacement is atomic, and takes place
-    /// when they become durable.
+    /// Replaces everything on the disk with these records. The replacement is atomic, and happens when they become
+    /// durable.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -435,10 +432,9 @@ impl<P: Protocol> Context<P> {
         self.record(Effect::Reached { point });
     }
 
-    /// Whether to behave here, this time, in a way that is allowed but unusual: to send one entry
-    /// at a time, or to time out at once. Always `false`, unless a fault has armed the site, which
-    /// the subject must list. Then `true` in a quarter of the calls (Zhou et al. 2021,
-    /// "FoundationDB", §4).
+    /// Returns whether to do something legal but unusual here, such as sending one entry at a time or timing out
+    /// immediately. The result is `false` unless a fault has enabled the site, which the protocol must declare. An
+    /// enabled site returns `true` in a quarter of its calls (Zhou et al. 2021, "FoundationDB", §4).
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -462,15 +458,14 @@ impl<P: Protocol> Context<P> {
         if !self.armed.contains(&site) {
             return false;
         }
-        // Keyed by site and time, not by the ordinal of the choice: an armed site changes no other
-        // choice.
+        // The key depends on the site and the time rather than on a counter, so enabling a site does not shift other
+        // choices.
         let step = Key::new(content(site)).about(self.now.as_nanos());
         self.choices.buggify(step.about(self.effects.len() as u64).word())
     }
 
-    /// Ends this process, as a crash would: later effects do not take place, and the process stays
-    /// down until the fault schedule restarts it. For a process that cannot go on without breaking
-    /// a guarantee.
+    /// Ends this process as a crash would: later effects are discarded, and the process stays down until the fault
+    /// schedule restarts it. Use this when a process cannot continue without breaking a guarantee.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -491,7 +486,7 @@ impl<P: Protocol> Context<P> {
         self.record_at(Location::caller(), effect);
     }
 
-    /// Records an effect that this line of code caused.
+    /// Records an effect, and attributes it to the given source location.
     #[inline(always)]
     pub(crate) fn record_at(&mut self, line: Line, effect: Effect<P>) {
         if self.lines.is_some() {
@@ -536,7 +531,7 @@ impl<P: Protocol> Context<P> {
         result
     }
 
-    /// Converts an effect of an inner protocol. Its line is known if the run is followed.
+    /// Converts an effect of an inner protocol. Its source location is only known in traced runs.
     fn lift<Q: Protocol, L: Lift<Q, Outer = P>>(
         &mut self,
         lift: &mut L,
@@ -658,7 +653,7 @@ pub trait Lift<Q: Protocol> {
     }
 }
 
-/// For engines and adversaries.
+/// Methods for engines and adversaries.
 impl<P: Protocol> Context<P> {
     /// A context for the processes of a cluster of this size.
     pub(crate) fn new(me: NodeId, nodes: u32) -> Self {
@@ -704,7 +699,7 @@ impl<P: Protocol> Context<P> {
         self.choices.made()
     }
 
-    /// Arms a site of [`buggify`](Self::buggify).
+    /// Enables a [`buggify`](Self::buggify) site.
     ///
     /// ```
     /// # use sim_core::{Context, NodeId, example::Highest};
@@ -731,7 +726,7 @@ impl<P: Protocol> Context<P> {
         self.armed.clear();
     }
 
-    /// Whether the process ends itself in this step.
+    /// Whether the process has called [`halt`](Self::halt) in this step.
     #[inline]
     pub(crate) const fn halts(&self) -> bool {
         self.halts
@@ -750,7 +745,7 @@ impl<P: Protocol> Context<P> {
         std::mem::take(&mut self.disk_error)
     }
 
-    /// Drops the effects after a [`halt`](Self::halt); says whether there was one.
+    /// Drops the effects after a [`halt`](Self::halt), and returns whether there was one.
     pub(crate) fn truncate_at_halt(&mut self) -> bool {
         let halts = std::mem::take(&mut self.halts);
         if halts {
@@ -760,12 +755,12 @@ impl<P: Protocol> Context<P> {
         halts
     }
 
-    /// Notes the line of code of each effect, until [`take_lines`](Self::take_lines).
+    /// Starts collecting the source location of each effect, until [`take_lines`](Self::take_lines) is called.
     pub(crate) fn note_lines(&mut self) {
         self.lines = Some(Vec::new());
     }
 
-    /// The line of code of each recorded effect, if they were noted.
+    /// Returns the collected source locations, and stops collecting them.
     pub(crate) fn take_lines(&mut self) -> Vec<Line> {
         self.lines.take().unwrap_or_default()
     }
@@ -810,11 +805,11 @@ impl<P: Protocol> Context<P> {
     }
 }
 
-/// For tests and explorers, which call a handler without an engine. Behind a feature: a context of
-/// its own would let a node sign in the name of any other (rule 9).
+/// Methods for tests, which call a handler without an engine. They are behind a feature because a node that could
+/// create a context could forge other nodes' signatures (rule 9).
 #[cfg(any(test, feature = "testing"))]
 impl<P: Protocol> Context<P> {
-    /// A context without an engine, to call one handler and compare its effects.
+    /// Creates a standalone context, so that a test can call a handler and inspect its effects.
     #[must_use]
     pub fn bare(me: NodeId, nodes: u32) -> Self {
         Self::new(me, nodes)

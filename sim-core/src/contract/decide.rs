@@ -1,9 +1,8 @@
 //! The random decisions of a run, and an interface to override them.
 //!
-//! Each draw for messages, timers, disks, choices and clients is passed to the [`Decider`] of the
-//! run, which keeps it, records it or replaces it. A run without a decider pays one branch for
-//! each. Two kinds of draws are not passed on: clock errors, which a world can fix, and random ties
-//! (rule 7).
+//! Every random decision about messages, timers, disks, choices and clients is passed to the run's [`Decider`], which
+//! can record or replace it. Without a decider, this costs one branch per decision. Two kinds are not passed on: clock
+//! errors, which can be fixed in the settings, and the order of simultaneous events (rule 7).
 
 use std::cell::{RefCell, RefMut};
 use std::fmt;
@@ -16,7 +15,7 @@ use crate::values::id::{ClientId, Seat};
 use crate::values::rng::Key;
 use crate::values::time::Duration;
 
-/// A decider that the run and its owner share.
+/// A decider that is shared between a simulation and its caller.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -64,13 +63,13 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// assert_eq!((seen(1), seen(2)), (Some(7), Some(0)));
 /// ```
 pub trait Decider {
-    /// The fate of a message, request or reply. A link that is cut stays cut.
+    /// Decides whether and when a message, request or reply arrives. A cut link cannot be overridden.
     fn fate(&mut self, sent: &Sent, drawn: Fate) -> Fate {
         let _ = sent;
         drawn
     }
 
-    /// The length of a timer that is being set, by its node's clock.
+    /// Decides the duration of a timer, as measured by its node's clock.
     fn timer(&mut self, seat: Seat, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let _ = (seat, timer);
         drawn
@@ -82,7 +81,7 @@ pub trait Decider {
         drawn
     }
 
-    /// A choice of a process among `of` alternatives. A value out of range is ignored.
+    /// Decides a process's choice among `of` alternatives. A value out of range is ignored.
     fn choice(&mut self, seat: Seat, of: u64, drawn: u64) -> u64 {
         let _ = (seat, of);
         drawn
@@ -94,28 +93,27 @@ pub trait Decider {
         drawn
     }
 
-    /// A crash in the middle of a step, outside the fault schedule. `drawn` is the crash that a
-    /// trap wants. Called when the handler has returned and none of its effects has taken place.
+    /// Decides whether an unscheduled crash interrupts a step. `drawn` is the crash that a trap has requested, if any.
+    /// Called after the handler has returned, but before any of its effects is applied.
     fn crash(&mut self, step: &StepBegun<'_>, drawn: Option<MidStepCrash>) -> Option<MidStepCrash> {
         let _ = step;
         drawn
     }
 
-    /// The key of the draws of a trap at one occurrence of its trigger: whether it springs, and the
-    /// details of the fault.
+    /// Decides the random key that determines whether a triggered trap fires, and the details of its fault.
     fn trap(&mut self, trap: usize, drawn: Key) -> Key {
         let _ = trap;
         drawn
     }
 
-    /// The number of effects after which a scheduled mid-step crash falls.
+    /// Decides how many effects are applied before a scheduled mid-step crash.
     fn crash_point(&mut self, seat: Seat, effects: usize, drawn: usize) -> usize {
         let _ = (seat, effects);
         drawn
     }
 
-    /// The writes that survive a crash, or a failed sync. If the disk holds files, called for each
-    /// place separately.
+    /// Decides which writes survive a crash or a failed sync. For a disk with files, this is called separately for each
+    /// sector and each metadata change.
     fn left(&mut self, seat: Seat, drawn: Left) -> Left {
         let _ = seat;
         drawn
@@ -127,14 +125,14 @@ pub trait Decider {
         drawn
     }
 
-    /// The key of a client's draws for a task, or for the nodes that it chooses.
+    /// Decides the random key from which a client generates a task or chooses nodes.
     fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
         let _ = client;
         drawn
     }
 }
 
-/// A message, request or reply on the network.
+/// The endpoints and kind of a message, request or reply on the network.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -197,7 +195,7 @@ pub enum Parcel {
     Reply,
 }
 
-/// A step whose handler has returned, and whose effects have not yet taken place.
+/// A step whose handler has returned, but whose effects have not been applied yet.
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -290,8 +288,8 @@ pub struct MidStepCrash {
     pub lasting: Option<Duration>,
 }
 
-/// The writes that survive a crash, or a failed sync: those to a log, or to one place of a disk of
-/// [`files`](crate::files).
+/// The unsynced writes that survive a crash or a failed sync. This describes either a whole log, or one sector or
+/// metadata change on a disk with [`files`](crate::files).
 ///
 /// ```
 /// use std::cell::RefCell;
@@ -328,7 +326,7 @@ pub struct MidStepCrash {
 pub struct Left {
     /// The number of writes that survive, from the oldest.
     pub kept: u64,
-    /// Whether a torn record follows them, or for a file the first half of the next write.
+    /// Whether the next write is torn. In a log it leaves a damaged record, and in a file only its first half.
     pub torn: bool,
 }
 
@@ -351,7 +349,7 @@ pub(crate) fn ask<T>(
     }
 }
 
-// Compiled once, and not in each protocol for each kind of decision.
+// Not inlined, so that the borrow check is not duplicated for every protocol and kind of decision.
 #[inline(never)]
 fn borrowed(decider: &SharedDecider) -> RefMut<'_, dyn Decider> {
     decider.borrow_mut()

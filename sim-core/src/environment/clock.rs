@@ -14,9 +14,9 @@ pub(crate) struct Clock {
     offset_nanos: i64,
     /// Whether the clock never had an error: then both clocks show true time.
     is_right: bool,
-    /// The end of its latest stop.
+    /// When the clock resumes after its most recent stop.
     resumes_at: Time,
-    /// The sum of all stops, up to that end.
+    /// The total time for which the clock has been stopped, up to `resumes_at`.
     stopped_for: Duration,
 }
 
@@ -32,7 +32,7 @@ impl Clock {
         }
     }
 
-    /// A clock whose error is drawn within the settings.
+    /// Creates a clock with a random error within the configured ranges.
     pub(crate) fn drawn(settings: &ClockSettings, key: Key) -> Self {
         let signed = |what: u64, from: u64, to: u64| {
             if to == 0 {
@@ -53,7 +53,7 @@ impl Clock {
         })
     }
 
-    /// Its error at the start, and after any jumps.
+    /// The clock's current error, including any jumps.
     pub(crate) const fn error(self) -> ClockError {
         ClockError { offset_nanos: self.offset_nanos, drift_ppm: self.drift_ppm }
     }
@@ -71,7 +71,7 @@ impl Clock {
 
     /// The reading of the monotonic clock.
     fn now(&self, time: Time) -> Time {
-        // A stopped clock shows the reading with which it will go on.
+        // A stopped clock shows the value from which it will resume.
         let ran = time.max(self.resumes_at).as_nanos() - self.stopped_for.as_nanos();
         let nanos = i128::from(ran);
         nanos_since_zero(nanos + nanos * i128::from(self.drift_ppm) / MILLION)
@@ -82,7 +82,7 @@ impl Clock {
         nanos_since_zero(i128::from(self.now(time).as_nanos()) + i128::from(self.offset_nanos))
     }
 
-    /// The true time at which this clock will have advanced by a length.
+    /// The true time at which this clock will have advanced by `shown`.
     #[inline]
     pub(crate) fn after(&self, time: Time, shown: Duration) -> Time {
         if self.is_right { time.saturating_add(shown) } else { self.truly_after(time, shown) }
@@ -95,15 +95,15 @@ impl Clock {
         time.max(self.resumes_at).saturating_add(self.true_length(shown))
     }
 
-    /// The true time that a running clock takes to advance by a length.
+    /// How long a running clock really takes to advance by `shown`.
     fn true_length(&self, shown: Duration) -> Duration {
         let nanos = i128::from(shown.as_nanos()) * MILLION;
         let rate = MILLION + i128::from(self.drift_ppm);
         Duration::from_nanos(nanos_since_zero((nanos + rate - 1) / rate).as_nanos())
     }
 
-    /// Stops the clock until an instant. Returns an instant and a length: a reading due after that
-    /// instant comes later by that length.
+    /// Stops the clock until the given time. Returns `(after, by)`: deadlines later than `after` must be postponed by
+    /// `by`.
     pub(crate) fn stop(&mut self, now: Time, until: Time) -> (Time, Duration) {
         let runs_until = self.resumes_at.max(now);
         let longer = until.max(runs_until).since(runs_until);
@@ -113,7 +113,6 @@ impl Clock {
         (runs_until, longer)
     }
 
-    /// Whether it stands still.
     pub(crate) fn is_stopped(&self, now: Time) -> bool {
         self.resumes_at > now
     }
@@ -128,7 +127,7 @@ fn nanos_since_zero(nanos: i128) -> Time {
     Time::from_nanos(u64::try_from(nanos.max(0)).unwrap_or(u64::MAX))
 }
 
-/// The errors of all clocks.
+/// The skew and drift of the nodes' clocks.
 ///
 /// ```
 /// use sim_core::{Duration, Simulation};
@@ -171,7 +170,7 @@ pub struct ClockSettings {
 pub struct ClockError {
     /// How far the wall clock is ahead at the start, in nanoseconds; negative if it is behind.
     pub offset_nanos: i64,
-    /// How much faster it runs, in parts per million; negative if slower. Above −1,000,000.
+    /// How much faster the clock runs, in parts per million; negative if it is slower. Must be above −1,000,000.
     pub drift_ppm: i32,
 }
 

@@ -19,7 +19,7 @@ use crate::values::rng::Draw;
 
 #[derive(Clone)]
 pub(crate) struct Disk<P: Protocol> {
-    /// Its contents, unless it holds files.
+    /// The durable records. Unused if the disk holds files.
     log: Log<P::Record>,
     volume: Volume,
     /// Writes that are not yet synced, oldest first.
@@ -27,7 +27,7 @@ pub(crate) struct Disk<P: Protocol> {
     /// The number of this process's writes that have left the buffer, durable or lost. A sync
     /// covers all writes up to a number.
     settled: u64,
-    /// The current faults, each with its number.
+    /// The active faults, each with its index in the fault schedule.
     faults: Vec<(u32, Ailment)>,
 }
 
@@ -45,19 +45,18 @@ impl<P: Protocol> Hash for Disk<P> {
 /// Collects descriptions of lost writes, if a trace needs them.
 pub(crate) type Losses<'a> = Option<&'a mut Vec<String>>;
 
-/// Writes of which a prefix becomes durable and the rest is lost: those to a log, or to one place
-/// of a file.
+/// A sequence of unsynced writes to a log, a sector or a piece of metadata. Only a prefix of it survives a crash.
 #[derive(Clone, Copy)]
 pub(crate) struct Unsynced {
     pub(crate) writes: u64,
-    /// Whether the first lost write may leave a torn one.
+    /// Whether the first lost write can be torn.
     pub(crate) may_tear: bool,
     /// Whether the disk had room for any of them.
     pub(crate) has_room: bool,
 }
 
 impl Unsynced {
-    /// Draws the writes that survive.
+    /// Decides at random which writes survive.
     pub(crate) fn left(self, settings: &DiskSettings, draw: &mut Draw) -> Left {
         if !self.has_room {
             return Left::NOTHING;
@@ -106,7 +105,7 @@ impl<P: Protocol> Disk<P> {
         Some(self.read())
     }
 
-    /// Loses all data.
+    /// Erases all data.
     pub(crate) fn wipe(&mut self) {
         match P::DISK.files {
             None => self.log.wipe(),
@@ -116,7 +115,7 @@ impl<P: Protocol> Disk<P> {
         self.settled = 0;
     }
 
-    /// Starts a fault; says whether it changed anything.
+    /// Starts a fault, and returns whether it had any effect.
     pub(crate) fn add_fault(&mut self, fault: u32, ails: Ailment) -> bool {
         match ails {
             Ailment::Rots { place } => self.rot(place),
@@ -132,18 +131,18 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// Ends a fault; says whether none is left that makes writes fail.
+    /// Ends a fault, and returns whether the disk now accepts all writes.
     pub(crate) fn recover(&mut self, fault: u32) -> bool {
         self.faults.retain(|(known, _)| *known != fault);
         !self.may_refuse()
     }
 
-    /// Whether a fault lasts that makes writes fail.
+    /// Whether an active fault can make writes fail.
     pub(crate) fn may_refuse(&self) -> bool {
         self.faults.iter().any(|(_, ails)| ails.may_refuse())
     }
 
-    /// Whether a fault lasts.
+    /// Whether any fault is active.
     pub(crate) const fn has_fault(&self) -> bool {
         !self.faults.is_empty()
     }
@@ -163,7 +162,7 @@ impl<P: Protocol> Disk<P> {
         slow.unwrap_or(usual)
     }
 
-    /// Whether a sync of the writes up to a number fails.
+    /// Whether a sync of the first `upto` writes fails.
     #[inline]
     pub(crate) fn sync_fails(&self, upto: u64) -> bool {
         !self.faults.is_empty() && self.cannot_store(upto)
@@ -178,7 +177,7 @@ impl<P: Protocol> Disk<P> {
         })
     }
 
-    /// The number of records or sectors that it holds.
+    /// The number of records or sectors in use.
     fn size(&self) -> usize {
         match P::DISK.files {
             None => self.log.size(),
@@ -186,7 +185,7 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// The number that it would hold if the writes up to a number were durable.
+    /// The number of records or sectors that would be in use if the first `upto` writes were durable.
     fn would_hold(&self, upto: u64) -> usize {
         let written = self.buffered.iter().take(self.covered(upto));
         match P::DISK.files {
@@ -198,8 +197,8 @@ impl<P: Protocol> Disk<P> {
         }
     }
 
-    /// Corrupts one record, which no longer matches its checksum, or the bytes of one sector. Says
-    /// whether there was an intact one.
+    /// Corrupts one record, so that it fails its checksum, or the bytes of one sector. Returns whether intact data was
+    /// damaged.
     fn rot(&mut self, place: Chance) -> bool {
         let Some(last) = self.size().checked_sub(1) else { return false };
         let position = last as u64 * u64::from(place.ppm()) / u64::from(Chance::ALWAYS.ppm());
@@ -222,13 +221,12 @@ impl<P: Protocol> Disk<P> {
         self.buffered.push(Written::Checkpoint(records));
     }
 
-    /// The number of the last write: a sync that begins now covers the writes up to it.
+    /// The sequence number of the last write. A sync that starts now covers all writes up to it.
     pub(crate) const fn written(&self) -> u64 {
         self.settled + self.buffered.len() as u64
     }
 
-    /// Restarts the numbering of writes, while no sync covers any, so that two disks with equal
-    /// contents are equal.
+    /// Restarts the numbering of writes, so that disks with equal contents hash equally. No sync may be in progress.
     pub(crate) const fn renumber_writes(&mut self) {
         self.settled = 0;
     }
@@ -245,13 +243,13 @@ impl<P: Protocol> Disk<P> {
         count.min(self.buffered.len())
     }
 
-    /// Makes the writes up to a number durable.
+    /// Makes the first `upto` writes durable.
     pub(crate) fn settle(&mut self, upto: u64) {
         self.pass(self.covered(upto), |_| Left::ALL, None);
     }
 
-    /// A sync failed: the writes that it covered are lost, except those that `leave` keeps. No
-    /// later sync brings them back. Says whether it covered any.
+    /// Applies a failed sync: the writes that it covered are lost for good, except those that `leave` keeps. Returns
+    /// whether it covered any.
     pub(crate) fn fail(
         &mut self,
         upto: u64,
@@ -293,8 +291,8 @@ impl<P: Protocol> Disk<P> {
         let has_room = self.has_room();
         let leave: Leave<'_> = &mut |lost| leave(Unsynced { has_room, ..lost });
         if !self.is_clean() {
-            // Without unsynced writes the numbering goes on: it is part of the key of the draws of
-            // a failed sync.
+            // The numbering is only reset if there were unsynced writes. Recorded runs depend on this, because a failed
+            // sync derives its random key from the number.
             self.settled = 0;
         }
         let written = self.buffered.drain(..);
@@ -330,12 +328,12 @@ impl<P: Protocol> Disk<P> {
         P::DISK.files.is_some() && self.volume.is_dirty()
     }
 
-    /// Whether there was room for more.
+    /// Whether the disk has free space.
     fn has_room(&self) -> bool {
         !self.faults.iter().any(|(_, ails)| *ails == Ailment::Full)
     }
 
-    /// The contents that a new process finds.
+    /// Returns the contents from which a new process recovers.
     pub(crate) fn read(&self) -> Recovered<P::Record> {
         match P::DISK.files {
             None => self.log.read(),

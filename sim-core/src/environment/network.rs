@@ -1,8 +1,7 @@
 //! The network: which messages arrive, and when.
 //!
-//! It knows endpoints by number and reads no payload (rule 9). The fate of a message depends only
-//! on its link, the time of sending, and its position among the messages on that link at that
-//! instant (rule 6).
+//! The network identifies endpoints by number and never reads a payload (rule 9). What happens to a message depends
+//! only on its link, the time of sending, and its position among the messages on that link at that instant (rule 6).
 
 mod positions;
 mod settings;
@@ -21,11 +20,11 @@ use crate::values::id::Endpoint;
 use crate::values::rng::Key;
 use crate::values::time::{Duration, Time};
 
-/// An endpoint by number: the seats first, then the clients.
+/// The index of an endpoint. Nodes are numbered first, and then clients.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Port(pub(crate) u32);
 
-/// Whether a message that is due gets through.
+/// Whether a link delivers, drops or holds back its messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Passage {
     Open,
@@ -39,7 +38,7 @@ pub(crate) struct Link {
     pub(crate) to: Port,
 }
 
-/// The purposes of draws, below the key of a message.
+/// These select independent random streams for the decisions about one message.
 const LOSS: u64 = 1;
 const DUPLICATE: u64 = 2;
 const COPY: u64 = 3;
@@ -51,13 +50,13 @@ pub(crate) struct Network {
     settings: NetworkSettings,
     /// Whether all links have the default settings.
     uniform: bool,
-    /// Whether latency is all that can happen to a message: all links have the default settings,
-    /// these neither lose nor duplicate nor reorder, and no fault disturbs a link.
+    /// Whether messages can take the fast path, which only samples a latency. This requires default settings on all
+    /// links, no loss, duplication or reordering, and no active fault.
     calm: bool,
-    /// Whether a trap or a scheduler inspects every message.
+    /// Whether something outside the network, such as a trap or a trace, needs to see every message.
     inspected: bool,
     disturbances: Vec<Disturbance>,
-    /// Links and nodes, if they have limits.
+    /// The queues of links and nodes, if their capacity is limited.
     lanes: Option<Box<Lanes>>,
 }
 
@@ -65,8 +64,8 @@ pub(crate) struct Network {
 struct Disturbance {
     fault: usize,
     kind: Kind,
-    /// For each port: the number of its group, from one, or the sides of the link that it is on.
-    /// Zero if it is in none.
+    /// For each port, its partition group (starting at one) or its `FROM` and `TO` flags. Zero if the fault does not
+    /// affect the port.
     member: Vec<u16>,
 }
 
@@ -75,7 +74,7 @@ enum Kind {
     Cut,
     Clog,
     Changed(LinkSettings),
-    /// Messages arrive later by this length. A Byzantine node causes it, not the network.
+    /// A Byzantine node delays its messages by this duration.
     Late(Duration),
 }
 
@@ -100,7 +99,7 @@ impl Network {
         network
     }
 
-    /// Derives later fates from another key.
+    /// Derives future random decisions from a new key.
     pub(crate) const fn draw_from(&mut self, key: Key) {
         self.key = key;
     }
@@ -115,7 +114,7 @@ impl Network {
             && chances.into_iter().all(Chance::is_never);
     }
 
-    /// Takes every message off the fast path, because a trap or a scheduler inspects them all.
+    /// Sets whether messages must avoid the fast path, because something outside the network inspects them.
     pub(crate) fn inspect_all(&mut self) {
         self.inspected = true;
         self.update_calm();
@@ -127,18 +126,18 @@ impl Network {
         self.update_calm();
     }
 
-    /// The size of a message, or zero if it does not matter here.
+    /// The size of a message in bytes, or zero if bandwidth is unlimited.
     pub(crate) fn weigh<T: Hash + ?Sized>(&self, message: &T) -> u64 {
         if self.lanes.as_ref().is_some_and(|lanes| lanes.weighs()) { size(message) } else { 0 }
     }
 
-    /// Whether nodes take time for a message.
+    /// Whether nodes need time to process a message.
     pub(crate) fn processes(&self) -> bool {
         self.lanes.as_ref().is_some_and(|lanes| lanes.processes())
     }
 
-    /// When a node has handled a message with this content that it receives now. `None` if it takes
-    /// no time.
+    /// Queues a message with this hash at a node, and returns when its processing ends. Returns `None` if processing is
+    /// instantaneous.
     pub(crate) fn handled(&mut self, node: Port, content: u64, now: Time) -> Option<Time> {
         let lanes = self.lanes.as_mut().filter(|lanes| lanes.processes())?;
         let message = self.key.about_both(content, now.as_nanos()).about(node.0.into());
@@ -152,8 +151,7 @@ impl Network {
         }
     }
 
-    /// The latency of a message sent now, if nothing else can happen to it. Its place is that of
-    /// [`Positions`].
+    /// Samples the latency of a message if it can take the fast path. `place` comes from [`Positions`].
     #[inline(always)]
     pub(crate) fn calm_delay(&self, place: u64, now: Time) -> Option<Duration> {
         if !self.calm {
@@ -163,7 +161,7 @@ impl Network {
         Some(self.settings.link.latency.draw(&mut draw))
     }
 
-    /// The fate of a message sent now, which has this [weight](Self::weigh).
+    /// Decides whether and when a message of this [size](Self::weigh) arrives.
     #[inline(never)]
     pub(crate) fn fate(&mut self, link: Link, now: Time, position: u32, size: u64) -> Fate {
         let place = positions::place(link.from, link.to, position);
@@ -198,8 +196,8 @@ impl Network {
         Fate::Arrives { after: later(after), copy: copy.map(later) }
     }
 
-    /// Whether a message that is due gets through: a cut also drops messages that were in flight
-    /// when it began.
+    /// The current state of a link. This is also checked on delivery, so that a cut drops messages that were already in
+    /// flight.
     #[inline(always)]
     pub(crate) fn passage(&self, link: Link) -> Passage {
         if self.disturbances.is_empty() { Passage::Open } else { self.disturbed_passage(link) }
@@ -261,12 +259,12 @@ impl Network {
         self.update_calm();
     }
 
-    /// Whether a fault of the network is under way.
+    /// Whether any network fault is active.
     pub(crate) const fn is_disturbed(&self) -> bool {
         !self.disturbances.is_empty()
     }
 
-    /// Ends all network faults, but no delay by a Byzantine node.
+    /// Ends all network faults. Delays caused by Byzantine nodes remain.
     pub(crate) fn heal(&mut self) {
         self.disturbances.retain(|disturbance| matches!(disturbance.kind, Kind::Late(_)));
         self.update_calm();
@@ -334,12 +332,12 @@ impl Disturbance {
     }
 }
 
-/// The key of a link. No message has it, because positions count from one.
+/// The random key of a link. It differs from those of the link's messages, whose positions start at one.
 const fn key_of(network: Key, link: Link) -> Key {
     network.about(positions::place(link.from, link.to, 0))
 }
 
-/// The fate of a message that is not lost.
+/// Samples the latency, reordering and duplication of a message that is not lost.
 fn fate_over(settings: &LinkSettings, message: Key) -> Fate {
     let mut after = settings.latency.draw(&mut message.draw());
     if happens(message, REORDER, settings.reorder) {
@@ -358,7 +356,7 @@ fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
     member[port] |= with;
 }
 
-/// A chance of zero draws nothing (rule 6).
+/// Returns `true` with the given probability. A probability of zero uses no random number (rule 6).
 #[inline]
 fn happens(message: Key, what: u64, chance: Chance) -> bool {
     !chance.is_never() && message.about(what).draw().chance(chance)

@@ -1,13 +1,12 @@
 //! Traps: faults that wait for the protocol to do something.
 //!
-//! A scheduled fault hits a critical moment only by chance. A trap is bound to the moment itself: a
-//! node takes a role, reaches a coverage point, sends a message, begins a step, or has made its
-//! writes durable. Traps know no protocol: they use the names that the protocol declares.
+//! A scheduled fault hits a critical moment only by chance. A trap is triggered by the moment itself: a node takes a
+//! role, reaches a coverage point, sends a message, begins a step, or completes a flush. Traps work with any protocol,
+//! because they use the names that the protocol declares.
 //!
-//! The effect of a trap is bounded. It is armed for an interval, at whose end all its faults have
-//! ended, springs a limited number of times, and pauses after each. Its draws are keyed by its
-//! number and the ordinal of the moment (rule 6). A fault that it causes is from then on one of the
-//! fault schedule.
+//! The effect of a trap is bounded. It is only armed for an interval, by the end of which all its faults have ended. It
+//! fires a limited number of times, with a pause after each. Its random numbers are keyed by its index and the number
+//! of occurrences so far (rule 6). Each fault that it causes is added to the fault schedule.
 
 use crate::contract::protocol::Kind;
 use crate::environment::fault::{Family, FaultKind};
@@ -41,32 +40,32 @@ use crate::values::time::{Duration, Time};
 pub struct Trap {
     /// The trigger.
     pub when: Trigger,
-    /// The occurrence that springs it, counted from one while the trap is armed; `None` for all of
-    /// them. With a role, `Some(0)` means the node that has the role when the trap is armed, or
-    /// else the next to take it.
+    /// Which occurrence of the trigger fires the trap, counting from one while it is armed; `None` for every
+    /// occurrence. With a role, `Some(0)` means the node that has the role when the trap is armed, or else the next to
+    /// take it.
     pub nth: Option<u64>,
-    /// The start of the interval in which it is armed.
+    /// When the trap is armed.
     pub from: Time,
-    /// The end of that interval, and of all faults that it caused, except permanent ones.
+    /// When the trap expires. All its faults end by then, except permanent ones.
     pub until: Time,
-    /// The probability that it springs at an occurrence.
+    /// The probability that the trap fires when it is triggered.
     pub chance: Chance,
-    /// The largest number of times that it springs.
+    /// The maximum number of times that the trap fires.
     pub times: u32,
-    /// The pause after it has sprung.
+    /// The minimum time between two firings.
     pub rest: Duration,
     /// The delay from the occurrence to the fault. At least a nanosecond, so that the fault comes
     /// after everything that the protocol does at that instant.
     pub after: Delay,
-    /// The duration of the fault; `None` if it lasts for ever, or has none.
+    /// The duration of the fault; `None` if it is permanent or instantaneous.
     pub lasting: Option<Delay>,
     /// The effect of the trap.
     pub blow: Blow,
 }
 
 impl Trap {
-    /// A trap that springs at each occurrence, is armed from the beginning until `until`, and whose
-    /// fault is permanent.
+    /// Creates a trap that is armed from the start until `until`, fires at every occurrence, and causes a permanent
+    /// fault.
     #[must_use]
     pub const fn set(when: Trigger, blow: Blow, until: Time) -> Self {
         Self {
@@ -83,16 +82,16 @@ impl Trap {
         }
     }
 
-    /// Whether it targets a node that may have the role already.
+    /// Whether the trap targets the node that has its role at the time it is armed.
     pub(crate) const fn targets_current_role(&self) -> bool {
         matches!(self.when, Trigger::Role(_)) && matches!(self.nth, Some(0))
     }
 }
 
-/// The limit for the number of times that a trap springs in a run.
+/// The upper limit on how many times a trap fires in one run.
 pub const MOST_TIMES: u32 = 10_000;
 
-/// The trigger of a trap. *It* is the node that causes the occurrence.
+/// The event that triggers a trap. The trap's fault can refer to the triggering node as [`IT`].
 ///
 /// ```
 /// use sim_core::protocol::Kind;
@@ -116,16 +115,15 @@ pub enum Trigger {
     Role(&'static str),
     /// A node reaches a coverage point.
     Reached(&'static str),
-    /// A node sends a message of this kind. Each receiver counts.
+    /// A node sends a message of this kind. This occurs once per receiver.
     Message(Kind),
     /// A node begins a step of this name.
     Step(StepName),
-    /// A flush is over: the writes of a node are durable, and the effects that wait for them are
-    /// still to come.
+    /// A flush has completed, but the effects that were waiting for it have not been applied yet.
     Persisted,
 }
 
-/// The effect of a trap.
+/// What a trap does when it fires.
 ///
 /// ```
 /// use sim_core::protocol::Kind;
@@ -144,15 +142,15 @@ pub enum Trigger {
 pub enum Blow {
     /// A fault. Its seats may be [`IT`], [`RECEIVER`], [`another`] and [`REST`].
     Fault(FaultKind),
-    /// The node crashes in the middle of the same step: right after the effect that sprang the
-    /// trap, or at a random place if the whole step did.
+    /// Crashes the node during the same step: right after the triggering effect, or at a random point if the trigger
+    /// was the step itself.
     CutStep,
-    /// The message that sprang the trap is tampered with.
+    /// Tampers with the message that triggered the trap.
     Tamper(Tampering),
 }
 
 impl Blow {
-    /// The family of faults that it counts as.
+    /// The fault family under which this action is counted.
     #[must_use]
     pub const fn family(&self) -> Family {
         match self {
@@ -165,7 +163,7 @@ impl Blow {
     }
 }
 
-/// Tampering with a message. A cut link stays cut.
+/// A way of tampering with a message. It has no effect on a cut link.
 ///
 /// ```
 /// use sim_core::Duration;
@@ -185,15 +183,15 @@ pub enum Tampering {
     Copy(Delay),
 }
 
-/// Stands for the node that sprang the trap.
+/// A placeholder for the node that triggered the trap.
 pub const IT: Seat = Seat(u32::MAX);
-/// Stands for the receiver of the message that sprang the trap.
+/// A placeholder for the receiver of the message that triggered the trap.
 pub const RECEIVER: Seat = Seat(u32::MAX - 1);
-/// Stands for all nodes that the fault does not name otherwise, [`IT`] excepted.
+/// A placeholder for all nodes that the fault does not otherwise name, except [`IT`].
 pub const REST: Seat = Seat(u32::MAX - 2);
 
-/// Stands for a random node that is neither [`IT`] nor named by the fault. Each number stands for a
-/// different node.
+/// A placeholder for a random node that is neither [`IT`] nor named by the fault. Different numbers give different
+/// nodes.
 ///
 /// ```
 /// use sim_core::fault::FaultKind;
@@ -227,7 +225,7 @@ const fn is_stand_in(seat: Seat) -> bool {
     seat.0 >= REST.0 - MOST_OTHERS
 }
 
-/// The seats that the stand-ins of a trap's fault mean.
+/// The values for the placeholders in a trap's fault.
 pub(crate) struct StandIns {
     pub(crate) it: Seat,
     pub(crate) receiver: Option<Seat>,
@@ -236,7 +234,7 @@ pub(crate) struct StandIns {
 }
 
 impl StandIns {
-    /// The fault with real seats; `None` if there are too few nodes to draw from.
+    /// Replaces the placeholders in a fault. Returns `None` if there are too few nodes to choose from.
     pub(crate) fn resolve(&self, kind: &FaultKind, draw: &mut Draw) -> Option<FaultKind> {
         // The triggering node is never drawn.
         let mut named = vec![self.it];

@@ -1,4 +1,4 @@
-//! The history: the operations of clients and their results, in order. Checkers judge it.
+//! The history of client operations and their results, which is the input to consistency checkers.
 
 mod reading;
 
@@ -45,7 +45,7 @@ pub struct Moment {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Operation<O, R> {
-    /// Its name.
+    /// The ID of the request.
     pub id: RequestId,
     /// The operation.
     pub asked: O,
@@ -54,7 +54,7 @@ pub struct Operation<O, R> {
     /// When the client got the result or gave up; `None` if it was still waiting at the end of the
     /// run.
     pub ended: Option<Moment>,
-    /// Its outcome; [`Outcome::Unknown`] while the client waits.
+    /// The outcome, which is [`Outcome::Unknown`] while the client is waiting.
     pub outcome: Outcome<R>,
 }
 
@@ -155,7 +155,7 @@ impl<O, R> History<O, R> {
         operation
     }
 
-    /// Forgets everything and keeps the buffers.
+    /// Removes all operations, keeping the allocations.
     pub fn clear(&mut self) {
         self.operations.clear();
         self.open.clear();

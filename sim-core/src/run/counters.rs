@@ -1,8 +1,8 @@
-//! Counters of a run. They show that a sweep without violations has exercised something.
+//! Counts of what happened in a run. They show whether a sweep without violations really exercised the protocol.
 
 use crate::environment::fault::Family;
 
-/// The counters of a run, or of several.
+/// Event, message and fault counts for one run, or summed over several runs.
 ///
 /// ```
 /// use sim_core::Simulation;
@@ -26,7 +26,7 @@ pub struct Counters {
     pub events: u64,
     /// Handler calls.
     pub steps: u64,
-    /// Messages between nodes; each receiver counts.
+    /// Messages sent between nodes, counted once per receiver.
     pub sent: u64,
     /// Messages that reached a process.
     pub delivered: u64,
@@ -40,15 +40,15 @@ pub struct Counters {
     pub held: u64,
     /// Messages and requests whose receiver was down.
     pub to_the_down: u64,
-    /// Timers that were due.
+    /// Timers that expired.
     pub timers: u64,
     /// Syncs and flushes.
     pub syncs: u64,
-    /// How often each trap sprang; traps after the last one that did are missing.
+    /// How many times each trap fired, by index. Trailing zeros are omitted.
     pub sprung: Vec<u64>,
     /// Faults that occurred, by family.
     pub faults: [u64; Family::ALL.len()],
-    /// Steps that a crash cut short.
+    /// Steps that were interrupted by a crash.
     pub cut_steps: u64,
     /// Messages sent, by kind.
     pub kinds: Vec<u64>,

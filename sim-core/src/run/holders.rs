@@ -1,17 +1,17 @@
-//! The reasons for which a process is down or paused, or loses its disk: several can apply at once.
+//! Tracks the overlapping faults that keep a process down or paused, or that wipe its disk.
 
-/// A reason.
+/// One reason why a process is down, paused or wiped.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Holder {
-    /// The fault of this number in the fault schedule.
+    /// The fault with this index in the fault schedule.
     Fault(u32),
-    /// The crash of this number that is not in the fault schedule.
+    /// The unscheduled crash with this sequence number.
     Unplanned(u32),
-    /// The process's own disk, which failed.
+    /// A failure of the process's own disk.
     Disk,
 }
 
-/// All reasons that apply at the moment. The state that they cause lasts until the last one ends.
+/// The reasons that currently apply. The condition lasts until all of them have been removed.
 #[derive(Clone, Default, Hash)]
 pub(crate) struct Holders(Vec<Holder>);
 
@@ -28,7 +28,7 @@ impl Holders {
         self.0.push(holder);
     }
 
-    /// Removes a reason; says whether it applied and was the last one.
+    /// Removes a reason, and returns `true` if it was present and was the last one.
     pub(crate) fn release(&mut self, holder: Holder) -> bool {
         let before = self.0.len();
         self.0.retain(|held| *held != holder);

@@ -1,4 +1,4 @@
-//! A run: the event loop, its queue, and the nodes with their timers.
+//! The execution of a run: the event loop, the event queue, and the nodes and their timers.
 
 pub mod counters;
 pub mod scheduler;

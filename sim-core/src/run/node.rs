@@ -1,4 +1,4 @@
-//! A seat: one process with its disk, clocks, timers and queued inputs.
+//! The engine's state for one [`Seat`]: a process with its disk, clocks, timers and queued inputs.
 
 use std::collections::VecDeque;
 
@@ -14,49 +14,49 @@ use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::rng::{Draw, Key};
 use crate::values::time::{Duration, Time};
 
-/// A crash in the middle of the current step that is not in the fault schedule.
+/// A mid-step crash that is not part of the fault schedule.
 #[derive(Clone, Copy)]
 pub(crate) struct Unplanned {
-    /// Its number in the run.
+    /// The sequence number of this crash within the run.
     pub(crate) number: u32,
     /// The time from the crash to the restart.
     pub(crate) lasting: Option<Duration>,
-    /// The latest time of the restart.
+    /// The time by which the process must have restarted.
     pub(crate) over: Time,
 }
 
 pub(crate) struct Node<P: Protocol> {
     pub(crate) identity: NodeId,
     pub(crate) status: Status,
-    /// The number of earlier processes in this seat.
+    /// How many times the process has restarted.
     pub(crate) incarnation: u32,
     pub(crate) process: Option<P>,
     pub(crate) disk: Disk<P>,
     pub(crate) clock: Clock,
     pub(crate) timers: Timers<P::Timer>,
-    /// The source of its random choices.
+    /// The source of the process's random choices.
     pub(crate) choices: Stream,
-    /// The key of the draws of this incarnation.
+    /// The key from which this incarnation's random numbers are derived.
     pub(crate) key: Key,
-    /// The number of syncs of this incarnation.
+    /// How many syncs this incarnation has started.
     pub(crate) syncs: u64,
     /// Inputs that arrived while the process was busy or paused.
     pub(crate) waiting: VecDeque<Input<P>>,
-    /// The step that waits for a flush, if there is one.
+    /// The step that is waiting for a flush, if any.
     pub(crate) suspended: Option<Suspended<P>>,
-    /// The reasons for which the process is down, or will be once a mid-step crash has fallen.
+    /// Why the process is down, or will be once a pending mid-step crash happens.
     pub(crate) down_by: Holders,
-    /// The reasons for which the process is paused.
+    /// Why the process is paused.
     pub(crate) paused_by: Holders,
-    /// The draws of a scheduled crash that falls in the middle of the next step.
+    /// Set when a crash is scheduled for the middle of the next step. Holds the generator that picks the crash point.
     pub(crate) pending_crash: Option<Draw>,
-    /// A crash outside the fault schedule that has not fallen yet.
+    /// An unscheduled crash that has been decided but has not happened yet.
     pub(crate) unplanned: Option<Unplanned>,
-    /// The adversaries that rewrite its effects, in this order.
+    /// The adversaries that rewrite the process's effects, in the order in which they are applied.
     pub(crate) adversaries: Vec<Corruption<P>>,
-    /// The reasons for which it loses its disk at every restart.
+    /// Why the disk is wiped at every restart.
     pub(crate) wiped_by: Holders,
-    /// Whether it was ever Byzantine: properties ignore it from then on.
+    /// Whether the node has ever been Byzantine. Properties ignore such nodes.
     pub(crate) is_byzantine: bool,
 }
 
@@ -78,20 +78,20 @@ pub(crate) struct Node<P: Protocol> {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Status {
-    /// It has not started yet.
+    /// The process has not started yet.
     Absent,
-    /// It is running.
+    /// The process is running.
     Up,
-    /// It is paused, and its inputs are queued.
+    /// The process is paused, and its inputs are queued.
     Paused,
-    /// It crashed.
+    /// The process has crashed.
     Down,
-    /// It left the cluster for ever.
+    /// The node has left the cluster permanently.
     Left,
 }
 
 impl Status {
-    /// Whether there is a process, running or paused.
+    /// Returns `true` if the process is running or paused.
     #[must_use]
     pub const fn is_alive(self) -> bool {
         matches!(self, Self::Up | Self::Paused)
@@ -106,28 +106,28 @@ pub(crate) enum Input<P: Protocol> {
     Disk { done: DiskDone },
 }
 
-/// A step of which only a part of the effects has taken place.
+/// A step whose effects have only been partly applied.
 pub(crate) struct Suspended<P: Protocol> {
     pub(crate) effects: Vec<Effect<P>>,
-    /// The number of effects that have taken place.
+    /// The number of effects that have been applied.
     pub(crate) applied: usize,
-    /// The number of effects after which the process crashes, if it does.
+    /// If the process crashes in this step, the number of effects that are applied first.
     pub(crate) crash_after: Option<usize>,
-    /// Whether the flush that it waits for is over.
+    /// Whether the flush that blocks this step has completed.
     pub(crate) durable: bool,
 }
 
 impl<P: Protocol> Suspended<P> {
-    /// Whether the last effect that took place was [`Effect::Halt`].
+    /// Whether the last applied effect was [`Effect::Halt`].
     pub(crate) fn halted(&self) -> bool {
         matches!(self.effects[..self.applied].last(), Some(Effect::Halt))
     }
 }
 
 pub(crate) struct Corruption<P: Protocol> {
-    /// The fault that brought it, if one did.
+    /// The index of the fault that installed this adversary, if any.
     pub(crate) fault: Option<u32>,
-    /// The key that distinguishes it from other adversaries of the seat.
+    /// Distinguishes this adversary's random numbers from those of other adversaries on the same node.
     pub(crate) about: u64,
     pub(crate) adversary: Box<dyn Adversary<P>>,
     pub(crate) choices: Stream,
@@ -158,7 +158,7 @@ impl<P: Protocol> Node<P> {
         }
     }
 
-    /// Prepares the seat for another run, and keeps its buffers.
+    /// Resets the node for another run, keeping its allocations.
     pub(crate) fn reset(&mut self, identity: NodeId, clock: Clock) {
         self.identity = identity;
         self.status = Status::Absent;
@@ -174,7 +174,7 @@ impl<P: Protocol> Node<P> {
         self.is_byzantine = false;
     }
 
-    /// Drops everything of a process but its state.
+    /// Discards the timers, queued inputs and other volatile data of the process, except for its protocol state.
     pub(crate) fn forget(&mut self) {
         self.timers.clear();
         self.waiting.clear();

@@ -1,10 +1,9 @@
-//! The text of a panic.
+//! Extracts the message from a panic payload.
 
 use std::any::Any;
 
 use crate::check::NodeFailure;
 
-/// The message of a panic.
 pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> &str {
     let failure = panic.downcast_ref::<NodeFailure>().map(|failure| &failure.0);
     let text = failure.or_else(|| panic.downcast_ref::<String>()).map(String::as_str);

@@ -1,7 +1,7 @@
 //! The event queue, ordered by (time, arrival) (rule 7).
 //!
-//! Integer keys in a [`Ladder`] over a slab of events, so only sixteen bytes move. Events are not
-//! cancelled: an event that is no longer wanted is ignored when it surfaces.
+//! The events are stored in a slab, and a [`Ladder`] orders their integer keys, so sorting moves only sixteen bytes per
+//! event. Events cannot be cancelled: an obsolete event is ignored when it reaches the front.
 
 mod ladder;
 
@@ -10,23 +10,23 @@ use ladder::Ladder;
 use crate::values::rng::Key;
 use crate::values::time::Time;
 
-/// The number that breaks ties at one instant: first come, first served.
+/// A sequence number that breaks ties between simultaneous events: first come, first served.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct Arrival(u64);
 
 const SLOT_BITS: u32 = 24;
 const ARRIVAL_BITS: u32 = 40;
-/// Drawn numbers are not below this.
+/// Randomised arrival numbers start here, so that they sort after all sequential ones.
 const FIRST_ARRIVALS: u64 = 1 << (ARRIVAL_BITS - 1);
 
 pub(crate) struct Queue<E> {
-    /// Time, arrival and slot, from the high bits to the low ones.
+    /// Each key packs the time, the arrival number and the slab index, from the most significant bits down.
     keys: Ladder,
     slab: Vec<Option<E>>,
     /// The free slots of the slab.
     free: Vec<u32>,
     arrivals: u64,
-    /// Draws the order of events at one instant, if the scenario asks for it.
+    /// The key for shuffling simultaneous events, if the scenario asks for that.
     ties: Option<Key>,
 }
 
@@ -35,7 +35,7 @@ impl<E> Queue<E> {
         Self { keys: Ladder::new(), slab: Vec::new(), free: Vec::new(), arrivals: 0, ties: None }
     }
 
-    /// Forgets everything and keeps the buffers.
+    /// Removes all events, keeping the allocations.
     pub(crate) fn clear(&mut self, ties: Option<Key>) {
         self.keys.clear();
         self.slab.clear();
@@ -44,7 +44,7 @@ impl<E> Queue<E> {
         self.ties = ties;
     }
 
-    /// The next arrival number.
+    /// Allocates an arrival number, which is random if ties are shuffled.
     #[inline(always)]
     pub(crate) fn arrive(&mut self) -> Arrival {
         let first = self.arrive_first();
@@ -57,38 +57,38 @@ impl<E> Queue<E> {
         }
     }
 
-    /// The next arrival number, below all drawn ones.
+    /// Allocates a sequential arrival number, which sorts before all random ones.
     pub(crate) fn arrive_first(&mut self) -> Arrival {
-        // The assertion keeps it far below an overflow.
+        // The assertion below rules out an overflow.
         self.arrivals = self.arrivals.wrapping_add(1);
         assert!(self.arrivals < FIRST_ARRIVALS, "the run has queued more than 2³⁹ events");
         Arrival(self.arrivals)
     }
 
-    /// Queues an entry before all others of its instant; it takes no arrival number.
+    /// Queues an entry ahead of all others at the same time, without using up an arrival number.
     pub(crate) fn push_before_all(&mut self, time: Time, event: E) {
         self.push_apart(time, Arrival(0), event);
     }
 
-    /// Queues an event before all with drawn numbers: for the fault schedule, whose order is never random.
+    /// Queues an event ahead of shuffled events at the same time. The fault schedule uses this to keep its order.
     pub(crate) fn push_first(&mut self, time: Time, event: E) {
         let arrival = self.arrive_first();
         self.push_apart(time, arrival, event);
     }
 
-    /// As [`push`](Self::push), for a kind of event that is too rare to be worth inlining the code.
+    /// Like [`push`](Self::push), but not inlined, for rare kinds of events.
     pub(crate) fn push_rare(&mut self, time: Time, event: E) {
         let arrival = self.arrive();
         self.push_apart(time, arrival, event);
     }
 
-    /// One copy of [`push_as`](Self::push_as) for all callers that can afford a call.
+    /// An out-of-line copy of [`push_as`](Self::push_as), which keeps the generated code small.
     #[inline(never)]
     fn push_apart(&mut self, time: Time, arrival: Arrival, event: E) {
         self.push_as(time, arrival, event);
     }
 
-    /// Derives a drawn order of events at one instant from this key from now on.
+    /// Replaces the key for shuffling simultaneous events, if shuffling is enabled.
     pub(crate) fn draw_ties_from(&mut self, key: Key) {
         self.ties = self.ties.map(|_| key);
     }
@@ -100,7 +100,7 @@ impl<E> Queue<E> {
         self.push_as(time, arrival, event);
     }
 
-    /// Queues an event with an arrival number that was taken earlier.
+    /// Queues an event with an arrival number that was allocated earlier.
     #[inline(always)]
     pub(crate) fn push_as(&mut self, time: Time, arrival: Arrival, event: E) {
         let slot = self.occupy(event);

@@ -1,19 +1,18 @@
-//! Adversarial schedulers: they delay messages, and neither alter nor lose any.
+//! Adversarial schedulers, which delay messages but never alter or drop them.
 //!
-//! In the model of Fischer, Lynch and Paterson (1985, §2), an adversary that knows the whole state
-//! chooses which message is received next, as long as each is received eventually. Here a message
-//! first takes its usual latency. When it is due, the scheduler may delay it once, by a length that
-//! is the same for all messages. So every message that the network delivers still arrives, whatever
-//! the scheduler does.
+//! In the model of Fischer, Lynch and Paterson (1985, §2), an adversary that knows the whole state chooses which
+//! message is received next, as long as each is received eventually. Here a message first takes its usual latency. When
+//! it is due, the scheduler may delay it once, by a fixed duration. Every message that the network delivers therefore
+//! still arrives, whatever the scheduler does.
 
 use crate::contract::protocol::Protocol;
 use crate::run::node::Node;
 use crate::values::id::NodeId;
 
-/// Says whether a message that is due is delayed.
+/// A function that decides whether to delay a message that is about to be delivered.
 pub type PutsOff<P> = fn(&Due<'_, P>) -> bool;
 
-/// A message that is due, and the state of all nodes: a scheduler may read everything (rule 9).
+/// A message that is about to be delivered, with access to the state of all nodes (rule 9).
 ///
 /// ```
 /// use sim_core::scheduler::{Due, PutsOff};
@@ -47,7 +46,7 @@ pub struct Due<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Due<'a, P> {
-    /// All running processes, each with its node.
+    /// Iterates over the running processes and their node IDs.
     pub fn processes(&self) -> impl Iterator<Item = (NodeId, &'a P)> + use<'a, P> {
         self.nodes.iter().filter_map(|node| Some((node.identity, node.process.as_ref()?)))
     }

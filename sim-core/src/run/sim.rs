@@ -1,8 +1,8 @@
 //! The simulation: one run, from its first event to its last.
 //!
-//! It owns time, the event queue, the network, the nodes and the clients, and calls the protocol's
-//! pure handlers. One value serves many runs and keeps its buffers (rule 12). It starts no thread,
-//! reads no clock and knows no protocol (rule 10).
+//! A [`Simulation`] owns the clock, the event queue, the network, the nodes and the clients, and calls the protocol's
+//! handlers. It can be restarted to reuse its buffers for many runs (rule 12). It uses no threads or real clocks, and
+//! is independent of any particular protocol (rule 10).
 
 mod clients;
 mod corrupt;
@@ -76,17 +76,17 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     workload: Option<std::rc::Rc<Workload<C::Task>>>,
     script: Vec<Scripted<C::Task, C::Told>>,
     history: History<C::Asked, C::Told>,
-    /// The context that handlers run in. A step takes it out, so that its recorded effects can be
-    /// applied in place; after a panic in a step it is missing (rule 12).
+    /// The context that handlers run in. Each step takes it out, so that the recorded effects can be applied without
+    /// copying them. It stays `None` if a step panics (rule 12).
     cx: Option<Box<Context<P>>>,
-    /// Effect buffers that no step uses at the moment.
+    /// Unused effect buffers, kept to avoid allocations.
     spare: Vec<Vec<Effect<P>>>,
     /// Messages that a clog holds back, oldest first.
     held: Vec<(Link, Event<P>)>,
     properties: Properties<P>,
     trace: Option<Box<dyn Trace<P, C>>>,
     forgeries: Vec<(&'static str, Forge<P>)>,
-    /// The adversarial scheduler and its delay, if the world has one.
+    /// The adversarial scheduler and the delay that it imposes, if one is configured.
     scheduler: Option<(PutsOff<P>, Duration)>,
     /// The input of the current step, if there is a decider or a trap.
     cause: Option<unplanned::InputKind<P::Timer>>,
@@ -94,13 +94,13 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
 
 enum Event<P: Protocol> {
     Message { from: Seat, to: Seat, hash: u64, message: P::Message },
-    // A message that may still have to wait when it is due.
+    // A message that the scheduler or a busy receiver may still delay on arrival.
     Scheduled { from: Seat, to: Seat, hash: u64, message: P::Message },
     Timer { seat: Seat, slot: u32 },
     Durable { seat: Seat, incarnation: u32, upto: u64 },
     Synced { seat: Seat, incarnation: u32, upto: u64, tag: Tag },
     Request { from: ClientId, to: Seat, id: RequestId, hash: u64, request: P::Request },
-    // A request whose node has handled all others before it.
+    // A request that has reached the front of its node's processing queue.
     Turn { from: ClientId, to: Seat, id: RequestId, request: P::Request },
     Answer { from: Seat, id: RequestId, hash: u64, answer: Answer<P::Reply> },
     ClientTimer { client: ClientId },
@@ -137,7 +137,7 @@ enum Code {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// A run that is ready for its first event.
+    /// Creates a simulation that is ready to process its first event.
     ///
     /// # Panics
     /// If the cluster does not have one config for each node of the world.
@@ -149,7 +149,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         simulation
     }
 
-    /// Starts another run in the buffers of the last one. The trace is removed.
+    /// Starts another run, reusing the buffers of the previous one. Any attached trace is removed.
     ///
     /// ```
     /// use sim_core::Simulation;
@@ -176,7 +176,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.prepare(&reseeds);
     }
 
-    /// A run that has no nodes, clients or events yet.
+    /// Creates a simulation that has no nodes, clients or events yet.
     #[inline(never)]
     fn without_buffers(setup: Setup<P, C>) -> Self {
         let scheduler = turn::scheduler_of(&setup.world, &setup.schedulers);
@@ -243,20 +243,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.plan_beginning();
     }
 
-    /// Sets limits for links and nodes. Before the first event: messages that are on their way keep
-    /// their time.
+    /// Sets the capacity limits of links and nodes. Call this before the first event, because it does not affect
+    /// messages that are already in flight.
     pub fn limit(&mut self, traffic: Traffic) {
         self.state.network.limit(traffic);
     }
 
-    /// From now on, a request that arrives while its client is busy begins when the client is free, and counts from then.
-    /// So did all runs of the first release: a run that was recorded then is repeated in this way.
+    /// Makes a request that arrives at a busy client wait until the client is free, and measures its latency from then.
+    /// The first release behaved this way, so this is needed to replay the runs that it recorded.
     pub const fn begin_when_free(&mut self) {
         self.state.begins_when_free = true;
     }
 
-    /// Swaps one reply of this run for another one that the same kind of request got earlier. The node stays correct to all
-    /// properties, so one of them should notice the reply: otherwise no property judges replies of this kind.
+    /// Replaces one reply in this run with a different reply that was given earlier to the same kind of request. The
+    /// node still counts as correct, so some property should report a violation. If none does, replies of that kind are
+    /// not being checked.
     ///
     /// ```
     /// use sim_core::Simulation;
@@ -272,13 +273,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.swap_a_reply();
     }
 
-    /// The kind of the request whose reply was swapped, if one was.
+    /// The kind of request whose reply was swapped, if a swap has happened.
     #[must_use]
     pub fn swapped(&self) -> Option<&str> {
         self.state.swap.as_ref()?.done()
     }
 
-    /// Shows the run to a [`Trace`] from now on, in place of an earlier one.
+    /// Attaches a [`Trace`] that observes the rest of the run, replacing any previous one.
     pub fn follow(&mut self, trace: Box<dyn Trace<P, C>>) {
         self.trace = Some(trace);
         self.update_observed();
@@ -301,8 +302,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         while self.run_some(u64::MAX) {}
     }
 
-    /// Does a part of [`run`](Self::run), of at most this many events; says whether more is left to
-    /// do. So a caller can show the progress of a long run, or give it up.
+    /// Processes at most `events` events, and returns whether the run is unfinished. This lets a caller report the
+    /// progress of a long run, or abandon it.
     ///
     /// ```
     /// # use sim_core::{Simulation, example::asking};
@@ -345,7 +346,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.violation.as_ref()
     }
 
-    /// A violation that was found in the history of the whole run, dated at the end of the run.
+    /// Creates a violation with the timestamp of the end of the run, for checks of the whole history.
     ///
     /// ```
     /// use sim_core::check::linearizable::{Checker, Verdict};
@@ -375,7 +376,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.history
     }
 
-    /// When the request of an operation of the history arrived: before its invocation if its client was busy.
+    /// When the request for an operation arrived. This is earlier than its invocation if the client was busy.
     ///
     /// # Panics
     /// If the history has no such operation.
@@ -385,7 +386,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         arrived.unwrap_or_else(|| self.history.operations()[operation].invoked.time)
     }
 
-    /// When the requests arrived that still wait for their client, which is busy.
+    /// The arrival times of the requests that are still queued at busy clients.
     pub fn waiting(&self) -> impl Iterator<Item = Time> + '_ {
         self.clients.iter().flat_map(ClientSeat::waiting)
     }
@@ -396,7 +397,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.state.counters
     }
 
-    /// When each coverage point was first reached, in the order of the points of [`Counters`].
+    /// When each coverage point was first reached, in the same order as [`Counters::reached`].
     #[must_use]
     pub fn first_reached(&self) -> &[Time] {
         &self.state.firsts
@@ -441,7 +442,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.nodes[seat.index()].status
     }
 
-    /// The world of this run.
+    /// The environment of this run.
     #[must_use]
     pub const fn world(&self) -> &World {
         &self.state.world
@@ -474,7 +475,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.plan_clients();
     }
 
-    /// Processes the next event; says whether there was one.
+    /// Processes the next event, and returns whether there was one.
     ///
     /// ```
     /// # use sim_core::{Duration, Seat, Simulation, Time, example::asking};
@@ -521,9 +522,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         true
     }
 
-    /// Handles a queue entry that is not an event of the run, and says whether it was one: a timer
-    /// that does not fire now, or a new seed. Such an entry is neither counted nor traced. A timer
-    /// that was postponed is queued again.
+    /// Handles queue entries that are only bookkeeping, and returns `true` for those: a change of seed, or a timer that
+    /// was cancelled or postponed. They are neither counted nor traced. A postponed timer is queued again.
     #[inline(always)]
     fn handle_internal(&mut self, event: &Event<P>, due: Deadline) -> bool {
         let (surfaced, entry) = match *event {
@@ -546,7 +546,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         !matches!(surfaced, Surfaced::Fires)
     }
 
-    // Handlers that are called only here are `#[inline(never)]`: inlined, they would cost messages registers.
+    // The handlers called from here are `#[inline(never)]`, to leave more registers for the delivery of messages.
     #[inline(always)]
     fn dispatch(&mut self, arrival: Arrival, event: Event<P>) {
         match event {
@@ -616,7 +616,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Counts an event; says whether the run is still within its limits.
+    /// Counts an event, and returns whether the run is still within its limits.
     #[inline(always)]
     fn count_event(&mut self) -> bool {
         count(&mut self.state.counters.events);
@@ -683,8 +683,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 }
 
-/// Counts one more. An overflow check would take most of the instructions here, and a run of 2⁶⁴
-/// events would take centuries.
+/// Increments a counter without an overflow check, which would cost more than the increment. A run of 2⁶⁴ events would
+/// take centuries.
 const fn count(counter: &mut u64) {
     *counter = counter.wrapping_add(1);
 }

@@ -1,9 +1,8 @@
 //! The named timers of one process (rule 5).
 //!
-//! Postponing a timer only writes its deadline: the entry that is already in the queue is queued
-//! again when it surfaces. The arrival number is taken when the timer is set, so this does not
-//! change the order of a tie. Arrival numbers are never reused. So an entry whose number is not the
-//! expected one is stale: its timer was set again, or its process is gone.
+//! Postponing a timer only updates its deadline: its existing queue entry is queued again when it reaches the front.
+//! The arrival number is allocated when the timer is set, so this does not affect the order of ties. Arrival numbers
+//! are never reused, so an entry with an unexpected number is stale: its timer was reset, or its process has ended.
 
 use crate::run::queue::Arrival;
 use crate::values::hash::content;
@@ -17,8 +16,8 @@ pub(crate) type Deadline = (Time, Arrival);
 
 pub(crate) struct Timers<T> {
     slots: Vec<Slot<T>>,
-    /// The slots after the first few, by the hash of their names: a protocol that has a timer for
-    /// each request soon has thousands.
+    /// An index of all but the first few slots, by the hash of the timer's name. A protocol with one timer per request
+    /// soon has thousands.
     by_name: ByName,
 }
 
@@ -36,16 +35,16 @@ impl ByName {
     }
 }
 
-/// So many slots are searched one after another, which is faster for a protocol with few timers.
+/// This many slots are searched linearly, which is faster for a protocol with few timers.
 const FEW: usize = 8;
 
 pub(crate) struct Slot<T> {
     timer: T,
-    /// The hash of its name, for the fingerprint.
+    /// The hash of the timer's name, for the fingerprint.
     pub(crate) name: u64,
-    /// The key of its draws.
+    /// The key from which this timer's random durations are derived.
     key: Key,
-    /// The number of times that it was set.
+    /// How many times the timer has been set.
     count: u64,
     pub(crate) expiry: Expiry,
 }
@@ -55,18 +54,18 @@ pub(crate) struct Slot<T> {
 pub(crate) struct Expiry {
     /// When the timer fires, if it is set.
     deadline: Option<Deadline>,
-    /// The queue entry that serves it, no later than its deadline.
+    /// The timer's current queue entry, which is never later than the deadline.
     queued: Option<Deadline>,
 }
 
-/// The fate of a queue entry that surfaced.
+/// What to do with a timer's queue entry when it reaches the front of the queue.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Surfaced {
     /// The timer fires.
     Fires,
     /// The timer was postponed: queue it again.
     Later(Deadline),
-    /// The entry belongs to no timer any more.
+    /// The timer was cancelled or replaced, so the entry is ignored.
     Stale,
 }
 
@@ -92,7 +91,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         self.by_name.find(content(&timer), &|slot| self.slots[slot].timer == timer)
     }
 
-    /// The slot of a timer, and its number.
+    /// Finds or creates the slot of a timer, and returns it with its index.
     #[inline]
     pub(crate) fn slot(&mut self, timer: T, process: Key) -> (u32, &mut Slot<T>) {
         let slot = self.find(timer).unwrap_or_else(|| self.add(timer, process));
@@ -112,14 +111,14 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         slot
     }
 
-    /// Derives later draws from the new key of the process.
+    /// Derives future timer durations from a new process key.
     pub(crate) fn draw_from(&mut self, process: Key) {
         for slot in &mut self.slots {
             slot.key = process.about(slot.name);
         }
     }
 
-    /// Postpones all deadlines after an instant by the same length, which keeps their order.
+    /// Postpones all deadlines later than `after` by the same amount, which preserves their order.
     pub(crate) fn postpone(&mut self, after: Time, by: Duration) {
         let deadlines = self.slots.iter_mut().filter_map(|slot| slot.expiry.deadline.as_mut());
         for (time, _) in deadlines.filter(|(time, _)| *time > after) {
@@ -133,7 +132,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         }
     }
 
-    /// A queue entry of the timer is due.
+    /// Decides what to do with a queue entry of this slot that has become due.
     #[inline]
     pub(crate) fn surface(&mut self, slot: u32, due: Deadline) -> Surfaced {
         let slot = self.slots.get_mut(slot as usize);
@@ -148,7 +147,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
 }
 
 impl<T> Slot<T> {
-    /// The key of the draws for its next setting.
+    /// Returns the random key for the next duration of this timer.
     #[inline]
     pub(crate) const fn next_key(&mut self) -> Key {
         self.count += 1;
@@ -157,7 +156,7 @@ impl<T> Slot<T> {
 }
 
 impl Expiry {
-    /// Sets the deadline; says whether a new queue entry is needed.
+    /// Sets the deadline, and returns whether a new queue entry is needed.
     #[inline]
     pub(crate) fn set(&mut self, deadline: Deadline) -> bool {
         self.deadline = Some(deadline);
@@ -172,7 +171,7 @@ impl Expiry {
         self.deadline = None;
     }
 
-    /// A queue entry is due.
+    /// Decides what to do with a queue entry that has become due.
     #[inline]
     pub(crate) fn surface(&mut self, due: Deadline) -> Surfaced {
         if self.queued != Some(due) {
@@ -189,8 +188,7 @@ impl Expiry {
         }
     }
 
-    /// Whether the timer still fires: it may have been cancelled or set again since its entry
-    /// surfaced.
+    /// Fires the timer and returns `true`, unless it was cancelled or reset after its entry left the queue.
     pub(crate) fn fire(&mut self, due: Deadline) -> bool {
         let fires = self.deadline == Some(due);
         if fires {
@@ -217,7 +215,7 @@ mod tests {
         (Time::from_nanos(nanos), queue.arrive())
     }
 
-    /// Sets a timer: its slot, and whether a new queue entry is needed.
+    /// Sets a timer, and returns its slot and whether a new queue entry is needed.
     fn set(timers: &mut Timers<Timer>, timer: Timer, deadline: Deadline) -> (u32, bool) {
         let (slot, named) = timers.slot(timer, KEY);
         (slot, named.expiry.set(deadline))

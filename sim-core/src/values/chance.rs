@@ -23,11 +23,11 @@ use crate::values::time::Duration;
 pub struct Chance(u32);
 
 impl Chance {
-    /// Zero.
+    /// A probability of zero.
     pub const NEVER: Self = Self(0);
-    /// One.
+    /// A probability of one.
     pub const ALWAYS: Self = Self(1_000_000);
-    /// The parts per million of certainty.
+    /// A probability of one, in parts per million.
     pub const CERTAIN_PPM: u64 = 1_000_000;
 
     /// A probability in parts per million; `None` above a million.
@@ -52,7 +52,7 @@ impl Chance {
         self.0
     }
 
-    /// Whether the probability is zero. Such a chance draws nothing (rule 6).
+    /// Whether the probability is zero, in which case no random number is needed (rule 6).
     #[must_use]
     pub const fn is_never(self) -> bool {
         self.0 == 0
@@ -75,7 +75,7 @@ impl fmt::Debug for Chance {
     }
 }
 
-/// The distribution of a duration: of a timer, a latency or an fsync. The simulation draws from it.
+/// A probability distribution for a duration, such as a timeout or the latency of a message or an fsync.
 ///
 /// ```
 /// use sim_core::chance::Delay;
@@ -92,27 +92,27 @@ impl fmt::Debug for Chance {
 pub enum Delay {
     /// Always the same duration.
     Fixed(Duration),
-    /// Any duration between the two, both included, each equally likely.
+    /// Uniformly distributed over an inclusive range.
     Uniform {
-        /// The shortest.
+        /// The minimum duration.
         from: Duration,
-        /// The longest.
+        /// The maximum duration.
         to: Duration,
     },
     /// Memoryless, like the time to the next block of a proof-of-work chain.
     Exponential {
         /// The mean, before the cap.
         mean: Duration,
-        /// The cap: a longer draw becomes this.
+        /// The upper limit, to which longer samples are clamped.
         max: Duration,
     },
     /// Mostly near the median, with a long tail, like real network latencies.
     LogNormal {
-        /// Half of the draws are shorter.
+        /// The median duration.
         median: Duration,
-        /// One draw in a hundred is longer, before the cap.
+        /// The 99th percentile, before clamping.
         p99: Duration,
-        /// The cap: a longer draw becomes this.
+        /// The upper limit, to which longer samples are clamped.
         max: Duration,
     },
 }
@@ -155,7 +155,7 @@ impl Delay {
         }
     }
 
-    /// Draws a duration. A fixed one takes no random number.
+    /// Samples a duration. A fixed delay consumes no random number.
     ///
     /// # Panics
     /// If the range of a uniform delay is reversed.

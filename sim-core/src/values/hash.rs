@@ -44,7 +44,7 @@ impl Fingerprint {
         self.0 = step(self.0, word);
     }
 
-    /// Adds two words, for the price of one.
+    /// Adds two words with a single multiplication.
     #[inline]
     pub const fn absorb_both(&mut self, one: u64, other: u64) {
         self.0 = fold(self.0 ^ one, other ^ MULTIPLIER);
@@ -140,7 +140,7 @@ impl Hasher for ContentHasher {
     fn write_u64(&mut self, value: u64) {
         self.0 = step(self.0, value);
     }
-    /// The name of a node is hashed as its number, and a boundary not at all.
+    /// Hashes a tagged node ID as its plain number, and ignores the markers around unordered collections.
     #[inline]
     fn write_u128(&mut self, value: u128) {
         match (value >> 64) as u64 {

@@ -1,4 +1,4 @@
-//! Names for the things of a run: nodes, clients, requests, seats, and sets of nodes.
+//! Identifiers for nodes, clients, requests and processes, and sets of nodes.
 //!
 //! All of them are small integers. Only the runner knows the names that a scenario gives them (`A`,
 //! `pool1`), and prints those.
@@ -26,7 +26,7 @@ use crate::values::hash::{write_node, write_nodes};
 pub struct NodeId(pub u32);
 
 impl NodeId {
-    /// The identity as an index into a table with one row a node.
+    /// Returns the ID as an index into a per-node table.
     #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
@@ -52,8 +52,8 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// A place in which a process runs. Every node has one seat; twins are two seats that share one
-/// [`NodeId`]. Protocols never see seats.
+/// Identifies a slot in which a process runs. Normally each node has one seat, but Byzantine twins are two seats that
+/// share one [`NodeId`]. Protocols never see seats.
 ///
 /// ```
 /// use sim_core::{NodeId, Seat, Time, world::World};
@@ -68,15 +68,14 @@ impl fmt::Display for NodeId {
 pub struct Seat(pub u32);
 
 impl Seat {
-    /// The seat as an index into a table with one row a seat.
+    /// Returns the seat as an index into a per-seat table.
     #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// The exploration renames nodes only in clusters without twins, where a seat has the number of its
-/// node.
+/// Hashed like a node ID. Symmetry reduction only applies to clusters without twins, where the two numbers are equal.
 impl Hash for Seat {
     #[inline]
     fn hash<H: Hasher>(&self, state: &mut H) {
@@ -95,7 +94,7 @@ impl Hash for Seat {
 pub struct ClientId(pub u32);
 
 impl ClientId {
-    /// The identity as an index into a table with one row a client.
+    /// Returns the ID as an index into a per-client table.
     #[must_use]
     pub const fn index(self) -> usize {
         self.0 as usize
@@ -132,7 +131,7 @@ impl fmt::Display for ClientId {
 pub struct RequestId {
     /// The client.
     pub client: ClientId,
-    /// The number of the request among those of its client, from one.
+    /// The client's sequence number for this request, starting at one.
     pub number: u32,
 }
 
@@ -184,7 +183,7 @@ impl Peers {
         self.len() == 0
     }
 
-    /// The peer at a position, in order of identity.
+    /// Returns the peer at a position, in ascending order of ID.
     ///
     /// # Panics
     /// If `position` is not below [`len`](Self::len).
@@ -205,7 +204,7 @@ impl IntoIterator for Peers {
     }
 }
 
-/// Iterates over [`Peers`] in order of identity.
+/// Iterates over [`Peers`] in ascending order of ID.
 ///
 /// ```
 /// use sim_core::NodeId;
@@ -268,7 +267,7 @@ impl NodeSet {
         Self { low: 0, high: Vec::new() }
     }
 
-    /// Adds a node; says whether it was new.
+    /// Adds a node, and returns whether it was newly inserted.
     pub fn insert(&mut self, node: NodeId) -> bool {
         let new = !self.contains(node);
         match Self::place(node) {
@@ -283,7 +282,7 @@ impl NodeSet {
         new
     }
 
-    /// Removes a node; says whether it was in the set.
+    /// Removes a node, and returns whether it was in the set.
     pub fn remove(&mut self, node: NodeId) -> bool {
         let there = self.contains(node);
         match Self::place(node) {
@@ -363,7 +362,7 @@ impl NodeSet {
         self.high.clear();
     }
 
-    /// The nodes, in order of identity.
+    /// Iterates over the nodes in ascending order of ID.
     pub fn iter(&self) -> impl Iterator<Item = NodeId> + '_ {
         let (mut bits, mut first, mut words) = (self.low, 0, self.high.iter());
         std::iter::from_fn(move || {

@@ -11,7 +11,7 @@ use rand_core::{Rng, SeedableRng};
 use crate::values::chance::Chance;
 use crate::values::time::Duration;
 
-/// The purpose of one draw, or of a family of draws.
+/// A seed for one random decision, or for a family of related decisions.
 ///
 /// ```
 /// use sim_core::rng::Key;
@@ -27,20 +27,20 @@ use crate::values::time::Duration;
 pub struct Key(u64);
 
 impl Key {
-    /// A key from a plain number: for tests, and for contexts without an engine.
+    /// Creates a key from a plain number, for tests and other code that runs without an engine.
     #[must_use]
     pub const fn new(word: u64) -> Self {
         Self(word)
     }
 
-    /// The key of a narrower purpose: `network.about(link).about(time)`.
+    /// Derives a child key for a more specific purpose, as in `network.about(link).about(time)`.
     #[must_use]
     #[inline]
     pub const fn about(self, what: u64) -> Self {
         self.about_both(0, what)
     }
 
-    /// The key of a narrower purpose that takes two words, for the price of one.
+    /// Derives a child key from two words with a single multiplication.
     #[must_use]
     #[inline]
     pub const fn about_both(self, one: u64, other: u64) -> Self {
@@ -54,7 +54,7 @@ impl Key {
         self.0
     }
 
-    /// The draws of this key.
+    /// Returns the random number generator that this key seeds.
     #[must_use]
     #[inline]
     pub const fn draw(self) -> Draw {
@@ -62,7 +62,7 @@ impl Key {
     }
 }
 
-/// A short stream of draws for one purpose: SplitMix64 (Steele, Lea & Flood 2014) from its key.
+/// A small random number generator for one purpose: SplitMix64 (Steele, Lea & Flood 2014), seeded by a [`Key`].
 ///
 /// ```
 /// use sim_core::chance::Chance;
@@ -81,7 +81,7 @@ pub struct Draw {
 }
 
 impl Draw {
-    /// The key whose numbers are those that this sequence has left.
+    /// Returns a key whose generator continues from this one's current position.
     pub(crate) const fn key(&self) -> Key {
         Key(self.state)
     }
@@ -93,7 +93,7 @@ impl Draw {
         finish(self.state)
     }
 
-    /// A number below `bound`, each equally likely (Lemire 2019, with rejection).
+    /// Returns a uniformly random number in `0..bound` (Lemire 2019, with rejection).
     ///
     /// # Panics
     /// If `bound` is zero.
@@ -104,7 +104,7 @@ impl Draw {
         if low(product) < bound { self.fairly(product, bound) } else { high(product) }
     }
 
-    /// An index of a list of this length.
+    /// Returns a uniformly random index in `0..length`.
     pub(crate) fn index(&mut self, length: usize) -> usize {
         usize::try_from(self.below(length as u64)).expect("below a usize")
     }
@@ -119,13 +119,13 @@ impl Draw {
         high(product)
     }
 
-    /// Whether an event of this probability happens.
+    /// Returns `true` with the given probability.
     #[inline]
     pub fn chance(&mut self, chance: Chance) -> bool {
         self.below(Chance::CERTAIN_PPM) < u64::from(chance.ppm())
     }
 
-    /// A length between two bounds, both included, each nanosecond equally likely.
+    /// Returns a uniformly random duration in `from..=to`.
     ///
     /// # Panics
     /// If the bounds are reversed.
@@ -141,7 +141,7 @@ impl Draw {
     }
 }
 
-/// The keys of a run, one for each kind of draw.
+/// The root keys of a run, one for each category of random decisions.
 ///
 /// ```
 /// use sim_core::rng::Keys;
@@ -153,7 +153,7 @@ impl Draw {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Keys {
-    /// The fate of messages: loss, latency, duplication, reordering.
+    /// Message loss, latency, duplication and reordering.
     pub network: Key,
     /// The choices of nodes, and the delays of their timers.
     pub nodes: Key,
@@ -169,12 +169,12 @@ pub struct Keys {
     pub swarm: Key,
     /// The order of events at one instant, if the scenario asks for a random one.
     pub ties: Key,
-    /// The draws of adversaries.
+    /// The choices of Byzantine adversaries.
     pub adversary: Key,
 }
 
 impl Keys {
-    /// The keys of a seed. New kinds go to the end, so that the old ones keep their values.
+    /// Expands a seed into its keys. New keys must be added at the end, so that existing ones keep their values.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let mut stream = ChaCha8Rng::seed_from_u64(seed);

@@ -159,7 +159,7 @@ impl Sub for Duration {
     }
 }
 
-/// From a hundred seconds on, in milliseconds, instants print as clock times.
+/// The number of milliseconds from which an instant is printed as hours, minutes and seconds.
 const MINUTES_COUNT: u64 = 100_000;
 
 /// Prints milliseconds, or hours, minutes and seconds for late instants. Always with three

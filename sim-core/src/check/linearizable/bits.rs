@@ -1,4 +1,4 @@
-//! Sets of small numbers, as bits in buffers of the caller.
+//! Bitset operations on slices of words.
 
 /// Whether a bit is set.
 pub(super) fn has(bits: &[u64], bit: usize) -> bool {

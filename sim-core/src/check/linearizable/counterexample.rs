@@ -26,8 +26,8 @@ use crate::values::id::RequestId;
 pub struct Counterexample {
     /// The key whose operations cannot be ordered.
     pub key: String,
-    /// The window: operations that fit in no order, in order of invocation, even if all others of
-    /// the key are excused. This means:
+    /// The operations that cannot be linearized, in order of invocation, even if all other operations on the key are
+    /// *excused*, which relaxes their constraints as follows:
     /// - The window may begin in any state that the operations invoked before its first can produce
     ///   from the initial one. Operations that had returned by then may be applied any number of
     ///   times and in any order, the others at most once.
@@ -39,12 +39,12 @@ pub struct Counterexample {
     /// Even so no order exists. One exists as soon as any operation of the window is excused as
     /// well, unless the search for a smaller window was cut short.
     ///
-    /// If such a window would be larger than a handful, it is [`stuck`](Self::stuck) alone, or with
-    /// operations that had not returned by then, and no returned operation is excused. This happens
-    /// if the state depends on the whole history, as that of a counter.
+    /// If such a window would be too large to read, it holds only [`stuck`](Self::stuck) and possibly operations that
+    /// were still pending, and no completed operation is excused. This happens if the state depends on the whole
+    /// history, as a counter's does.
     pub window: Vec<Entry>,
-    /// The operation that could not be placed: in every order of the operations invoked before it
-    /// returned, its result should be another one. Part of the window.
+    /// The operation that could not be linearized: it would have returned a different result in every order of the
+    /// operations invoked before it returned. It is part of the window.
     pub stuck: Entry,
     /// The last operations of one order that reaches [`stuck`](Self::stuck).
     pub reached: Vec<Placed>,
@@ -69,7 +69,7 @@ pub struct Counterexample {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Entry {
-    /// Its name.
+    /// The ID of the request.
     pub id: RequestId,
     /// When it was invoked.
     pub invoked: Moment,
@@ -77,11 +77,11 @@ pub struct Entry {
     pub ended: Option<Moment>,
     /// The request.
     pub asked: String,
-    /// The result for its client.
+    /// The result that the client received.
     pub told: String,
 }
 
-/// An operation in an order.
+/// An operation in a partial linearization, with the resulting state.
 ///
 /// ```
 /// # use sim_core::check::linearizable::{Checker, Verdict};
@@ -97,11 +97,11 @@ pub struct Entry {
 pub struct Placed {
     /// The operation. One of unknown outcome appears here only if it must have taken effect.
     pub entry: Entry,
-    /// The state after it.
+    /// The state after the operation.
     pub leaves: String,
 }
 
-/// A state that does not explain an operation.
+/// A state in which an operation would have returned a different result.
 ///
 /// ```
 /// # use sim_core::check::linearizable::{Checker, Verdict};
@@ -118,7 +118,7 @@ pub struct Placed {
 pub struct Misfit {
     /// The state.
     pub state: String,
-    /// The result that the client would have got in it.
+    /// The result that the operation would have returned in this state.
     pub expected: String,
 }
 
@@ -154,7 +154,7 @@ pub(super) fn explain<M: Model>(
     }
 }
 
-/// A state in words. Most models keep an `Option`: a value, or none yet.
+/// Formats a state for people. Most models use an `Option`, so that wrapper is removed.
 fn plain(state: &impl fmt::Debug) -> String {
     let state = format!("{state:?}");
     match state.strip_prefix("Some(").and_then(|value| value.strip_suffix(')')) {
@@ -225,7 +225,7 @@ impl fmt::Display for Counterexample {
     }
 }
 
-/// The state `None`, in words.
+/// How the state `None` is printed.
 const NO_VALUE: &str = "no value";
 
 /// The number of operations of a window that are printed.

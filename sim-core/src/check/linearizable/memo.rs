@@ -1,5 +1,4 @@
-//! The configurations that a search has seen (Lowe 2017), and the test whether a new one is worth a
-//! visit.
+//! Memoises the configurations that a search has visited (Lowe 2017), to prune redundant ones.
 //!
 //! A configuration is a point of the search: the next return, the open operations that are placed
 //! ahead of their returns, the optional operations that are spent, and the state. If two
@@ -18,12 +17,12 @@ use super::plan::small;
 /// A set of configurations, numbered in the order of insertion.
 pub(super) struct Memo<S> {
     configurations: Vec<Configuration<S>>,
-    /// The bits of every configuration: `slot_words` of open operations that are placed, and up to
-    /// `width` of optional ones that are spent.
+    /// The bitsets of all configurations, `width` words each. The first `slot_words` mark the pending operations that
+    /// have been linearized, and the rest mark the optional operations that have been used.
     bits: Vec<u64>,
     slot_words: usize,
     width: usize,
-    /// Open addressing: a power of two, at most half full.
+    /// An open-addressing hash table. Its size is a power of two, and it is at most half full.
     table: Vec<Bucket>,
     /// Buckets of other epochs are empty. Clearing a table that one hard history made large would
     /// cost time for every easy one after it.
@@ -56,7 +55,7 @@ impl<S> Default for Memo<S> {
 }
 
 impl<S: Eq + Hash> Memo<S> {
-    /// Forgets everything and keeps the buffers.
+    /// Removes all configurations, keeping the allocations.
     pub(super) fn clear(&mut self, slot_words: usize, optional_words: usize) {
         self.configurations.clear();
         self.bits.clear();
@@ -73,13 +72,13 @@ impl<S: Eq + Hash> Memo<S> {
         self.configurations.len()
     }
 
-    /// The next return, and the state.
+    /// Returns a configuration's next return event and its state.
     pub(super) fn get(&self, configuration: u32) -> (usize, &S) {
         let Configuration { event, state, .. } = &self.configurations[configuration as usize];
         (*event, state)
     }
 
-    /// The bits of the placed open operations, and of the spent optional ones.
+    /// Returns a configuration's bitset of linearized pending operations and used optional ones.
     pub(super) fn bits(&self, configuration: u32) -> &[u64] {
         let start = configuration as usize * self.width;
         &self.bits[start..start + self.width]

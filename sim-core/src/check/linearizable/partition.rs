@@ -6,11 +6,11 @@
 use super::Model;
 use crate::observe::history::{Operation, Outcome};
 
-/// An operation, by its index in the history, was invoked or returned.
+/// The invocation or return of an operation, identified by its index in the history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Event {
     Invoked(u32),
-    /// Its client got a result. Operations that timed out have no such event.
+    /// The client received a result. Operations that timed out have no such event.
     Returned(u32),
 }
 
@@ -18,7 +18,7 @@ pub(super) enum Event {
 pub(super) struct Partition<K> {
     /// The keys in order, each with its row in `events`.
     keys: Vec<(K, usize)>,
-    /// As many rows as the history with the most keys had.
+    /// One row of events per key. Rows left over from earlier histories are kept for reuse.
     events: Vec<Vec<Event>>,
     /// The event of each moment, and the row of its key.
     moments: Vec<Option<(Event, usize)>>,
@@ -31,8 +31,8 @@ impl<K> Default for Partition<K> {
 }
 
 impl<K: Ord> Partition<K> {
-    /// Splits a history, in place of the previous one. Leaves out the operations that cannot
-    /// matter: refused ones, and reads without a result.
+    /// Splits a history by key, replacing the previous contents. Omits the operations that cannot matter: refused ones,
+    /// and reads without a result.
     pub(super) fn split<M: Model<Key = K>>(
         &mut self,
         operations: &[Operation<M::Operation, M::Result>],

@@ -1,7 +1,6 @@
-//! The operations that a search must place, ordered by the moments at which they must have been
-//! placed.
+//! The operations that a search must linearize, ordered by the time at which they return.
 //!
-//! The plan only knows intervals, not the effects of operations.
+//! The plan only depends on when operations ran, not on what they did.
 
 use super::Model;
 use super::partition::Event;
@@ -10,17 +9,17 @@ use crate::observe::history::{Operation, Outcome};
 /// The role of an operation in a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Role {
-    /// It must take effect before it returns, with its recorded result. If its return is not among
-    /// the events, it need not take effect.
+    /// The operation must take effect before it returns, with its recorded result. If its return is not among the
+    /// events, it need not take effect.
     Required,
-    /// It may take effect at any time from its invocation on, with any result, or never.
+    /// The operation may take effect at any time after its invocation, with any result, or never.
     Optional,
-    /// It is ignored.
+    /// The operation is ignored.
     Absent,
 }
 
 impl Role {
-    /// The role of an operation in its history.
+    /// The role that follows from an operation's recorded outcome.
     pub(super) fn of<O, R>(_position: u32, operation: &Operation<O, R>) -> Self {
         match operation.outcome {
             Outcome::Ok(_) => Self::Required,
@@ -33,14 +32,14 @@ impl Role {
 /// A required operation that has been invoked and has not yet returned.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Open {
-    /// Its index in the history.
+    /// The operation's index in the history.
     pub(super) operation: u32,
-    /// Its bit in a configuration. Operations that are never open at the same time share bits. So
-    /// the width of a configuration depends on the concurrency of the history, not on its length.
+    /// The operation's bit in a configuration. Operations that never overlap share a bit, so the size of a
+    /// configuration depends on the concurrency of the history rather than its length.
     pub(super) slot: u32,
 }
 
-/// The return of a required operation: by now it must have been placed.
+/// The return of a required operation, by which it must have been linearized.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Return {
     pub(super) operation: u32,
@@ -51,15 +50,15 @@ pub(super) struct Return {
     open: u32,
 }
 
-/// An optional operation.
+/// An operation that may or may not have taken effect.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Spare {
     pub(super) operation: u32,
-    /// The last equal operation that was invoked earlier. The earlier one can always replace the
-    /// later, so they are spent in order of invocation.
+    /// The most recent identical operation. The earlier one can always replace the later, so they are used in order of
+    /// invocation.
     pub(super) twin: Option<u32>,
-    /// The first return from which on it is interchangeable with all others that are marked so.
-    /// Beyond all returns if there is none.
+    /// The index of the first return at which this operation is interchangeable with the other marked ones, or
+    /// `u32::MAX` if it never is.
     pub(super) alike_from: u32,
 }
 
@@ -71,7 +70,7 @@ pub(super) struct Plan {
     /// moment.
     open: Vec<Open>,
     optional: Vec<Spare>,
-    /// The optional operations that do not overwrite, and so may see earlier ones.
+    /// The optional operations that are not blind writes, and so can observe earlier operations.
     seeing: Vec<u32>,
     slots: usize,
     /// The operations that are open while the plan is built; afterwards those that never return.
@@ -81,7 +80,7 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// Arranges the events of one key, in place of the previous plan.
+    /// Builds the plan for the events of one key, replacing the previous contents.
     pub(super) fn build<M: Model>(
         &mut self,
         events: &[Event],
@@ -128,12 +127,12 @@ impl Plan {
         &self.optional[..self.returns[event].optional as usize]
     }
 
-    /// The optional operations that do not overwrite, by their indexes among all.
+    /// The indexes of the optional operations that are not blind writes.
     pub(super) fn seeing(&self) -> &[u32] {
         &self.seeing
     }
 
-    /// Those of them that were invoked before a return.
+    /// Like [`seeing`](Self::seeing), but only those invoked before the given return.
     pub(super) fn seeing_at(&self, event: usize) -> &[u32] {
         let end = self.returns[event].optional;
         &self.seeing[..self.seeing.partition_point(|&position| position < end)]
@@ -145,18 +144,17 @@ impl Plan {
         returned.chain(self.running.iter().map(|open| open.operation))
     }
 
-    /// Sets the return from which on an optional operation, given by its index among all, is
-    /// interchangeable with others.
+    /// Marks an optional operation as interchangeable with other marked ones, starting at the return `from`.
     pub(super) fn make_alike(&mut self, place: usize, from: u32) {
         self.optional[place].alike_from = from;
     }
 
-    /// The number of words with a bit for every slot.
+    /// The number of words in a bitset of slots.
     pub(super) fn slot_words(&self) -> usize {
         self.slots.div_ceil(64)
     }
 
-    /// The number of words with a bit for every optional operation.
+    /// The number of words in a bitset of optional operations.
     pub(super) fn optional_words(&self) -> usize {
         self.optional.len().div_ceil(64)
     }
@@ -195,7 +193,7 @@ impl Plan {
     }
 }
 
-/// An index in its stored form.
+/// Narrows an index to the 32 bits in which it is stored.
 pub(super) fn small(position: usize) -> u32 {
     u32::try_from(position).expect("fewer than 2^32 operations and configurations")
 }

@@ -19,7 +19,7 @@ pub(super) struct Problem<'a, M: Model> {
 #[derive(Clone, Copy)]
 pub(super) struct Choice {
     pub(super) operation: u32,
-    /// Its bit in configurations.
+    /// The operation's bit in a configuration.
     pub(super) bit: usize,
     pub(super) required: bool,
     /// The bit of an operation that must come earlier.
@@ -27,7 +27,7 @@ pub(super) struct Choice {
 }
 
 impl Choice {
-    /// Whether it is still to be placed, and may be, given the placed operations and one more.
+    /// Whether this operation can be linearized next, after those in `placed` and `more`.
     pub(super) fn is_left(self, placed: &[u64], more: Option<Self>) -> bool {
         let placed = |bit| has(placed, bit) || more.is_some_and(|more| more.bit == bit);
         !placed(self.bit) && self.twin.is_none_or(placed)
@@ -42,8 +42,8 @@ impl<'a, M: Model> Problem<'a, M> {
         Self { plan, operations, steps: Cell::new(0) }
     }
 
-    /// The operations that are open at a return may come before it, first the one that returns. If
-    /// `number` is too large, returns the excess.
+    /// Returns the `number`th operation that is pending at a return, starting with the one that returns. If there are
+    /// too few, the error is `number` minus their count.
     pub(super) fn required(&self, event: usize, number: usize) -> Result<Choice, usize> {
         let open = self.plan.open(event);
         let &Open { operation, slot } = open.get(number).ok_or_else(|| number - open.len())?;
@@ -58,12 +58,12 @@ impl<'a, M: Model> Problem<'a, M> {
         Choice { operation, bit: first + place, required: false, twin }
     }
 
-    /// Whether an optional operation is interchangeable with others from a return on.
+    /// Whether an optional operation is interchangeable with others at the given return.
     pub(super) fn is_alike(&self, place: usize, event: usize) -> bool {
         self.plan.optional()[place].alike_from as usize <= event
     }
 
-    /// The choices that may see the operations before them.
+    /// The candidates whose result or effect can depend on earlier operations.
     pub(super) fn seeing(&self, event: usize) -> impl Iterator<Item = Choice> {
         let open = (0..).map_while(move |number| self.required(event, number).ok());
         let spares = self.plan.seeing_at(event).iter();

@@ -9,7 +9,7 @@ use super::Model;
 use super::plan::{Open, small};
 use super::problem::Problem;
 
-/// Lists of optional operations, by their indexes among all. Each is built at its first use.
+/// Lazily built lists of the optional operations that are relevant at each return.
 pub(super) struct Relevant<S> {
     /// The state that each optional operation leaves, if it overwrites.
     left: Vec<Option<S>>,
@@ -18,14 +18,14 @@ pub(super) struct Relevant<S> {
     always: Vec<u32>,
     /// For each slot, the last required operation considered, and the operations that it sees.
     seen: Vec<(u32, Vec<u32>)>,
-    /// For each return, the place of its list.
+    /// For each return, where its list is stored in `listed`.
     lists: Vec<Option<List>>,
     listed: Vec<u32>,
 }
 
 #[derive(Clone, Copy)]
 enum List {
-    /// The list would be almost as long as that of all operations invoked by then.
+    /// Most operations are relevant, so no list is stored.
     All,
     Some {
         begin: usize,
@@ -46,7 +46,7 @@ impl<S> Default for Relevant<S> {
 }
 
 impl<S: Clone + Eq> Relevant<S> {
-    /// Forgets everything and keeps the buffers.
+    /// Removes all lists, keeping the allocations.
     pub(super) fn clear(&mut self) {
         self.left.clear();
         self.always.clear();
@@ -55,8 +55,8 @@ impl<S: Clone + Eq> Relevant<S> {
         self.listed.clear();
     }
 
-    /// The optional operation at an index among those that can matter at a return, in order of
-    /// invocation. Any `state` will do.
+    /// Returns the `number`th optional operation that is relevant at a return, in order of invocation. The result does
+    /// not depend on `state`.
     pub(super) fn get<M: Model<State = S>>(
         &mut self,
         problem: &Problem<'_, M>,

@@ -1,4 +1,4 @@
-//! The search for an order: Wing & Gong's, just in time, over Lowe's configurations.
+//! The search for a linearization: Wing & Gong's algorithm, with Lowe's just-in-time linearization and memoisation.
 //!
 //! It walks from return to return. The operation that returns next (it is *due*) must be placed.
 //! Before it may come any required operation that is open at that moment, and any optional one
@@ -33,7 +33,7 @@ use super::relevant::Relevant;
 use super::twins;
 use crate::observe::history::Operation;
 
-/// Asked now and then whether a search may go on. Only a caller outside the simulation can look at a clock.
+/// Polled periodically to decide whether a search may continue. This lets a caller impose a wall-clock limit.
 pub(super) type GoesOn<'a> = &'a dyn Fn() -> bool;
 
 /// The bounds of a search.
@@ -41,17 +41,16 @@ pub(super) type GoesOn<'a> = &'a dyn Fn() -> bool;
 pub(super) struct Limit<'a> {
     pub(super) configurations: u64,
     pub(super) steps: u64,
-    /// The number of configurations that may pass without an order that gets further than all
-    /// before.
+    /// How many configurations may be explored without progress before the search pauses.
     pub(super) patience: u64,
     pub(super) goes_on: GoesOn<'a>,
 }
 
-/// A possible beginning of an order.
+/// A configuration from which the search can start.
 #[derive(Clone)]
 pub(super) struct Start<S> {
     pub(super) state: S,
-    /// The optional operations that are already spent. Empty if none are.
+    /// A bitset of the optional operations that have already been used. May be empty if there are none.
     pub(super) spent: Vec<u64>,
 }
 
@@ -63,7 +62,7 @@ pub(super) enum End {
     Stuck,
     /// The budget ran out.
     Exhausted,
-    /// No order has got further for a while. The search can go on.
+    /// The search has made no progress for a while, but can be resumed.
     Obstructed,
 }
 
@@ -92,24 +91,24 @@ pub(super) struct Search<S> {
     relevant: Relevant<S>,
     /// The furthest return that an order reached, and the number of configurations before that.
     furthest: (usize, u64),
-    /// The steps of all runs, and of the runs before this one.
+    /// How many times an operation was applied to a state, in all searches and in those before the current one.
     steps: u64,
     before: u64,
-    /// How often a choice was looked at.
+    /// The number of candidates considered so far.
     turns: u64,
 }
 
 /// A configuration on the current path.
 struct Frame {
     configuration: u32,
-    /// Its next choice: open operations first, then optional ones.
+    /// The index of the next candidate to try. Pending operations come first, then optional ones.
     choice: usize,
-    /// The number of operations that were placed before it.
+    /// The number of operations linearized before this configuration.
     placed: usize,
     /// The previous configuration, if an optional operation led from there to here: then the next
     /// operation must see the difference.
     spent_at: Option<u32>,
-    /// Whether one of the interchangeable optional operations was already a choice.
+    /// Whether one of the interchangeable optional operations has already been tried.
     has_alike: bool,
 }
 
@@ -136,10 +135,9 @@ where
 impl<S: Clone + Eq + Hash> Search<S> {
     /// Searches for an order of a whole plan, within a budget of configurations.
     ///
-    /// A proof that no order exists takes all configurations before the last one. So whenever the
-    /// search gets no further, `prove` is asked whether a few operations prove the violation. It
-    /// may take a quarter of the steps that the search took. If it fails, twins are determined, and
-    /// the search starts again.
+    /// Proving that no order exists normally requires visiting every configuration. So whenever the search stalls,
+    /// `prove` looks for a few operations that prove the violation, using at most a quarter of the steps taken so far.
+    /// If that fails, the search restarts after identifying interchangeable writes.
     pub(super) fn order<M: Model<State = S>>(
         &mut self,
         plan: &mut Plan,
@@ -204,8 +202,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         End::Stuck
     }
 
-    /// The number of configurations that the last run visited. Steps without an alternative are
-    /// free.
+    /// The number of configurations that the last search visited, not counting forced steps.
     pub(super) fn explored(&self) -> u64 {
         self.visited.len() as u64
     }
@@ -274,8 +271,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         ControlFlow::Continue(())
     }
 
-    /// Takes all steps without alternatives. Then the search is at a new configuration, at a known
-    /// one, or at the end.
+    /// Takes all forced steps, until the search reaches a new configuration, a known one, or the end of the history.
     fn arrive<M: Model<State = S>>(
         &mut self,
         problem: &Problem<'_, M>,
@@ -304,7 +300,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         ControlFlow::Continue(())
     }
 
-    /// Walks to the next return with a choice; `None` if it gets stuck before.
+    /// Advances to the next return that offers a choice. Yields `None` if the search gets stuck first.
     fn settle<M: Model<State = S>>(
         &mut self,
         problem: &Problem<'_, M>,
@@ -336,7 +332,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
                 state = after;
                 self.order.push(due.operation);
             }
-            // The slot is free for its next holder.
+            // Free the slot for the next operation that uses it.
             unset(&mut self.bits, due.slot as usize);
             event += 1;
         }
@@ -385,7 +381,7 @@ impl<S: Clone + Eq> Stuck<S> {
 /// The largest number of states in an explanation.
 pub(super) const STATES: usize = 4;
 
-/// After how many choices it is asked again whether the search may go on: some milliseconds.
+/// The number of candidates between two checks for cancellation, which is a few milliseconds of work.
 const ASKED: u64 = 1 << 12;
 
 /// The number of configurations that an easy search may visit without getting further.

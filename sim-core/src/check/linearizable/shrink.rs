@@ -10,13 +10,13 @@
 //!    window is the operation that could not return its result. Models that never forget, such as a
 //!    counter, need this: their state depends on all earlier operations.
 //!
-//! So the effort does not grow with the history, apart from reading it.
+//! The cost is therefore independent of the length of the history, apart from reading it.
 
 use super::Model;
 use super::trial::Trial;
 use crate::check::minimal;
 
-/// Whether a few operations prove a violation that the search has not proved yet.
+/// Whether a small subset of the operations proves a violation that the full search has not yet proved.
 pub(super) fn is_proven<M: Model>(mut trial: Trial<'_, M>, effort: u64) -> bool {
     trial.set_effort(effort.min(EFFORT));
     let told = trial.returned().to_vec();
@@ -117,8 +117,7 @@ fn last<M: Model>(trial: &mut Trial<'_, M>) -> Vec<u32> {
     window
 }
 
-/// The largest number of times that operations are applied to states to find a window: some tenths
-/// of a second.
+/// The maximum number of model steps spent on finding a window, which is a few tenths of a second.
 const EFFORT: u64 = 5_000_000;
 
 /// The tails of a history of up to this many operations are cheap to search.
@@ -127,5 +126,5 @@ const SHORT: usize = 100;
 /// The number of recent operations among which a self-contained window is searched.
 const RECENT: usize = 1_000;
 
-/// The number of operations that are easy to read.
+/// The largest window that is still easy to read.
 const HANDFUL: usize = 16;

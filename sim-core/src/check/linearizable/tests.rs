@@ -1,5 +1,5 @@
-//! The effort grows with the length of the history, not with its square, and no key waits for a
-//! hard one. Verdicts are tested in `tests/linearizable`.
+//! Tests that the cost is linear in the length of the history, and that a hard key does not delay the others. Verdicts
+//! are tested in `tests/linearizable`.
 
 use super::partition::Event;
 use super::problem::Problem;
@@ -61,8 +61,7 @@ impl Model for Registers {
     }
 }
 
-/// Random operations of some clients on one register, half of them reads. Each takes effect at one
-/// instant.
+/// Parameters for generating a random history of one register, in which half of the operations are reads.
 #[derive(Clone, Copy)]
 struct Sort {
     key: u32,

@@ -11,9 +11,9 @@
 //! * The others that were not applied, and all operations invoked later, may take effect at any
 //!   time from their invocation on, with any result, or never, as if their outcome were unknown.
 //!
-//! All this is judged at the moment at which the search was stuck, the return of the last operation
-//! that matters. Operations invoked later are ignored. An operation of the window that had not
-//! returned by then need not have taken effect, but if it did, it returned its result.
+//! All this is evaluated at the moment at which the search got stuck, which is the return of the last operation that
+//! matters. Operations invoked later are ignored. An operation of the window that had not returned by then need not
+//! have taken effect, but if it did, it returned its result.
 //!
 //! A window is *contradictory* if no order exists even so. Excusing an operation only adds possible
 //! orders. So a contradictory window proves that the history is violated, whatever else it
@@ -35,7 +35,7 @@ use super::search::{EASY, End, GoesOn, Limit, Search, Start};
 use super::twins;
 use crate::observe::history::{Operation, Outcome};
 
-/// The buffers of trials, shared by one after another.
+/// Buffers that are reused from one trial to the next.
 pub(super) struct Buffers<S> {
     plan: Plan,
     search: Search<S>,
@@ -49,7 +49,7 @@ impl<S: Clone + Eq + Hash> Default for Buffers<S> {
     }
 }
 
-/// Tests one window after another, as long as the effort lasts.
+/// Tests candidate windows until its budget of steps runs out.
 pub(super) struct Trial<'a, M: Model> {
     key: &'a M::Key,
     /// The events up to the moment at which the search was stuck.
@@ -68,12 +68,12 @@ pub(super) struct Trial<'a, M: Model> {
     writes: Vec<u32>,
     /// The number of times that operations may still be applied to states.
     effort: u64,
-    /// Whether a test was given up.
+    /// Whether any test was abandoned for lack of budget.
     cut_short: bool,
 }
 
 impl<'a, M: Model> Trial<'a, M> {
-    /// A trial of the operations of a key, where `due` could not return its result.
+    /// Prepares to test windows of one key's history, in which `due` could not be linearized.
     pub(super) fn new(
         key: &'a M::Key,
         events: &'a [Event],
@@ -132,12 +132,12 @@ impl<'a, M: Model> Trial<'a, M> {
         &self.operations[operation as usize]
     }
 
-    /// Whether a test was given up, so that a smaller window may have been missed.
+    /// Whether any test was abandoned, in which case a smaller window may have been missed.
     pub(super) fn is_cut_short(&self) -> bool {
         self.cut_short
     }
 
-    /// Sets the remaining effort.
+    /// Sets the remaining budget of steps.
     pub(super) fn set_effort(&mut self, effort: u64) {
         self.effort = effort;
     }

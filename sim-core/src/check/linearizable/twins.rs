@@ -41,7 +41,7 @@ pub(super) fn find<M: Model>(
     let left =
         overwrites.map(|(place, spare)| (place, M::apply(initial, asked(spare.operation)).0));
     let left: Vec<(usize, M::State)> = left.filter(|(_, left)| is_kept(left)).collect();
-    // Whether an operation fits in a state and keeps it.
+    // Whether an operation leaves a state unchanged, or `None` if it cannot return its result there.
     let keeps =
         |state: &M::State, operation| problem.place(state, operation).map(|after| after == *state);
     let seeing = || plan.required().filter(|&operation| !M::overwrites(asked(operation)));

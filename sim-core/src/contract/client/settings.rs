@@ -1,9 +1,9 @@
-//! The client settings of a world.
+//! The settings for the generated client load.
 
 use crate::values::chance::Delay;
 use crate::values::time::{Duration, Time};
 
-/// The settings of all clients, apart from a script.
+/// The settings shared by all clients.
 ///
 /// ```
 /// use sim_core::world::{ClientSettings, Pace};
@@ -25,15 +25,15 @@ use crate::values::time::{Duration, Time};
 /// ```
 #[derive(Clone, Debug)]
 pub struct ClientSettings {
-    /// The number of clients; with an open loop, the least number.
+    /// The number of clients. An open-loop load may add more.
     pub count: u32,
-    /// When they send requests.
+    /// How requests are spaced in time.
     pub pace: Pace,
-    /// The weight of each of the subject's operations, by index.
+    /// The relative frequency of each of the protocol's operations, by index.
     pub mix: Vec<u32>,
-    /// The number of different keys in their requests.
+    /// The number of distinct keys that requests use.
     pub keys: u32,
-    /// The time after which an unanswered operation is given up; its outcome is unknown.
+    /// How long a client waits before it abandons an operation, whose outcome is then unknown.
     pub timeout: Duration,
     /// The time after which an unanswered request is retried with another node.
     pub retry: Duration,
@@ -44,7 +44,7 @@ pub struct ClientSettings {
 }
 
 impl ClientSettings {
-    /// No clients. A script uses these timeouts.
+    /// Settings without any generated load. Scripted requests still use these timeouts.
     #[must_use]
     pub const fn none() -> Self {
         Self {
@@ -60,7 +60,7 @@ impl ClientSettings {
     }
 }
 
-/// The arrival of requests.
+/// How a client's requests are spaced in time.
 ///
 /// ```
 /// use sim_core::units::Rate;
@@ -75,9 +75,8 @@ impl ClientSettings {
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Pace {
-    /// Open loop: operations arrive at random (Poisson), whether or not the last one was answered.
-    /// One that arrives while its client is busy is sent by a further client, if
-    /// [operations may overlap](super::Client::OVERLAPS).
+    /// Open loop: operations arrive as a Poisson process, whether or not the previous one was answered. If the client
+    /// is busy and [operations may overlap](super::Client::OVERLAPS), an extra client sends the request.
     Open {
         /// The mean time between two arrivals at one client.
         every: Duration,

@@ -11,7 +11,7 @@ pub(super) struct Log<R> {
     durable: Vec<Found<R>>,
 }
 
-/// A write on its way to the disk.
+/// A buffered write that is not yet durable.
 #[derive(Clone, Hash)]
 pub(super) enum Written<R> {
     Record(R),

@@ -1,4 +1,4 @@
-//! The disk settings of a world.
+//! The settings of the simulated disks.
 
 use crate::values::chance::{Chance, Delay};
 use crate::values::time::Duration;
@@ -43,9 +43,8 @@ impl Default for DiskSettings {
 }
 
 impl DiskSettings {
-    /// The disks of services, unless a scenario says otherwise. An fsync takes time, in which other
-    /// requests arrive: without it, the race between two requests of which one waits for the disk
-    /// cannot happen.
+    /// The default settings for services. An fsync takes time, so that other requests can arrive and race with one that
+    /// is waiting for the disk.
     ///
     /// ```
     /// use sim_core::world::DiskSettings;

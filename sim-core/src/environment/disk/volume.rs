@@ -8,7 +8,7 @@ use super::{Losses, Unsynced};
 use crate::contract::decide::Left;
 use crate::contract::files::{Call, Contents, SECTOR};
 
-/// Decides how many writes to one place become durable at a sync or a crash.
+/// Decides how many writes to one sector or piece of metadata become durable at a sync or a crash.
 ///
 /// Nothing in this module is generic. Otherwise a file system would be compiled for every protocol,
 /// though most have no files.
@@ -16,7 +16,7 @@ pub(super) type Leave<'a> = &'a mut dyn FnMut(Unsynced) -> Left;
 
 #[derive(Default)]
 pub(crate) struct Volume {
-    /// The file of each name: as it is durable, and as the process sees it.
+    /// The directory, both as stored on disk and as the process sees it through the cache.
     durable: BTreeMap<String, Inode>,
     cached: BTreeMap<String, Inode>,
     /// The durable contents of each file, even if no durable name leads to it.
@@ -31,7 +31,7 @@ pub(crate) struct Volume {
     references: References,
 }
 
-/// A derived `clone` is inlined, and so compiled for every protocol too.
+/// Written by hand, because a derived `clone` is inlined and would be compiled again for every protocol.
 impl Clone for Volume {
     fn clone(&self) -> Self {
         Self {
@@ -193,8 +193,8 @@ impl Volume {
         self.write_back(covered, leave, losses);
     }
 
-    /// Writes changes back from the cache. For each place, in order of its first change, `leave`
-    /// decides how many of them become durable.
+    /// Writes changes back from the cache. `leave` is called for each sector and each metadata change, oldest first, to
+    /// decide how many of its writes become durable.
     fn write_back(&mut self, covered: Vec<Dirty>, leave: Leave<'_>, losses: Losses<'_>) {
         let mut sectors: BTreeMap<_, Vec<usize>> = BTreeMap::new();
         for (index, change) in covered.iter().enumerate() {
@@ -253,7 +253,7 @@ impl Volume {
         }
     }
 
-    /// The process ended. `last` are its latest calls, whose syncs had not ended.
+    /// Applies the final calls of a process that has ended, except for its syncs, which did not complete.
     pub(super) fn end_process(&mut self, last: &[&Call]) {
         let syncs = |call: &&&Call| matches!(call, Call::Sync { .. } | Call::SyncDirectory);
         let last = last.iter().filter(|call| !syncs(call));
@@ -335,7 +335,7 @@ impl Volume {
         after.size()
     }
 
-    /// Inverts every bit of a sector; says whether the sector exists.
+    /// Inverts every bit of a sector, and returns whether the sector exists.
     pub(super) fn rot(&mut self, mut sector: usize) -> bool {
         for contents in self.contents.values_mut() {
             let sectors = contents.len().div_ceil(SECTOR);
@@ -352,7 +352,7 @@ impl Volume {
 }
 
 impl Dirty {
-    /// The file whose contents it changes, if it changes any.
+    /// The file whose contents this change affects, if any.
     const fn file(&self) -> Option<Inode> {
         match self {
             Self::Bytes { file, .. } | Self::Length { file, .. } => Some(*file),
@@ -360,8 +360,8 @@ impl Dirty {
         }
     }
 
-    /// The sector that it writes to. Such a change cannot become durable without the earlier ones
-    /// to that sector, whereas every other change is a place of its own.
+    /// The sector that this change writes to. Writes to one sector become durable in order, whereas all other changes
+    /// are independent.
     const fn sector(&self) -> Option<(Inode, usize)> {
         match self {
             Self::Bytes { file, at, .. } => Some((*file, *at / SECTOR)),
@@ -398,8 +398,7 @@ mod tests {
         volume
     }
 
-    /// The files after a crash that keeps this much of each place, in order of the first write to
-    /// it.
+    /// Returns the files after a crash. `left` says what survives of each sector or metadata change, oldest first.
     fn found(calls: &[Call], left: &[Left]) -> Vec<Call> {
         let (mut volume, mut left) = (after(calls), left.iter());
         volume.crash(&[], &mut |_| *left.next().expect("one for each place"), None);

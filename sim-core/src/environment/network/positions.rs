@@ -1,20 +1,20 @@
-//! The positions of messages among those that a sender sends to one receiver at one instant.
+//! Numbers the messages that are sent on the same link at the same instant.
 
 use std::collections::BTreeMap;
 
 use super::Port;
 use crate::values::time::Time;
 
-/// Counts the messages from each sender to each receiver at the present instant. The count tells
-/// them apart (rule 6).
+/// Counts the messages from each sender to each receiver at the current instant, so that each gets its own random
+/// numbers (rule 6).
 ///
-/// Each pair has one slot, which it may share with others. A slot of an earlier instant is free, so
-/// no memory grows with the number of nodes, and nothing needs to be emptied.
+/// The counts are in a fixed-size hash table. An entry from an earlier instant counts as free, so the table never has
+/// to be cleared and does not grow with the cluster.
 pub(crate) struct Positions {
     slots: [Slot; 1 << SLOTS_LOG2],
-    /// The instant of `others`.
+    /// The instant that `others` refers to.
     at: Time,
-    /// By the first message of a pair the last one, if another pair uses their slot.
+    /// Overflow entries for hash collisions. Maps the ID of a link's first message to that of its latest.
     others: BTreeMap<u64, u64>,
 }
 
@@ -25,11 +25,11 @@ struct Slot {
     last: u64,
 }
 
-/// A cluster of the usual size sends at one instant to fewer receivers than that.
+/// The table is large enough for all links that a typical cluster uses at one instant.
 const SLOTS_LOG2: u32 = 6;
 
-/// A message among those of one instant, as a number. Twenty bits for a port and 24 for a position
-/// keep messages apart in any run that fits in memory.
+/// Packs a link and a position into an ID that is unique within one instant. Twenty bits per port and 24 for the
+/// position are enough for any run that fits in memory.
 #[inline(always)]
 pub(super) const fn place(from: Port, to: Port, position: u32) -> u64 {
     (from.0 as u64) << 44 ^ (to.0 as u64) << 24 ^ position as u64
@@ -63,7 +63,7 @@ impl Positions {
         first
     }
 
-    /// The same, if the slot is in use.
+    /// The slow path of [`next_place`](Self::next_place), for a slot that has already been used at this instant.
     #[inline(never)]
     fn again(&mut self, now: Time, first: u64) -> u64 {
         let Slot { last, .. } = &mut self.slots[slot(first)];

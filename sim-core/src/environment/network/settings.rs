@@ -1,4 +1,4 @@
-//! The network settings of a world.
+//! The settings of the simulated network.
 
 use std::collections::BTreeMap;
 

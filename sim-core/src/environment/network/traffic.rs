@@ -1,4 +1,4 @@
-//! Links and nodes with limits: messages wait for one another.
+//! Queueing on links and nodes that have limited capacity.
 
 use std::collections::BTreeMap;
 
@@ -8,8 +8,8 @@ use crate::values::rng::Key;
 use crate::values::time::{Duration, Time};
 use crate::values::units::Bandwidth;
 
-/// The limits of links and nodes, the same for all. By default there are none: a link carries any
-/// number of messages at once, and a node handles a message in no time.
+/// Capacity limits that apply to all links and nodes. By default there are none: a link carries any number of messages
+/// at once, and a node processes a message instantly.
 ///
 /// ```
 /// use sim_core::units::Bandwidth;
@@ -34,12 +34,12 @@ pub struct Traffic {
     pub bandwidth: Option<Bandwidth>,
     /// Whether the messages of a link arrive in the order in which they were sent.
     pub ordered: bool,
-    /// Losses come in bursts of this length: a link loses all its messages, or none.
+    /// If set, losses come in bursts of this duration, during which a link drops every message.
     pub bursts: Option<Duration>,
-    /// Once in this time, at a random instant, the connection of two endpoints is reset: the
-    /// messages between them that are on their way are lost.
+    /// If set, each connection is reset once per period of this length, at a random instant. Its messages in flight are
+    /// lost.
     pub resets: Option<Duration>,
-    /// The time that a node takes for a message or request, before it handles the next one.
+    /// How long a node takes to process a message or request before it can start the next one.
     pub processing: Delay,
 }
 
@@ -55,7 +55,7 @@ impl Default for Traffic {
     }
 }
 
-/// The state of links and nodes with limits.
+/// The queueing state of all links and nodes.
 pub(crate) struct Lanes {
     limits: Traffic,
     /// The links that were used, by sender and receiver.
@@ -66,13 +66,13 @@ pub(crate) struct Lanes {
 
 #[derive(Clone, Copy)]
 struct Lane {
-    /// When the last message has left.
+    /// When the link finishes transmitting its last message.
     free: Time,
     /// When the last message arrives.
     last: Time,
 }
 
-/// The purposes of draws, below the key of a link.
+/// These select independent random streams for the decisions about one link.
 const BURST: u64 = 5;
 const RESET: u64 = 6;
 
@@ -86,20 +86,20 @@ impl Lanes {
         self.limits.bandwidth.is_some()
     }
 
-    /// Whether nodes take time for a message.
+    /// Whether nodes need time to process a message.
     pub(super) fn processes(&self) -> bool {
         self.limits.processing != Delay::NONE
     }
 
-    /// Whether a message is lost that is sent now. In bursts, time is divided into windows, and a
-    /// link is down for a whole one: the channel of Gilbert (1960), with windows of one length.
+    /// Decides whether a message is lost. For bursty loss, time is divided into windows and a link is down for a whole
+    /// window at a time. This is the channel model of Gilbert (1960), with fixed-length windows.
     pub(super) fn loses(&self, key: Key, message: Key, now: Time, loss: Chance) -> bool {
         let Some(burst) = self.limits.bursts else { return happens(message, super::LOSS, loss) };
         let window = now.as_nanos() / burst.as_nanos();
         happens(key.about(window), BURST, loss)
     }
 
-    /// The fate of a message on a link with limits.
+    /// Adjusts the delivery of a message for bandwidth, ordering and connection resets.
     pub(super) fn carry(
         &mut self,
         link: Link,
@@ -113,7 +113,7 @@ impl Lanes {
         }
         let idle = Lane { free: Time::ZERO, last: Time::ZERO };
         let lane = self.links.entry((link.from, link.to)).or_insert(idle);
-        // A message that is lost on the way has left too.
+        // A message that is lost in transit still uses bandwidth.
         if let Some(bandwidth) = bandwidth {
             lane.free = lane.free.max(now).saturating_add(bandwidth.time_for(size));
         }
@@ -122,7 +122,7 @@ impl Lanes {
         let mut arrival = |after: Duration| {
             let mut at = leaves.saturating_add(after);
             if ordered {
-                // Not at the same instant, at which the order may be random.
+                // Strictly later, because simultaneous events may be shuffled.
                 at = at.max(lane.last.saturating_add(Duration::from_nanos(1)));
             }
             let both = || Link { from: link.from.min(link.to), to: link.from.max(link.to) };
@@ -139,7 +139,7 @@ impl Lanes {
         }
     }
 
-    /// When a node has handled a message that it receives now, after those before it.
+    /// Queues a message at a node, and returns when the node will have finished processing it.
     pub(super) fn handled(&mut self, node: Port, message: Key, now: Time) -> Time {
         let place = node.0 as usize;
         if self.free.len() <= place {
@@ -151,8 +151,7 @@ impl Lanes {
     }
 }
 
-/// Whether a connection is reset after one instant and until another. Each window of the length
-/// `every` has one reset.
+/// Whether a connection is reset in the interval `(from, to]`. There is one reset in each window of length `every`.
 fn resets_between(both: Key, every: Duration, from: Time, to: Time) -> bool {
     let window = |time: Time| time.as_nanos() / every.as_nanos();
     let (first, last) = (window(from), window(to));
@@ -235,8 +234,7 @@ mod tests {
         assert_eq!(hits(3_000).count(), 10_000);
     }
 
-    /// The mean time in the queue of a node that takes 1 ms for each message, at half its capacity,
-    /// is half a message: Pollaczek and Khinchine.
+    /// By the Pollaczek–Khinchine formula, an M/D/1 queue at 50% load has a mean wait of half the service time.
     #[test]
     fn messages_wait_as_in_a_queue() {
         let mut lanes = Lanes::new(Traffic { processing: ms(1).into(), ..Traffic::default() });

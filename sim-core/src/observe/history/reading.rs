@@ -1,8 +1,8 @@
-//! Operations in a neutral form, for history checkers that know no protocol, here and elsewhere.
+//! A protocol-independent form of operations, for built-in and external history checkers.
 
 use std::fmt;
 
-/// A value that every notation of histories can write.
+/// A value that all supported history formats can represent.
 ///
 /// ```
 /// use sim_core::history::Value;
@@ -13,11 +13,11 @@ use std::fmt;
 /// ```
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Value {
-    /// Nothing. As the result of a read: no value is stored.
+    /// No value. A read returns this if nothing is stored.
     Nil,
     /// A number.
     Number(u64),
-    /// A name, such as that of an object, without blanks.
+    /// A name without whitespace, such as the name of an object.
     Name(String),
     /// Several values, in order.
     List(Vec<Self>),
@@ -37,7 +37,7 @@ impl fmt::Display for Value {
     }
 }
 
-/// An operation in a neutral form, as far as it has one.
+/// An operation in a protocol-independent form.
 ///
 /// ```
 /// use sim_core::history::{Access, Reading, Value};
@@ -57,18 +57,17 @@ impl fmt::Display for Value {
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Reading {
-    /// The function. Registers have `read`, `write` and `cas`, the ones that Knossos knows.
+    /// The name of the operation. Registers use `read`, `write` and `cas`, as in Knossos.
     pub function: &'static str,
-    /// The object, if the operation concerns a single one: histories are judged for each object.
+    /// The object, if the operation affects exactly one. The history of each object is checked separately.
     pub object: Option<Value>,
     /// The other arguments.
     pub given: Value,
-    /// The value that it found, if it returned that.
+    /// The value that the operation read, if it returned one.
     pub found: Option<Value>,
-    /// Whether it returned that nothing was done because of the value it found, as a failed
-    /// compare-and-set.
+    /// Whether the operation reported that its condition was not met, like a failed compare-and-set.
     pub declined: bool,
-    /// The same as a transaction. `None` if it does more than accesses can express.
+    /// The operation as a transaction, or `None` if it cannot be expressed as a list of accesses.
     pub accesses: Option<Vec<Access>>,
 }
 

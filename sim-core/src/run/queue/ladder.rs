@@ -1,29 +1,28 @@
 //! A priority queue of distinct keys: a ladder queue (Tang, Goh & Thng 2005).
 //!
-//! The next few keys are sorted. Later ones lie in unsorted buckets, each for an interval of time,
-//! and those beyond the last bucket in an unsorted list. When the turn of a bucket comes, it is
-//! sorted, or spread over narrower buckets if it holds too many keys. So each key is moved only a
-//! few times, however many are pending.
+//! Only the next few keys are sorted. Later keys are stored in unsorted buckets that each cover an interval of time,
+//! and keys beyond the last bucket are in an unsorted list. When a bucket reaches the front, it is sorted, or split
+//! into narrower buckets if it is too large. Each key is therefore moved only a few times, however many are pending.
 
-/// A bucket with more keys is spread, not sorted, unless all its keys are of one instant.
+/// A bucket with more keys than this is split instead of sorted, unless all its keys have the same time.
 const SORTED: usize = 64;
-/// Up to this many keys, all of them are kept sorted.
+/// A queue with at most this many keys keeps all of them sorted.
 const FEW: usize = 16;
 /// The intended number of keys in a bucket.
 const SHARE: usize = 2;
-/// The most buckets on one rung.
+/// The maximum number of buckets in a rung.
 const BUCKETS: usize = 1024;
 
-/// The end of a bucket.
+/// Marks the end of a bucket's linked list.
 const NONE: u32 = u32::MAX;
 
 pub(super) struct Ladder {
-    /// The next keys in descending order, so that the least one is last.
+    /// The next keys in descending order, so that the smallest is last.
     near: Vec<u128>,
     /// Keys before this time belong to `near`.
     horizon: u64,
-    /// If many events happen at the next instant, the greatest key that was known when its turn
-    /// came, else 0. Keys up to this one belong to `near` too.
+    /// If many events share the next instant, the largest of their keys at the time they were sorted; otherwise 0.
+    /// Smaller keys also belong in `near`.
     crowded: u128,
     /// Each rung divides an interval of its predecessor. The first `used` ones are in use.
     rungs: Vec<Rung>,
@@ -39,16 +38,16 @@ struct Rung {
     start: u64,
     /// The last instant of the last bucket.
     last: u64,
-    /// The width of a bucket, as a power of two.
+    /// The base-2 logarithm of the bucket width.
     width: u32,
-    /// The next bucket.
+    /// The index of the next bucket to take keys from.
     next: usize,
     /// The first cell of each bucket.
     buckets: Vec<u32>,
 }
 
-/// The keys of all buckets, each bucket a linked list. Buckets share free cells, so the memory is
-/// that of the largest number of keys that were ever in buckets.
+/// Storage for the linked lists of all buckets. The buckets share one free list, so memory use is bounded by the peak
+/// number of keys.
 struct Cells {
     cells: Vec<Cell>,
     free: u32,
@@ -60,7 +59,7 @@ struct Cell {
     next: u32,
 }
 
-/// The time of a key.
+/// Extracts the time from a key.
 const fn time(key: u128) -> u64 {
     (key >> 64) as u64
 }
@@ -78,7 +77,7 @@ impl Ladder {
         }
     }
 
-    /// Forgets everything and keeps the buffers.
+    /// Removes all keys, keeping the allocations.
     pub(super) fn clear(&mut self) {
         self.near.clear();
         self.far.clear();
@@ -102,8 +101,7 @@ impl Ladder {
         self.insert(key);
     }
 
-    /// Inserts a key into the sorted part. Most new keys are late, but the part is short, so they
-    /// pass few others.
+    /// Inserts a key into `near` by insertion sort, which is fast because the list is short.
     #[inline(always)]
     fn insert(&mut self, key: u128) {
         self.near.push(key);
@@ -118,7 +116,7 @@ impl Ladder {
         *place = key;
     }
 
-    /// The least key.
+    /// Returns the smallest key.
     #[inline(always)]
     pub(super) fn first(&mut self) -> Option<u128> {
         if self.near.is_empty() {
@@ -127,7 +125,7 @@ impl Ladder {
         self.near.last().copied()
     }
 
-    /// Removes the least key, which [`first`](Self::first) has returned.
+    /// Removes the key that [`first`](Self::first) has just returned.
     #[inline]
     pub(super) fn remove_first(&mut self) {
         self.near.pop();
@@ -198,8 +196,8 @@ impl Ladder {
         self.near.sort_unstable_by(|one, other| other.cmp(one));
     }
 
-    /// Sorts `near`, which has many keys of one instant. Later keys of that instant go into a rung
-    /// of their own, so that none has to pass all of them.
+    /// Sorts `near` when it holds many keys with the same time. Further keys with that time go into a separate rung, so
+    /// that inserting them does not take linear time.
     fn crowd(&mut self) {
         self.sort_near();
         self.crowded = self.near[0];
@@ -208,8 +206,7 @@ impl Ladder {
         self.next_rung().stretch(instant, instant, 1);
     }
 
-    /// Inserts a key into a sorted part that is full. It may only grow further with keys of one
-    /// instant.
+    /// Inserts a key when `near` is full. The list may only exceed its limit if all its keys have the same time.
     #[cold]
     fn insert_crowded(&mut self, key: u128) {
         if self.crowded > 0 {
@@ -225,14 +222,14 @@ impl Ladder {
         self.refill();
     }
 
-    /// Inserts a key among those of a crowded instant. Only ties in a drawn order need that.
+    /// Inserts a key among many others with the same time. This is only needed when ties are shuffled.
     #[cold]
     fn insert_late(&mut self, key: u128) {
         let place = self.near.partition_point(|&other| other > key);
         self.near.insert(place, key);
     }
 
-    /// Makes a rung of the keys in `near`, which are all keys between two instants.
+    /// Moves the keys in `near`, whose times range from `first` to `last`, into a new rung.
     fn spread_near(&mut self, first: u64, last: u64) {
         let buckets = (self.near.len() / SHARE).clamp(2, BUCKETS);
         self.next_rung().stretch(first, last, buckets);
@@ -272,7 +269,7 @@ impl Rung {
         *bucket = cells.put(Cell { key, next: *bucket });
     }
 
-    /// The next bucket that is not empty; it counts as used from now on.
+    /// Advances past the next non-empty bucket, and returns its index.
     fn next_bucket(&mut self) -> Option<usize> {
         let full = self.buckets.get(self.next..)?.iter().position(|&list| list != NONE)?;
         let bucket = self.next + full;
@@ -315,8 +312,7 @@ mod tests {
     use crate::values::rng::Key;
     use std::collections::BTreeSet;
 
-    /// Pushes and removes keys in turn, never one below the last key removed, and compares with a
-    /// tree.
+    /// Interleaves pushes and pops with increasing times, and compares the results with a `BTreeSet`.
     fn agrees(seed: u64, pending: u64, mut spread: impl FnMut(u64) -> u128) {
         let mut draw = Key::new(seed).draw();
         let (mut ladder, mut tree) = (Ladder::new(), BTreeSet::new());

@@ -1,4 +1,4 @@
-//! Clients: when they get tasks, and how their requests and replies travel.
+//! Gives tasks to clients, and delivers their requests and replies.
 
 use std::collections::VecDeque;
 
@@ -20,45 +20,45 @@ use crate::values::id::{ClientId, NodeId, NodeSet, RequestId, Seat};
 use crate::values::rng::{Draw, Key};
 use crate::values::time::{Duration, Time};
 
-/// Added to the positions of a client's messages, so that their draws differ from those of the seat
-/// beside which it sits.
+/// Added to the positions of a client's messages, so that they get different random numbers from the messages of a
+/// co-located node.
 const CLIENT_POSITION: u32 = 1 << 23;
 
-/// One client: its state machine, and its tasks.
+/// The engine's state for one client: its state machine and its tasks.
 pub(super) struct ClientSeat<P: Protocol, C: Client<P>> {
     machine: C,
     cx: ClientContext<P, C>,
     place: Place,
     key: Key,
-    /// Tasks that arrived while it was busy.
+    /// Tasks that arrived while the client was busy.
     queue: VecDeque<Arrived<C::Task>>,
-    /// The operation in progress, if there is one, with its line of the script.
+    /// `Some` while an operation is in progress. The inner value is its script line, if it is scripted.
     busy: Option<Option<u32>>,
     /// When the task in progress arrived.
     arrived: Time,
-    /// The further clients at its place that are idle.
+    /// Idle extra clients that were created to take over this client's requests while it was busy.
     further: Vec<ClientId>,
-    /// The number of tasks from the workload.
+    /// How many tasks the workload has generated for this client.
     tasks: u32,
-    /// The number of operations that it began.
+    /// How many operations this client has started.
     operations: u64,
     expiry: Expiry,
-    /// Whether the reply deadline applies to its current operation. A script line with an
-    /// expectation of its own is exempt.
+    /// Whether the reply deadline applies to the current operation. A script line with its own expectation is exempt.
     counts: bool,
 }
 
-/// The place of a client in the network.
+/// Where a client is attached to the network.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     Own,
-    /// That of the node of a script.
+    /// Co-located with the node that a script sends its requests through.
     Beside(Seat),
-    /// That of a client which was busy when a request arrived.
+    /// Shares the links of another client, which was busy when a request arrived.
     With(ClientId),
 }
 
-/// A task, and when it arrived. A script names the earliest time of a line, so that counts from its beginning.
+/// A queued task and its arrival time. Scripted tasks have none, because a script only gives the earliest start, so
+/// their latency is measured from the actual start.
 struct Arrived<T> {
     task: T,
     line: Option<u32>,
@@ -87,7 +87,7 @@ impl<P: Protocol, C: Client<P>> ClientSeat<P, C> {
         self.cx.setup.me
     }
 
-    /// Derives later draws from another key of all clients.
+    /// Derives this client's future random numbers from a new parent key.
     pub(super) fn draw_from(&mut self, clients: Key) {
         self.key = key(clients, self.me());
     }
@@ -101,7 +101,7 @@ impl<P: Protocol, C: Client<P>> ClientSeat<P, C> {
         self.arrived
     }
 
-    /// When the tasks that it has not begun arrived.
+    /// The arrival times of the tasks that have not started yet.
     pub(super) fn waiting(&self) -> impl Iterator<Item = Time> + '_ {
         self.queue.iter().filter_map(|task| task.at)
     }
@@ -143,7 +143,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Plans the arrival of a client's next task, counted from `after`.
+    /// Schedules a client's next task, a random interval after `after`.
     fn plan_arrival(&mut self, client: ClientId, after: Time) {
         if self.workload.is_none() {
             return;
@@ -176,9 +176,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.next_task(taker);
     }
 
-    /// The client that takes a request of an open load: this one, or a further one at its place if it is busy. Requests
-    /// that waited for their client would be missing from the load just when the cluster is slow, and their waiting from
-    /// every latency (Schroeder, Wierman and Harchol-Balter 2006).
+    /// Picks the client that sends an open-loop request: `client` itself, or an extra client at the same location if it
+    /// is busy. Making the request wait would reduce the load exactly when the cluster is slow, and hide the wait from
+    /// the measured latency (Schroeder, Wierman and Harchol-Balter 2006).
     fn free_client(&mut self, client: ClientId) -> ClientId {
         let seat = &mut self.clients[client.index()];
         if seat.busy.is_none() || !C::OVERLAPS || self.state.begins_when_free {
@@ -421,9 +421,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// A line of the script that has not completed when the run ends violates its expectation,
-    /// unless it was expected to stay unacknowledged. A run that ends early at a coverage point
-    /// gives the line no chance, and so proves nothing about it.
+    /// Checks the script lines that have not completed by the end of the run. Each violates its expectation, unless it
+    /// was expected to stay unacknowledged. The check is skipped if the run stopped early at a coverage point, because
+    /// the lines then had no chance to complete.
     pub(super) fn judge_open_script(&mut self) {
         if self
             .state
@@ -456,7 +456,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The place of a client in the network.
+    /// The network port that a client sends from and receives on.
     fn port_beside(&self, client: ClientId) -> Port {
         match self.clients[client.index()].place {
             Place::Beside(seat) => Port(seat.0),
@@ -467,7 +467,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 }
 
 impl RunState {
-    /// Messages between a client and the node beside it do not cross the network.
+    /// Messages between a client and its co-located node bypass the network.
     #[inline]
     fn passage(&self, link: Link) -> Passage {
         if link.from == link.to { Passage::Open } else { self.network.passage(link) }
@@ -478,9 +478,8 @@ impl RunState {
             return Fate::Arrives { after: Duration::ZERO, copy: None };
         }
         let drawn = match self.network.fate(link, self.now, position, size) {
-            // Clients speak over connections: their messages may be lost or delayed, but are not
-            // duplicated. Otherwise a redirect could settle one copy of a request while the other
-            // takes effect.
+            // Clients use connections, so their messages may be lost or delayed but are never duplicated. Otherwise one
+            // copy of a request could be refused with a redirect while the other took effect.
             Fate::Arrives { after, copy: _ } => Fate::Arrives { after, copy: None },
             fate => fate,
         };
@@ -504,7 +503,7 @@ impl RunState {
     }
 }
 
-/// The key of a client's draws.
+/// The key from which a client's random numbers are derived.
 const fn key(clients: Key, me: ClientId) -> Key {
     clients.about(me.0 as u64)
 }

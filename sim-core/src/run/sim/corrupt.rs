@@ -1,4 +1,4 @@
-//! Byzantine nodes: the beginning of a corruption, its effect on steps, and its end.
+//! Starts and ends Byzantine faults, and lets adversaries rewrite the steps of the affected nodes.
 
 use super::Simulation;
 use crate::contract::choice::Stream;
@@ -39,7 +39,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.intercepted = true;
     }
 
-    /// Marks a node as Byzantine: invariants and goals ignore it from now on.
+    /// Marks a node as Byzantine, so that properties ignore it from now on.
     fn mark_byzantine(&mut self, node: NodeId) {
         let mut known = true;
         for seat in &mut self.nodes {
@@ -78,8 +78,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             How::Mute | How::Replay | How::Equivocate | How::Parrot | How::Forge(_) => {
                 let forge = self.forgery(lie.how);
-                // Keyed by the kind of corruption and its time, not by its number in the schedule:
-                // removing another fault changes nothing.
+                // The key depends on the behaviour and the time rather than the fault's index, so that removing another
+                // fault does not change it.
                 let about = Key::new(lie.how.word()).about(self.state.now.as_nanos()).word();
                 self.add_adversary(
                     seat,
@@ -110,7 +110,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The protocol's forgery of this name. Equivocation uses the first one.
+    /// Looks up the protocol's message forger for a behaviour. Equivocation uses the first one.
     fn forgery(&self, how: How) -> Option<crate::environment::adversary::Forge<P>> {
         let mut forgeries = self.forgeries.iter();
         let found = match how {
@@ -121,7 +121,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         found.map(|(_, forge)| *forge)
     }
 
-    /// Shows an input to the adversaries of a seat, before its process gets it.
+    /// Shows an incoming message to a node's adversaries before the process receives it.
     pub(super) fn overhear(&mut self, seat: Seat, input: &Input<P>) {
         if let Input::Message { from, message } = input {
             let from = self.state.world.identity(*from);
@@ -136,7 +136,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: Seat) {
         let honest: Option<Vec<Effect<P>>> = self.trace.is_some().then(|| cx.effects().to_vec());
         for corruption in &mut self.nodes[seat.index()].adversaries {
-            // A decider has no say in the draws of an adversary.
+            // A decider cannot override an adversary's random choices.
             cx.choices_mut().decided_by(None, seat);
             cx.choices_mut().draw_from(corruption.choices);
             corruption.adversary.rewrite(cx);
@@ -145,7 +145,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         if let (Some(trace), Some(honest)) = (&mut self.trace, honest) {
             let lied = cx.effects();
-            // Messages need not be comparable, but all can be printed.
+            // Messages need not implement `PartialEq`, so their `Debug` output is compared.
             if format!("{honest:?}") != format!("{lied:?}") {
                 trace.happened(self.state.now, &Happening::Lied { seat, honest: &honest, lied });
             }
@@ -157,7 +157,7 @@ fn twin(world: &World, node: NodeId) -> Option<Seat> {
     world.seats_of(node).nth(1)
 }
 
-/// The ends of the links from a Byzantine node to its targets.
+/// The source and destination endpoints of the links from a Byzantine node to its targets.
 fn links(world: &World, node: NodeId, lie: &Lie) -> (Vec<Endpoint>, Vec<Endpoint>) {
     let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
     let targets = match &lie.towards {

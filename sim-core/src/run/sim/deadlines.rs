@@ -1,42 +1,45 @@
-//! The deadlines of liveness goals and of replies. Nothing here is generic, so it is compiled once.
+//! The deadlines of liveness properties ([`Goal`](crate::check::Goal)s) and of replies. Nothing here is generic, so it
+//! is compiled only once.
 
 use crate::check::builtin;
 use crate::environment::world::World;
 use crate::values::id::RequestId;
 use crate::values::time::{Duration, Time};
 
-/// The deadlines of a run, and which goals are still open.
+/// The deadlines of a run, and which liveness properties are still pending.
 #[derive(Default)]
 pub(super) struct Deadlines {
-    /// One for each goal, in the order of the goals.
+    /// The deadline of each liveness property, in the order in which they were registered.
     pub(super) goals: Vec<GoalDeadline>,
-    /// The number of goals that are not yet reached and need not last.
+    /// The number of properties that only have to hold once, and have not done so yet.
     pub(super) open: usize,
     pub(super) reply_within: Option<Duration>,
     last_fault: Time,
     end: Time,
-    /// When the next goal that was reached is looked at again.
+    /// The next time at which a satisfied property must be checked again.
     pub(super) look_again: Time,
-    /// Until when no goal has to be looked at: every event asks for it.
+    /// No property needs checking until after this time. Cached, because it is read after every event.
     pub(super) idle_until: Time,
     /// Whether a client was answered since the last fault. An earlier answer does not show that the
     /// cluster recovered.
     answered: bool,
-    /// The first request that its client gave up after the reply was due.
+    /// Describes the first request that a client abandoned after its reply was due.
     pub(super) given_up: Option<String>,
 }
 
 /// A request that violates the reply deadline.
 pub(super) struct Overdue {
     pub(super) how: String,
-    /// Whether it is reported at the end of the run only: a later violation may be more specific.
+    /// Whether to defer the report to the end of the run, in case a more specific violation follows.
     pub(super) only_at_the_end: bool,
 }
 
-/// A state that need not last must hold at some instant of the window after the last fault. If a fault stays until the
-/// end, such as a partition, it must hold in the last window of the run too: a state can survive the beginning of a fault
-/// for a moment, and then never come again. So that moment is never in the last window, which is at most as long as the
-/// first one, and as half of the time since the last fault.
+/// The deadline of one liveness property.
+///
+/// A property that need not last must hold at some instant in a window after the last fault. If a fault such as a
+/// partition persists until the end, the property must also hold in a final window at the end of the run, because it
+/// might hold just after the fault begins and then never again. To exclude that moment, the final window is no longer
+/// than the first one, and no longer than half the time since the last fault.
 pub(super) struct GoalDeadline {
     name: &'static str,
     within: Duration,
@@ -44,25 +47,25 @@ pub(super) struct GoalDeadline {
     pub(super) must_last: bool,
     pub(super) reached: bool,
     window: Window,
-    /// The request from which the deadline counts, if it no longer counts from the last fault.
+    /// The time of the last request, if the deadline is measured from it rather than from the last fault.
     last_request: Option<Time>,
-    /// What the run lacked at the deadline for the goal to be reachable.
+    /// The precondition that was not met at the deadline, if any.
     lacking: Option<String>,
 }
 
-/// The window in which a state is awaited.
+/// The time window in which a liveness property must hold.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Window {
-    /// The one after the last fault.
+    /// The window that follows the last fault.
     First,
-    /// This one, while the last window of the run has begun.
+    /// The first window, which now overlaps the final one.
     Both,
-    /// The last window of the run, which has this length.
+    /// The final window of the run, with its duration.
     Last(Duration),
 }
 
 impl Deadlines {
-    /// The deadlines of a run that has no goals yet.
+    /// Creates the deadlines of a run, initially without liveness properties.
     pub(super) fn new(world: &World, reply_within: Option<Duration>) -> Self {
         let (last_fault, end) = (world.calm_from(), world.end);
         let mut deadlines = Self { reply_within, last_fault, end, ..Self::default() };
@@ -70,7 +73,7 @@ impl Deadlines {
         deadlines
     }
 
-    /// Adds the deadline of the next goal.
+    /// Adds the deadline of a liveness property.
     pub(super) fn watch(&mut self, name: &'static str, within: Duration, must_last: bool) {
         let (deadline, reached, window) = (self.calm_after(within), false, Window::First);
         self.goals.push(GoalDeadline {
@@ -86,8 +89,7 @@ impl Deadlines {
         self.open_goals();
     }
 
-    /// A fault outside the schedule begins or ends: the deadlines after the last fault count from
-    /// now.
+    /// Restarts all deadlines from `now`, because an unscheduled fault has begun or ended.
     pub(super) fn fault_changed(&mut self, now: Time) {
         if now <= self.last_fault {
             return;
@@ -102,7 +104,7 @@ impl Deadlines {
         self.open_goals();
     }
 
-    /// Counts the goals that are open, and plans the last look at them.
+    /// Recounts the pending properties, and schedules the check of their final windows.
     fn open_goals(&mut self) {
         self.open = self.goals.iter().filter(|watched| watched.is_open()).count();
         let calm = self.end.since(self.last_fault);
@@ -115,14 +117,14 @@ impl Deadlines {
     #[inline]
     pub(super) fn update_idle(&mut self) {
         self.idle_until = match self.look_again {
-            // Not at the same instant: several faults may end together.
+            // Checking starts after this instant, because several faults may end together.
             _ if self.open > 0 => self.last_fault,
             Time::MAX => Time::MAX,
             again => Time::from_nanos(again.as_nanos().saturating_sub(1)),
         };
     }
 
-    /// Opens the goals again whose last window begins.
+    /// Marks properties as pending again when their final window begins.
     pub(super) fn open_again(&mut self, now: Time) {
         let calm = self.end.since(self.last_fault);
         for watched in &mut self.goals {
@@ -145,7 +147,7 @@ impl Deadlines {
         self.last_fault
     }
 
-    /// Gives a goal its full time after a request; returns whether that moves its deadline.
+    /// Measures a property's deadline from a request, and returns whether that extends it.
     pub(super) fn count_from_request(&mut self, goal: usize, request: Time) -> bool {
         let watched = &mut self.goals[goal];
         let deadline = request.saturating_add(watched.within);
@@ -156,12 +158,12 @@ impl Deadlines {
         is_later
     }
 
-    /// Removes the deadline of a goal that cannot be reached, for this reason.
+    /// Removes the deadline of a property whose precondition is not met, and records the reason.
     pub(super) fn waive(&mut self, goal: usize, lacking: String) {
         (self.goals[goal].deadline, self.goals[goal].lacking) = (Time::MAX, Some(lacking));
     }
 
-    /// The first goal that was not met, but whose deadline was moved beyond the end of the run, and the reason.
+    /// The first unsatisfied property whose deadline was moved beyond the end of the run, and the reason.
     pub(super) fn unchecked(&self) -> Option<(&'static str, String)> {
         let mut moved = self.goals.iter().filter(|it| it.deadline > self.end && !it.is_settled());
         moved.find_map(|goal| {
@@ -177,7 +179,7 @@ impl Deadlines {
         })
     }
 
-    /// The name of a goal that was missed, by its index, and the explanation.
+    /// Returns the name of a property that missed its deadline, and the violation message.
     pub(super) fn missed(&self, goal: usize, waiting_for: &str) -> (&'static str, String) {
         let GoalDeadline { name, within, deadline, window, last_request, .. } = self.goals[goal];
         if last_request.is_some() {
@@ -195,7 +197,7 @@ impl Deadlines {
         (name, format!("not satisfied within {within} of the last fault: {waiting_for}"))
     }
 
-    /// The properties that were judged in a run with this end.
+    /// The names of the properties that could be checked in a run that ends at `end`.
     pub(super) fn judged(&self, end: Time) -> Vec<&'static str> {
         let goals = self.goals.iter().filter(|it| it.is_settled() || it.deadline <= end);
         let in_time = |&within: &Duration| self.calm_after(within) < end && self.answered;
@@ -203,7 +205,7 @@ impl Deadlines {
         goals.map(|watched| watched.name).chain(reply.map(|_| builtin::REPLY)).collect()
     }
 
-    /// The first instant at which a deadline of this length has passed since the last fault.
+    /// The time that is `within` after the last fault.
     const fn calm_after(&self, within: Duration) -> Time {
         self.last_fault.saturating_add(within)
     }
@@ -213,8 +215,8 @@ impl Deadlines {
         Some(arrived.max(self.last_fault).saturating_add(self.reply_within?))
     }
 
-    /// How a request that still waits at the end violates the reply deadline, if it does. It has no id while it waits for
-    /// its client.
+    /// Returns a violation message if a request that is unanswered at the end of the run is overdue. `id` is `None` for
+    /// a request that is still queued at its client.
     pub(super) fn judge_open(
         &self,
         id: Option<RequestId>,
@@ -232,7 +234,7 @@ impl Deadlines {
         })
     }
 
-    /// How an operation that ends now violates the reply deadline, if it does.
+    /// Checks an operation that has just ended against the reply deadline.
     pub(super) fn judge_answer(
         &mut self,
         now: Time,
@@ -247,8 +249,8 @@ impl Deadlines {
                 Overdue { how: format!("was answered only after {took}"), only_at_the_end: false }
             })
         } else {
-            // Requests that were sent before the deadline applied may be given up before their
-            // reply is due.
+            // A client may abandon a request from before the cluster had to recover, as long as the reply is not yet
+            // due.
             let only_at_the_end = arrived < self.calm_after(within);
             let overdue = || Overdue { how: "was not answered".into(), only_at_the_end };
             (!only_at_the_end || now > due).then(overdue)
@@ -256,7 +258,7 @@ impl Deadlines {
     }
 }
 
-/// A length rounded down to microseconds, or to milliseconds from one second on.
+/// Rounds a duration down to microseconds, or to milliseconds if it is at least a second.
 const fn rounded(length: Duration) -> Duration {
     let nanos = length.as_nanos();
     Duration::from_nanos(nanos - nanos % if nanos < 1_000_000_000 { 1_000 } else { 1_000_000 })
@@ -268,12 +270,12 @@ impl GoalDeadline {
         !self.reached && !self.must_last
     }
 
-    /// Whether it was reached, and need not last.
+    /// Whether the property has been satisfied and does not have to stay true.
     const fn is_settled(&self) -> bool {
         self.reached && !self.must_last
     }
 
-    /// The length of its last window in a run that is calm for so long, if the window is still to come.
+    /// The duration of the final window, if it has yet to begin. `calm` is the time from the last fault to the end.
     fn window_to_come(&self, end: Time, calm: Duration) -> Option<Duration> {
         let is_judged = self.deadline <= end && !self.must_last;
         let half = rounded(Duration::from_nanos(calm.as_nanos() / 2));
@@ -281,7 +283,7 @@ impl GoalDeadline {
     }
 }
 
-/// The instant so long before another one.
+/// Subtracts a duration from a time, saturating at zero.
 const fn before(time: Time, length: Duration) -> Time {
     Time::from_nanos(time.as_nanos().saturating_sub(length.as_nanos()))
 }

@@ -1,4 +1,4 @@
-//! Disks at work: flushes, syncs and their results.
+//! Executes flushes and syncs, and delivers their results.
 
 use super::{Event, Simulation};
 use crate::contract::client::Client;
@@ -12,9 +12,9 @@ use crate::values::chance::Delay;
 use crate::values::id::Seat;
 use crate::values::time::Duration;
 
-/// The state of a flush after its start.
+/// The immediate result of starting a flush.
 pub(super) enum Barrier {
-    /// It is over: everything was durable already.
+    /// All writes are already durable.
     Over,
     /// The process has to wait.
     Waits,
@@ -67,7 +67,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         ask(self.state.decider.as_ref(), drawn, |decider, drawn| decider.fsync(seat, drawn))
     }
 
-    /// A flush is over: applies the effects after it.
+    /// Completes a flush, and applies the effects that were waiting for it.
     #[inline(never)]
     pub(super) fn durable(&mut self, seat: Seat, incarnation: u32, upto: u64) {
         let node = &mut self.nodes[seat.index()];
@@ -85,7 +85,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.notice_persisted(seat);
         }
         let node = &self.nodes[seat.index()];
-        // The disk works on while the process is paused.
+        // The disk keeps working while the process is paused, but the step must wait.
         if node.status == Status::Up {
             self.resume_step(seat);
         }
@@ -107,14 +107,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.input(seat, || Input::Disk { done: done(tag, failed) });
     }
 
-    /// A sync failed: drops the writes that it covered, or some of them. Says whether it covered
-    /// any.
+    /// Drops some or all of the writes that a failed sync covered. Returns whether it covered any.
     #[cold]
     fn forget_unsynced(&mut self, seat: Seat, upto: u64) -> bool {
         let node = &mut self.nodes[seat.index()];
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
-        // Below the key for the remains of a crash, which draws from that key directly.
+        // A child of the key that a crash uses to pick the surviving writes, so that the two are independent.
         let mut draw = about.about(0).about(upto).draw();
         let say = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
         let mut losses = Vec::new();

@@ -1,4 +1,4 @@
-//! Faults: the beginning and the end of each kind.
+//! Starts and ends each kind of fault.
 
 use super::lifecycle::Cache;
 use super::{RunState, Simulation};
@@ -13,7 +13,7 @@ use crate::run::node::Status;
 use crate::values::id::Seat;
 use crate::values::time::Time;
 
-/// The key of the place of a mid-step crash; the families of a swarm have small numbers.
+/// Selects the random stream for mid-step crash points. It is large to avoid the streams of a swarm's fault families.
 const MID_STEP: u64 = u64::MAX;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
@@ -93,7 +93,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
-                    // The mid-step crash is still pending: no step with effects has come.
+                    // The mid-step crash is still pending, because no step has had any effects since.
                     if *mid_step && self.nodes[seat.index()].has_pending_crash() {
                         self.crash(seat);
                     }
@@ -126,13 +126,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | FaultKind::Start { .. }
             | FaultKind::Leave { .. }
             | FaultKind::Jump { .. }
-            // The end was already taken into account at the beginning.
+            // The end of the stop was already applied when it began.
             | FaultKind::ClockStops { .. }
             | FaultKind::Heal => {}
         }
     }
 
-    /// The context of all handlers.
     fn context(&mut self) -> &mut Context<P> {
         self.cx.as_mut().expect("the context is here between two steps")
     }
@@ -161,8 +160,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         self.state.counters.fault(Family::Crash);
         if mid_step {
-            // Keyed by time and seat, not by its number in the schedule: removing another fault
-            // changes nothing.
+            // The key depends on the time and the node rather than the fault's index, so that removing another fault
+            // does not change it.
             let about = self.state.keys.nemesis.about(MID_STEP).about(self.state.now.as_nanos());
             self.nodes[seat.index()].pending_crash = Some(about.about(u64::from(seat.0)).draw());
         } else {
@@ -170,7 +169,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Upgrades a node. A process that is already down gets the new constants when it starts.
+    /// Upgrades a node. A process that is already down gets the new configuration when it starts.
     fn begin_upgrade(&mut self, fault: u32, seat: Seat, to: u32, at_once: bool) {
         let node = &mut self.nodes[seat.index()];
         if node.status == Status::Left {
@@ -230,7 +229,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         alive
     }
 
-    /// Delivers the messages that no clog holds back any longer, in the order of their arrival.
+    /// Delivers the held messages whose links are no longer clogged, in their original order.
     fn release_held(&mut self) {
         let held = std::mem::take(&mut self.held);
         for (link, event) in held {

@@ -1,4 +1,4 @@
-//! The start and the crash of a process.
+//! Starts and crashes processes.
 
 use super::{Code, Simulation};
 use crate::contract::choice::Stream;
@@ -20,7 +20,7 @@ pub(super) enum Cache {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Starts a new process in the seat, with the disk of the last one.
+    /// Starts a new process, which recovers from the disk that the previous one left.
     pub(super) fn start(&mut self, seat: Seat) {
         let node = &mut self.nodes[seat.index()];
         if node.status.is_alive() || node.status == Status::Left {
@@ -84,8 +84,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Decides what becomes of the unsynced writes of a seat. Returns the lost ones if the run is
-    /// traced.
+    /// Decides which of a node's unsynced writes survive. Returns descriptions of the lost ones if the run is traced.
     pub(super) fn leave_disk(&mut self, seat: Seat, cache: Cache) -> Vec<String> {
         let node = &mut self.nodes[seat.index()];
         let about =

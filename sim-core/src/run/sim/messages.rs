@@ -58,7 +58,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         );
     }
 
-    /// Sends to every seat with this identity: twins share it.
+    /// Sends a message to a node, and to any twin that shares its identity.
     #[inline]
     fn send_to(&mut self, from: Seat, node: NodeId, hash: u64, message: &P::Message) {
         self.check_receiver(node);
@@ -110,7 +110,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         });
     }
 
-    /// Queues the arrival of a message, request or reply according to its fate.
+    /// Queues the arrival of a message, request or reply, or counts its loss.
     #[inline(always)]
     pub(super) fn travel(&mut self, to: Endpoint, fate: Fate, event: impl Fn() -> Event<P>) {
         self.emit(|| Happening::Fate { to, fate });

@@ -1,4 +1,4 @@
-//! The properties of a run: invariants, liveness goals and the reply deadline.
+//! Checks the properties of a run: invariants, liveness properties and the reply deadline.
 
 use super::Simulation;
 use crate::check::{Goal, Invariant, Step, Upcoming, builtin};
@@ -27,12 +27,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             || self.state.traps.is_some();
     }
 
-    /// Shows a step to the properties. A step that a crash cut short has no state (rule 13).
+    /// Passes a step to the properties. If a crash interrupted the step, they see its effects but no state (rule 13).
     pub(super) fn judge(&mut self, seat: Seat, effects: &[Effect<P>], complete: bool) {
         let node = &self.nodes[seat.index()];
         let state = if complete { node.process.as_ref() } else { None };
         if node.is_byzantine {
-            // Properties are guarantees to correct nodes only.
+            // Properties only apply to correct nodes.
             if let (Some(trace), Some(state)) = (&mut self.trace, state) {
                 trace.happened(self.state.now, &Happening::Stepped { seat, state });
             }
@@ -85,7 +85,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.network.is_disturbed() || self.nodes.iter().any(is_hurt)
     }
 
-    /// Opens the goals again whose last window begins, if a fault stays until the end.
+    /// Starts the final window of the liveness properties, if a fault persists until the end of the run.
     #[cold]
     fn look_again(&mut self) {
         if self.has_fault() {
@@ -112,14 +112,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
         self.state.deadlines.update_idle();
         match late {
-            // Another goal may be late too, or this one may have been met before its new deadline.
+            // Another property may be late too, or this one may have been satisfied before its new deadline.
             Some(index) if self.moves_deadline(index) => self.check_open_goals(),
             Some(index) => self.miss_goal(index),
             None => {}
         }
     }
 
-    /// Moves the deadline of a goal that is late, if the run has not given it what it needs; returns whether it did.
+    /// Extends or removes the deadline of a late property if its preconditions were not met, and returns whether it
+    /// did.
     #[cold]
     fn moves_deadline(&mut self, index: usize) -> bool {
         let (_, _, goal) = &self.properties.goals[index];
@@ -131,7 +132,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         last.is_some_and(|last| self.state.deadlines.count_from_request(index, last.invoked.time))
     }
 
-    /// Whether a goal is missed, at the end of the run.
+    /// Whether a liveness property has missed its deadline. Only valid at the end of the run.
     fn is_missed(&self, index: usize) -> bool {
         let (watched, (_, _, goal)) =
             (&self.state.deadlines.goals[index], &self.properties.goals[index]);
@@ -147,7 +148,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.violate(name, None, message);
     }
 
-    /// Judges the properties that need the whole run.
+    /// Checks the properties that depend on the whole run.
     #[inline(never)]
     pub(super) fn finish(&mut self) {
         if self.state.violation.is_some() {
@@ -168,7 +169,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The liveness goals that were judged: those whose deadline lies within the run.
+    /// The names of the liveness properties that were checked, which are those whose deadline is within the run.
     ///
     /// ```
     /// use sim_core::check::{Goal, Step};
@@ -205,7 +206,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.deadlines.unchecked()
     }
 
-    /// The first violation of the reply deadline that shows when the run ends.
+    /// The first violation of the reply deadline among those that are reported at the end of the run.
     fn overdue_at_end(&mut self) -> Option<String> {
         self.state.deadlines.reply_within?;
         if let Some(message) = self.state.deadlines.given_up.take() {
@@ -235,14 +236,14 @@ impl<P: Protocol> Properties<P> {
         Self { invariants, goals, input_observers }
     }
 
-    /// A handler of a correct node is about to be called.
+    /// Notifies the invariants that a correct node is about to handle an input.
     pub(super) fn before_step(&mut self, step: &Upcoming<'_, P>) {
         for &position in &self.input_observers {
             self.invariants[position].1.before_step(step);
         }
     }
 
-    /// A request reaches a node.
+    /// Notifies the invariants that a request has reached a node.
     #[inline]
     pub(super) fn requested(&mut self, now: Time, node: &Node<P>, id: RequestId, of: &P::Request) {
         if !node.is_byzantine {
@@ -252,13 +253,13 @@ impl<P: Protocol> Properties<P> {
         }
     }
 
-    /// A node is Byzantine from now on.
+    /// Notifies all properties that a node has become Byzantine.
     pub(super) fn corrupted(&mut self, time: Time, node: NodeId) {
         self.invariants.iter_mut().for_each(|(_, invariant)| invariant.corrupted(node));
         self.goals.iter_mut().for_each(|(_, _, goal)| goal.corrupted(time, node));
     }
 
-    /// A process crashed.
+    /// Notifies the liveness properties that a process has crashed.
     pub(super) fn crashed(&mut self, time: Time, node: NodeId) {
         self.goals.iter_mut().for_each(|(_, _, goal)| goal.crashed(time, node));
     }

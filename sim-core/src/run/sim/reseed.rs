@@ -1,5 +1,4 @@
-//! A new seed for the rest of a run: how it would have gone on if random draws had come out
-//! differently from some instant on.
+//! Changes the seed in the middle of a run, to explore other ways in which it could have continued.
 
 use super::Simulation;
 use crate::contract::client::Client;
@@ -8,11 +7,11 @@ use crate::values::id::Seat;
 use crate::values::rng::{Key, Keys};
 use crate::values::time::Time;
 
-/// Derives all draws from another seed, from an instant on.
+/// Switches to another seed at a given time.
 ///
-/// Earlier draws stay: the fault schedule, clock errors, the fate of messages in flight, timers
-/// that are set, and the draws of a client about an operation in progress. Draws are keyed by their
-/// purpose (rule 6), so the seed of the run itself changes nothing.
+/// Earlier decisions are kept: the fault schedule, clock errors, the delivery of messages in flight, pending timers,
+/// and a client's choices for an operation in progress. Random numbers are keyed by their purpose (rule 6), so
+/// switching to the run's own seed has no effect.
 ///
 /// ```
 /// use sim_core::sim::Reseed;
@@ -37,17 +36,16 @@ use crate::values::time::Time;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Reseed {
-    /// The instant of the change, included.
+    /// The first instant at which the new seed applies.
     pub at: Time,
     /// The new seed. If several reseeds have the same instant, the last one counts.
     pub seed: u64,
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Plans the changes of seed. They are not events of the run: they are not counted, and take no
-    /// arrival number.
+    /// Schedules the seed changes. They are not counted as events, and do not use up arrival numbers.
     pub(super) fn plan_reseeds(&mut self, reseeds: &[Reseed]) {
-        // Entries of one instant leave the queue in the order of their slots.
+        // Simultaneous entries leave the queue in slot order, which here is the order of insertion.
         for &Reseed { at, seed } in reseeds {
             self.queue.push_before_all(at, super::Event::Reseed { seed });
         }
@@ -79,13 +77,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The key of the draws of the process in a seat.
+    /// The key from which a process's random numbers are derived.
     pub(super) fn process_key(&self, seat: Seat) -> Key {
         let incarnation = self.nodes[seat.index()].incarnation;
         self.state.keys.nodes.about(u64::from(seat.0)).about(u64::from(incarnation))
     }
 
-    /// The key of the draws of the adversaries in a seat.
+    /// The key from which the random numbers of a node's adversaries are derived.
     pub(super) fn adversary_key(&self, seat: Seat) -> Key {
         self.state.keys.adversary.about(u64::from(seat.0))
     }

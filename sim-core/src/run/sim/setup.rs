@@ -1,4 +1,4 @@
-//! The parts of a run.
+//! The inputs from which a simulation is created.
 
 use std::rc::Rc;
 
@@ -14,7 +14,7 @@ use crate::values::id::RequestId;
 use crate::values::rng::Draw;
 use crate::values::time::Duration;
 
-/// Draws the next task of a client.
+/// A function that generates a client's next task at random.
 ///
 /// ```
 /// use std::rc::Rc;
@@ -62,11 +62,11 @@ pub type Workload<T> = dyn Fn(RequestId, &mut Draw) -> T;
 pub struct Setup<P: Protocol, C: Client<P>> {
     /// The source of all randomness.
     pub seed: u64,
-    /// The world.
+    /// The environment: network, disks, clocks, clients and faults.
     pub world: World,
     /// The config of each node.
     pub cluster: Cluster<P::Config>,
-    /// The configs that nodes are upgraded to, as the faults number them.
+    /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
     pub upgrades: Vec<P::Config>,
     /// The workload of the clients. `None` if only a script sends requests.
     pub workload: Option<Rc<Workload<C::Task>>>,
@@ -74,7 +74,7 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     pub script: Vec<Scripted<C::Task, C::Told>>,
     /// The properties that must hold after every step, by name.
     pub invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
-    /// The states that must be reached within a time after the last fault, by name.
+    /// The liveness properties, each with its name and its deadline after the last fault.
     pub goals: Vec<(&'static str, Duration, Box<dyn Goal<P>>)>,
     /// The longest time from a request, or from the last fault if that is later, to its reply.
     pub reply_within: Option<Duration>,
@@ -82,14 +82,14 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     pub decider: Option<SharedDecider>,
     /// Changes of the seed during the run.
     pub reseeds: Vec<Reseed>,
-    /// The forged messages of this protocol, by name.
+    /// The functions that forge this protocol's messages, by name.
     pub forgeries: Vec<(&'static str, Forge<P>)>,
-    /// The adversarial schedulers of this protocol, by name; the world chooses one.
+    /// The adversarial schedulers of this protocol, by name. The network settings select one.
     pub schedulers: Vec<(&'static str, PutsOff<P>)>,
 }
 
 impl<P: Protocol, C: Client<P>> Setup<P, C> {
-    /// A run without clients, in which only the built-in properties are judged.
+    /// Creates a setup without clients, in which only the built-in properties are checked.
     pub fn new(seed: u64, world: World, cluster: Cluster<P::Config>) -> Self {
         Self {
             seed,

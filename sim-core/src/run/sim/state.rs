@@ -33,7 +33,7 @@ pub(super) struct RunState {
     pub(super) at_this_instant: u32,
     pub(super) network: Network,
     pub(super) positions: Positions,
-    /// The operations, by their place in the history, that had arrived before they were invoked.
+    /// The history index and arrival time of each operation that had to wait before it was invoked.
     pub(super) late: Vec<(usize, Time)>,
     pub(super) begins_when_free: bool,
     pub(super) deadlines: Deadlines,
@@ -45,15 +45,15 @@ pub(super) struct RunState {
     pub(super) decider: Option<SharedDecider>,
     /// Whether a decider, a trap or a Byzantine node can change steps.
     pub(super) intercepted: bool,
-    /// Whether an invariant, a goal, a trace or a trap observes steps.
+    /// Whether a property, a trace or a trap observes completed steps.
     pub(super) observed: bool,
-    /// The traps of the world, if it has any.
+    /// The state of the traps, or `None` if there is no trap that can still fire.
     pub(super) traps: Option<Box<Traps>>,
-    /// The reply to swap, if one is to be.
+    /// Set if one reply is to be swapped to test the properties.
     pub(super) swap: Option<Box<Swap>>,
     /// The number of crashes outside the fault schedule.
     pub(super) unplanned_crashes: u32,
-    /// The seat whose handler runs: a panic is attributed to it.
+    /// The process whose handler is running, to which a panic is attributed.
     pub(super) running: Option<Seat>,
     /// A handler panicked, so the state of this simulation is unreliable (rule 12).
     pub(super) poisoned: bool,
@@ -121,10 +121,10 @@ impl RunState {
         swap(&mut self.firsts, &mut last.firsts);
     }
 
-    /// Lists the events that the world schedules, in the order in which they must be queued.
+    /// Lists the initial events, in the order in which they must be queued.
     ///
-    /// At one instant, faults come first, then processes, then clients. Only faults that hit
-    /// processes at the start come after the processes: before, there would be none to hit.
+    /// Among simultaneous events, faults come first, then process starts, then clients. The exception is a fault that
+    /// hits a process at time zero, which must wait until that process exists.
     pub(super) fn plan_beginning(&self, plan: &mut dyn FnMut(Time, Planned)) {
         for (number, fault) in (0..).zip(&self.world.faults) {
             if !strikes_at_once(fault) {
@@ -167,7 +167,7 @@ impl RunState {
         Some(self.late[index].1)
     }
 
-    /// Counts a coverage point. Few effects are one: inlined, it costs the others registers.
+    /// Counts a coverage point. Not inlined, because this effect is rare and would slow down the common ones.
     #[inline(never)]
     pub(super) fn reach(&mut self, point: &'static str) {
         self.counters.reached(point);

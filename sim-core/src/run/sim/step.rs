@@ -1,4 +1,4 @@
-//! Steps: a handler is called, its effects take place one after another, and the step is judged.
+//! Executes one step: calls a handler, applies its effects in order, and checks the result.
 
 use super::disks::Barrier;
 use super::unplanned::InputKind;
@@ -14,14 +14,14 @@ use crate::values::chance::Delay;
 use crate::values::hash::content;
 use crate::values::id::{Endpoint, Seat};
 
-/// Kinds of effects in the fingerprint, as [`Effect::discriminant`] numbers them.
+/// The fingerprint tags of the common effects. They must match [`Effect::discriminant`].
 pub(super) const SEND: u64 = 1 << 56;
 const SET_TIMER: u64 = 2 << 56;
 const FLUSH: u64 = 7 << 56;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Hands an input to a process, or queues it while the process is busy or paused. Says whether
-    /// there is a process.
+    /// Passes an input to a process, or queues it if the process is busy or paused. Returns `false` if the process is
+    /// not alive.
     #[inline(always)]
     pub(super) fn input(&mut self, seat: Seat, input: impl FnOnce() -> Input<P>) -> bool {
         let node = &mut self.nodes[seat.index()];
@@ -183,7 +183,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let halts = cx.truncate_at_halt();
         let node = &self.nodes[seat.index()];
         let effects = cx.effects().len();
-        // A step without effects has no middle: the crash waits for the next step with effects.
+        // A step without effects cannot be interrupted, so the crash waits for the next step that has some.
         let crashes = node.pending_crash.is_some() && effects > 0;
         let crash_after =
             if crashes { self.crash_point(seat, effects) } else { halts.then_some(effects) };
@@ -197,7 +197,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         crash_after
     }
 
-    /// The number of effects after which a pending mid-step crash falls.
+    /// Picks how many effects are applied before a pending mid-step crash.
     fn crash_point(&mut self, seat: Seat, effects: usize) -> Option<usize> {
         let mut draw = self.nodes[seat.index()].pending_crash.take()?;
         let drawn = draw.index(effects + 1);
@@ -219,7 +219,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let mut left = cx.effects()[applied..end].iter();
         while let Some(effect) = left.next() {
             self.emit(|| Happening::Effect { seat, effect });
-            // Hashing and cloning are code of the protocol too, so a panic here is the protocol's.
+            // `running` stays set here, because a panic in a message's `Hash` or `Clone` is the protocol's fault too.
             let barrier = self.perform(seat, effect);
             if !matches!(barrier, Barrier::Over) {
                 let applied = end - left.len() - 1;
@@ -253,7 +253,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.apply(cx, seat, applied, crash_after);
     }
 
-    /// Keeps the rest of a step while the process waits for its disk, or because it crashes.
+    /// Saves the unfinished step of a process that is waiting for its disk or is about to crash.
     fn suspend(
         &mut self,
         cx: &mut Context<P>,
@@ -268,7 +268,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.running = None;
     }
 
-    /// Applies the effects after a barrier that is over.
+    /// Applies the rest of a suspended step once its flush has completed.
     pub(super) fn resume_step(&mut self, seat: Seat) {
         let node = &mut self.nodes[seat.index()];
         if node.suspended.as_ref().is_some_and(|step| !step.durable) {
@@ -279,14 +279,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.state.running = Some(seat);
             let mut cx = self.take_context();
             self.spare.push(std::mem::replace(cx.effects_mut(), step.effects));
-            // The barrier takes effect only now: an earlier crash would have cut it off (rule 13).
+            // The flush only counts as applied now, because an earlier crash would have interrupted it (rule 13).
             self.apply_rest(&mut cx, seat, step.applied + 1, step.crash_after);
             self.put_back(cx);
         }
         self.catch_up(seat);
     }
 
-    /// Keeps an effect buffer for a later step that is suspended.
+    /// Keeps an effect buffer for reuse by a later suspended step.
     pub(super) fn recycle(&mut self, mut effects: Vec<Effect<P>>) {
         effects.clear();
         self.spare.push(effects);

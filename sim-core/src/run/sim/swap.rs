@@ -1,4 +1,4 @@
-//! A reply swapped for another one: a test of the properties, which have to notice it.
+//! Tests the properties themselves, by substituting a wrong reply that they should detect.
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -12,12 +12,12 @@ use crate::values::rng::{Draw, Keys};
 use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
-/// Swaps one reply of a correct node for another one that the same kind of request got earlier in the run.
+/// Replaces one reply of a correct node with a different reply that was given earlier to the same kind of request.
 pub(super) struct Swap {
     draw: Draw,
-    /// The swap follows this instant.
+    /// The earliest time at which the swap happens.
     after: Time,
-    /// The latest request of each client, by its number and kind.
+    /// The sequence number and kind of each client's latest request.
     asked: SmallMap<ClientId, (u32, usize)>,
     kinds: Vec<Kind>,
     /// The kind whose reply is swapped.
@@ -28,11 +28,11 @@ pub(super) struct Swap {
 /// A kind of request, and the different replies to it.
 struct Kind {
     name: String,
-    /// Each with its hash.
+    /// The distinct replies seen so far, with their hashes.
     replies: Vec<(u64, Box<dyn Any>)>,
 }
 
-/// The most replies that are remembered for a kind of request.
+/// The maximum number of replies that are remembered for each kind of request.
 const MEMORY: usize = 64;
 
 impl Swap {
@@ -50,7 +50,7 @@ impl Swap {
         Some(&self.kinds[kind].name)
     }
 
-    /// A request reaches a node.
+    /// Records the kind of a request that has reached a node.
     pub(super) fn requested(&mut self, id: RequestId, request: &dyn Debug) {
         let name = kind_of(&format!("{request:?}"));
         let known = self.kinds.iter().position(|kind| kind.name == name);
@@ -72,7 +72,7 @@ impl Swap {
         }
     }
 
-    /// Remembers a reply, which has this hash. Returns the reply that takes its place, if it is swapped.
+    /// Records a reply and its hash. Returns the replacement if this is the reply to swap.
     fn replied(
         &mut self,
         now: Time,
@@ -97,7 +97,7 @@ impl Swap {
     }
 }
 
-/// The kind of a printed request: its words, without numbers and the names of keys and nodes.
+/// Classifies a request by the words in its `Debug` output, ignoring numbers and the names of keys and nodes.
 fn kind_of(request: &str) -> String {
     let words = request.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
     let is_word =

@@ -1,4 +1,4 @@
-//! Traps in a run: what triggers them, and the faults that they cause.
+//! Detects the triggers of traps during a run, and injects their faults.
 
 use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
@@ -16,22 +16,22 @@ use crate::values::id::Seat;
 use crate::values::rng::Draw;
 use crate::values::time::{Duration, Time};
 
-/// The key of the draws of traps; the families of a swarm have small numbers.
+/// Selects the random stream for traps. It is large to avoid the streams of a swarm's fault families.
 const TRAPS: u64 = u64::MAX - 1;
 
 /// The state of all traps of a run.
 pub(super) struct Traps {
     states: Vec<State>,
-    /// Of each seat: the incarnation and the role that were seen last.
+    /// The last observed incarnation and role of each process.
     roles: Vec<(u32, &'static str)>,
 }
 
 #[derive(Clone, Default)]
 struct State {
-    /// How often its trigger has occurred.
+    /// How many times the trigger has occurred.
     seen: u64,
     sprung: u32,
-    /// The earliest time at which it may spring again.
+    /// The earliest time at which the trap may fire again.
     ready: Time,
 }
 
@@ -63,7 +63,7 @@ impl Occurrence<'_> {
 type FindTrigger<'a> = dyn Fn(&Traps, &Trigger) -> Option<Option<usize>> + 'a;
 
 impl Traps {
-    /// The traps of a world, if it has any.
+    /// Creates the initial state, or returns `None` if there are no traps.
     pub(super) fn of(world: &World) -> Option<Box<Self>> {
         if world.traps.is_empty() {
             return None;
@@ -79,7 +79,7 @@ impl Traps {
         (self.roles[seat.index()] != (node.incarnation, role)).then_some(role)
     }
 
-    /// Counts an occurrence of a trap's trigger; returns its ordinal if the trap may spring.
+    /// Counts an occurrence of a trap's trigger, and returns its ordinal if the trap is allowed to fire.
     fn count(&mut self, number: usize, trap: &Trap, now: Time) -> Option<u64> {
         if now < trap.from || now >= trap.until {
             return None;
@@ -92,7 +92,7 @@ impl Traps {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Springs the traps for a role that a process has taken in the step that is now complete.
+    /// Fires the traps that wait for a role, if the process took that role in the step that has just completed.
     #[cold]
     pub(super) fn notice_role(&mut self, seat: Seat) {
         let Some(role) = self.new_role(seat) else { return };
@@ -102,8 +102,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.notice(seat, None, Occurrence::Role(role));
     }
 
-    /// Arms a trap for the node that has a role. If several nodes have it, one is drawn. If none
-    /// has it, the next node that takes the role springs the trap.
+    /// Fires a trap at the node that currently has its role, choosing at random if there are several. If there is none,
+    /// the next node to take the role triggers it.
     #[cold]
     pub(super) fn spring_for_current_role(&mut self, number: usize) {
         let role_of = |seat: Seat| self.nodes[seat.index()].process.as_ref().map(P::role);
@@ -113,7 +113,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The role of a process, if it is new.
+    /// The role of a process, if it has changed since it was last observed.
     fn new_role(&self, seat: Seat) -> Option<&'static str> {
         self.state.traps.as_ref()?.new_role(seat, &self.nodes[seat.index()])
     }
@@ -128,7 +128,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.notice(seat, None, Occurrence::Persisted);
     }
 
-    /// Springs traps on a message that is sent; returns the fate of the message.
+    /// Fires the traps that wait for this kind of message, and returns what happens to the message.
     #[cold]
     pub(super) fn notice_message(&mut self, from: Seat, to: Seat, kind: Kind, drawn: Fate) -> Fate {
         self.notice(from, Some(to), Occurrence::Message(kind));
@@ -139,8 +139,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         fate
     }
 
-    /// Springs traps on a step whose handler has returned. If one cuts the step: the crash, and the
-    /// latest time at which the process must be back.
+    /// Fires the traps that wait for this step, after its handler has returned. If one interrupts the step, returns the
+    /// crash and the time by which the process must restart.
     #[cold]
     pub(super) fn notice_step(
         &mut self,
@@ -157,7 +157,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         })
     }
 
-    /// Springs the traps for something that has just occurred, if they cause faults.
+    /// Fires the fault-injecting traps that wait for this occurrence, and queues their faults.
     #[inline(never)]
     fn notice(&mut self, seat: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
         let first = self.state.world.faults.len();
@@ -185,7 +185,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 }
 
 impl RunState {
-    /// Springs a trap for one of the nodes that have its role, and returns that node's seat.
+    /// Fires a trap at one of the nodes that have its role, and returns that node's seat.
     fn spring_for_current_role(
         &mut self,
         number: usize,
@@ -204,7 +204,7 @@ impl RunState {
         Some(it)
     }
 
-    /// Springs the traps that respond to this occurrence with a fault.
+    /// Fires the traps that respond to this occurrence with a fault.
     fn spring_all(&mut self, it: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
@@ -217,7 +217,7 @@ impl RunState {
         }
     }
 
-    /// Springs the traps that tamper with a message. Returns its fate, and how many traps sprang.
+    /// Fires the traps that tamper with a message. Returns what happens to the message, and how many traps fired.
     fn tamper(&mut self, kind: Kind, drawn: Fate) -> (Fate, usize) {
         let (mut fate, mut times) = (drawn, 0);
         for number in 0..self.world.traps.len() {
@@ -235,8 +235,8 @@ impl RunState {
         (fate, times)
     }
 
-    /// Springs the traps that crash a process in the middle of a step with this many effects.
-    /// Returns the earliest crash, and the latest time at which the process must restart.
+    /// Fires the traps that crash a process in the middle of a step with this many effects. Returns the earliest crash,
+    /// and the time by which the process must restart.
     fn cut_step(&mut self, effects: usize, find: &FindTrigger<'_>) -> Option<(MidStepCrash, Time)> {
         let mut cut: Option<(MidStepCrash, Time)> = None;
         for number in 0..self.world.traps.len() {
@@ -257,7 +257,7 @@ impl RunState {
         cut
     }
 
-    /// Counts an occurrence of a trap's trigger; returns its draws if the trap springs.
+    /// Counts an occurrence of a trap's trigger. If the trap fires, returns the generator for the details of its fault.
     fn springs(&mut self, number: usize) -> Option<Draw> {
         let trap = &self.world.traps[number];
         let seen = self.traps.as_mut()?.count(number, trap, self.now)?;
@@ -310,7 +310,7 @@ fn place<P: Protocol>(when: &Trigger, effects: &[Effect<P>], mut is_clean: bool)
     found.map(|place| place + 1)
 }
 
-/// The beginning and the end of the fault of a trap that springs now, unless it would begin too late.
+/// Picks the start and end of the fault for a trap that fires now, or returns `None` if it would start too late.
 fn interval(trap: &Trap, now: Time, draw: &mut Draw) -> Option<(Time, Option<Time>)> {
     let at = now.saturating_add(trap.after.draw(draw).max(NEXT));
     let last = last_moment(trap);
@@ -321,8 +321,7 @@ fn interval(trap: &Trap, now: Time, draw: &mut Draw) -> Option<(Time, Option<Tim
     Some((at, end.map(|end| end.min(last).max(at.saturating_add(NEXT)))))
 }
 
-/// The last instant at which faults of a trap may last: an event at the trap's end finds everything
-/// restored.
+/// The latest end of a trap's faults. It is just before the trap expires, so that everything has recovered by then.
 fn last_moment(trap: &Trap) -> Time {
     Time::from_nanos(trap.until.as_nanos() - NEXT.as_nanos())
 }
@@ -345,7 +344,7 @@ fn tampered(tampering: Tampering, fate: Fate, draw: &mut Draw) -> Fate {
     }
 }
 
-/// Whether a step has this name.
+/// Whether the input of a step matches a step name.
 fn names(step: &StepName, cause: &StepCause<'_>) -> bool {
     match (step, cause) {
         (StepName::Start, StepCause::Start)

@@ -1,5 +1,5 @@
-//! Messages and requests that arrive before their turn: an adversarial scheduler delays them, or
-//! their node handles others first.
+//! Postpones the delivery of messages and requests, either for an adversarial scheduler or because the receiver is
+//! still processing earlier ones.
 
 use super::{Code, Event, Simulation};
 use crate::contract::client::Client;
@@ -12,7 +12,7 @@ use crate::run::scheduler::{Due, PutsOff};
 use crate::values::id::{ClientId, Endpoint, RequestId, Seat};
 use crate::values::time::{Duration, Time};
 
-/// The scheduler that the world names, and its delay.
+/// Looks up the scheduler that the network settings select, and its delay.
 pub(super) fn scheduler_of<P: Protocol>(
     world: &World,
     known: &[(&'static str, PutsOff<P>)],
@@ -24,7 +24,7 @@ pub(super) fn scheduler_of<P: Protocol>(
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// A message is due for the first time.
+    /// Handles the first arrival of a message that may be postponed.
     #[inline(never)]
     pub(super) fn put_off_or_deliver(
         &mut self,
@@ -39,11 +39,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
         self.absorb(Code::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
         self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
-        // An ordinary message from now on: it waits only once.
+        // Queued as an ordinary message, so that it is postponed only once.
         self.queue.push_rare(until, Event::Message { from, to, hash, message });
     }
 
-    /// Asks the scheduler about a message.
+    /// Returns the new delivery time if the scheduler decides to delay this message.
     fn put_off_until(&self, from: Seat, to: Seat, message: &P::Message) -> Option<Time> {
         let (puts_off, late) = self.scheduler?;
         let (sender, receiver) = (self.state.world.identity(from), self.state.world.identity(to));
@@ -51,7 +51,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         puts_off(&due).then(|| self.state.now.saturating_add(late))
     }
 
-    /// A request reaches a node.
+    /// Delivers a request that has reached a node, or queues it if the node needs processing time.
     pub(super) fn request_reaches(
         &mut self,
         from: ClientId,
@@ -69,7 +69,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// A node takes a request whose turn it is.
+    /// Passes a request to the node's process.
     pub(super) fn take_request(
         &mut self,
         from: ClientId,

@@ -1,4 +1,4 @@
-//! Crashes outside the fault schedule: a trap or a decider puts them into the middle of a step.
+//! Mid-step crashes that are caused by a trap or a decider rather than by the fault schedule.
 
 use super::{Event, Simulation};
 use crate::contract::client::Client;
@@ -90,7 +90,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The crash took place: from now on it counts as a fault, and its duration runs.
+    /// Restarts the liveness deadlines after an unscheduled crash, and schedules the restart of the process.
     pub(super) fn begin_unplanned_crash(&mut self, seat: Seat, crash: Unplanned) {
         self.state.deadlines.fault_changed(self.state.now);
         let Unplanned { number: crash, lasting, over } = crash;

@@ -1,9 +1,8 @@
-//! Hashes of values as they would be if the nodes had other names.
+//! Hashing under a permutation of node IDs, for symmetry reduction.
 //!
-//! A hasher gets numbers and bytes, not their meaning. So names of nodes, sets of them, and the
-//! boundaries of unordered collections are written as 128-bit numbers whose upper half marks the
-//! kind. The hasher of [contents](super::content) uses only the lower half, as if there were no
-//! marks.
+//! A `Hasher` only sees numbers and bytes, not their types. Node IDs, node sets and the boundaries of unordered
+//! collections are therefore written as 128-bit numbers whose upper half is a tag. The ordinary [content
+//! hash](super::content) ignores the tags.
 
 use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
@@ -11,12 +10,12 @@ use std::ops::{Deref, DerefMut};
 use super::{ContentHasher, START, content};
 use crate::values::id::{NodeId, NodeSet};
 
-/// The marks in the upper halves: random numbers that no real value has.
+/// The tags for the upper half. They are random, so that real data is very unlikely to contain them.
 pub(super) const NODE: u64 = 0xD1B5_4A32_D192_ED03;
 pub(super) const NODES: u64 = 0xAEF1_7502_108E_F2D9;
 pub(super) const BOUNDARY: u64 = 0x94D0_49BB_1331_11EB;
 
-/// The lower halves of boundaries.
+/// The kinds of boundary markers, stored in the lower half.
 const OPENS: u64 = 0;
 const ENDS_ONE: u64 = 1;
 const CLOSES: u64 = 2;
@@ -25,19 +24,19 @@ const fn word(what: u64, value: u64) -> u128 {
     (what as u128) << 64 | value as u128
 }
 
-/// Writes the name of a node to a hasher.
+/// Writes a tagged node ID to a hasher.
 #[inline]
 pub(crate) fn write_node<H: Hasher>(name: u32, state: &mut H) {
     state.write_u128(word(NODE, name as u64));
 }
 
-/// Writes the names of up to 64 nodes to a hasher, as bits.
+/// Writes a tagged bitset of up to 64 nodes to a hasher.
 #[inline]
 pub(crate) fn write_nodes<H: Hasher>(names: u64, state: &mut H) {
     state.write_u128(word(NODES, names));
 }
 
-/// New names for the nodes of a cluster.
+/// A permutation of the node IDs of a cluster.
 ///
 /// ```
 /// use sim_core::NodeId;
@@ -53,7 +52,7 @@ pub(crate) fn write_nodes<H: Hasher>(names: u64, state: &mut H) {
 pub struct Names(Vec<NodeId>);
 
 impl Names {
-    /// Gives each node, in order, its new name.
+    /// Creates the permutation that maps node `i` to `names[i]`.
     ///
     /// # Panics
     /// If a name is missing or given twice.
@@ -65,19 +64,19 @@ impl Names {
         Self(names)
     }
 
-    /// All nodes keep their names.
+    /// Creates the identity permutation.
     #[must_use]
     pub fn same(nodes: u32) -> Self {
         Self((0..nodes).map(NodeId).collect())
     }
 
-    /// The new name of a node.
+    /// Returns the ID that a node is mapped to.
     #[must_use]
     pub fn of(&self, node: NodeId) -> NodeId {
         self.0.get(node.index()).copied().unwrap_or(node)
     }
 
-    /// The hash of a value in which the nodes have these names.
+    /// Hashes a value as if every node ID in it had been permuted.
     #[must_use]
     pub fn hash<T: Hash + ?Sized>(&self, value: &T) -> u64 {
         let mut hasher = Renaming { names: self, hash: ContentHasher(START), around: Vec::new() };
@@ -86,7 +85,7 @@ impl Names {
     }
 }
 
-/// Hashes values as if the nodes had other names.
+/// A hasher that applies a permutation to the node IDs that it sees.
 struct Renaming<'a> {
     names: &'a Names,
     hash: ContentHasher,
@@ -137,8 +136,8 @@ impl Hasher for Renaming<'_> {
     }
 }
 
-/// A collection sorted by names of nodes, or by values that contain them. Its order has no meaning,
-/// and changes when nodes are renamed, so its hash under [`Names`] does not depend on the order.
+/// Wraps a collection that is sorted by node IDs, or by values that contain them. Permuting the IDs would change its
+/// order, so its hash under [`Names`] is independent of the order.
 ///
 /// ```
 /// use std::collections::BTreeMap;

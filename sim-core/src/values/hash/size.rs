@@ -4,8 +4,8 @@ use std::hash::{Hash, Hasher};
 
 use super::names;
 
-/// The size of a value in bytes: that of its fields, with one byte for each variant of an enum and
-/// eight for the length of each list. A type with its own [`Hash`] has the size of what that writes.
+/// Estimates the size of a value in bytes: the size of its fields, plus one byte for each enum discriminant and eight
+/// for the length of each list. For a custom [`Hash`] implementation, this is the number of bytes that it writes.
 ///
 /// ```
 /// use sim_core::hash::size;
@@ -20,7 +20,7 @@ pub fn size<T: Hash + ?Sized>(value: &T) -> u64 {
     bytes.0
 }
 
-/// Counts what it is given. By default, each number arrives as its bytes.
+/// A hasher that counts the bytes written to it.
 struct Bytes(u64);
 
 impl Hasher for Bytes {
@@ -41,7 +41,7 @@ impl Hasher for Bytes {
         };
     }
 
-    /// Lengths count as 64 bits on every machine, so a browser weighs messages as others do.
+    /// Lengths always count as 64 bits, so that message sizes are the same on 32-bit targets such as WebAssembly.
     fn write_usize(&mut self, _: usize) {
         self.0 += 8;
     }

@@ -16,7 +16,7 @@ thread_local! {
     static IS_MARKING: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Formatted text in which the identities of nodes are known by their type.
+/// Formatted text in which node IDs are marked, so that they can be replaced with names.
 ///
 /// ```
 /// use sim_core::id::{MarkedText, NodeId};
@@ -44,7 +44,7 @@ impl MarkedText {
         Self(fmt::format(arguments))
     }
 
-    /// The text, with each identity replaced by its name.
+    /// Returns the text with each node ID replaced by its name.
     #[must_use]
     pub fn with_names(self, name: impl Fn(NodeId) -> String) -> String {
         if !self.0.contains(OPEN) {
