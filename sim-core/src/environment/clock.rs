@@ -64,22 +64,26 @@ impl Clock {
         if self.is_right { (time, time) } else { self.read_wrong(time) }
     }
 
-    #[cold]
+    #[inline(never)]
     fn read_wrong(&self, time: Time) -> (Time, Time) {
-        (self.now(time), self.wall(time))
+        let now = self.now(time);
+        // The wall clock never shows a time before the start of the run.
+        (now, Time::from_nanos(now.as_nanos().saturating_add_signed(self.offset_nanos)))
     }
 
     /// The reading of the monotonic clock.
+    #[inline(always)]
     fn now(&self, time: Time) -> Time {
         // A stopped clock shows the value from which it will resume.
         let ran = time.max(self.resumes_at).as_nanos() - self.stopped_for.as_nanos();
+        // 128-bit division is slow, and only very long runs need it.
+        if let Some(scaled) =
+            i64::try_from(ran).ok().and_then(|ran| ran.checked_mul(self.drift_ppm.into()))
+        {
+            return Time::from_nanos(ran.saturating_add_signed(scaled / MILLION as i64));
+        }
         let nanos = i128::from(ran);
         nanos_since_zero(nanos + nanos * i128::from(self.drift_ppm) / MILLION)
-    }
-
-    /// The reading of the wall clock; never before the beginning of the run.
-    fn wall(&self, time: Time) -> Time {
-        nanos_since_zero(i128::from(self.now(time).as_nanos()) + i128::from(self.offset_nanos))
     }
 
     /// The true time at which this clock will have advanced by `shown`.
@@ -99,6 +103,9 @@ impl Clock {
     fn true_length(&self, shown: Duration) -> Duration {
         let nanos = i128::from(shown.as_nanos()) * MILLION;
         let rate = MILLION + i128::from(self.drift_ppm);
+        if let (Ok(nanos), Ok(rate)) = (u64::try_from(nanos), u64::try_from(rate)) {
+            return Duration::from_nanos(nanos.div_ceil(rate));
+        }
         Duration::from_nanos(nanos_since_zero((nanos + rate - 1) / rate).as_nanos())
     }
 
@@ -200,8 +207,8 @@ mod tests {
         clock.jump(2_000_000_000);
         let time = Time::from_nanos(10_000_000_000);
         assert_eq!(clock.now(time), time);
-        assert_eq!(clock.wall(time), Time::from_nanos(7_000_000_000));
-        assert_eq!(clock.wall(Time::ZERO), Time::ZERO);
+        assert_eq!(clock.read(time).1, Time::from_nanos(7_000_000_000));
+        assert_eq!(clock.read(Time::ZERO).1, Time::ZERO);
     }
 
     #[test]
@@ -210,7 +217,7 @@ mod tests {
         let mut clock = clock(0, 1_000_000_000);
         assert_eq!(clock.stop(at(5), at(8)), (at(5), Duration::from_secs(3)));
         assert_eq!([5, 7, 8, 10].map(|secs| clock.now(at(secs))), [5, 5, 5, 7].map(at));
-        assert_eq!(clock.wall(at(7)), at(6));
+        assert_eq!(clock.read(at(7)).1, at(6));
         assert_eq!(
             [0, 1].map(|secs| clock.after(at(6), Duration::from_secs(secs))),
             [6, 9].map(at)

@@ -44,6 +44,9 @@ const DUPLICATE: u64 = 2;
 const COPY: u64 = 3;
 const REORDER: u64 = 4;
 
+/// Links between this many ports are looked up in a table. Those of larger clusters are checked against each fault.
+const TABLED_PORTS: u32 = u32::BITS;
+
 pub(crate) struct Network {
     key: Key,
     seats: u32,
@@ -53,9 +56,13 @@ pub(crate) struct Network {
     /// Whether messages can take the fast path, which only samples a latency. This requires default settings on all
     /// links, no loss, duplication or reordering, and no active fault.
     calm: bool,
+    /// Whether every link that is not cut has the default settings and unlimited capacity.
+    plain: bool,
     /// Whether something outside the network, such as a trap or a trace, needs to see every message.
     inspected: bool,
     disturbances: Vec<Disturbance>,
+    /// For each of the first ports, a bitset of the first ports to which its link is cut or clogged.
+    blocked: [u32; TABLED_PORTS as usize],
     /// The queues of links and nodes, if their capacity is limited.
     lanes: Option<Box<Lanes>>,
 }
@@ -67,6 +74,8 @@ struct Disturbance {
     /// For each port, its partition group (starting at one) or its `FROM` and `TO` flags. Zero if the fault does not
     /// affect the port.
     member: Vec<u16>,
+    /// This fault's contribution to the network's table of blocked links.
+    blocked: [u32; TABLED_PORTS as usize],
 }
 
 enum Kind {
@@ -91,8 +100,10 @@ impl Network {
             settings,
             uniform,
             calm: false,
+            plain: false,
             inspected: false,
             disturbances: Vec::new(),
+            blocked: [0; TABLED_PORTS as usize],
             lanes: None,
         };
         network.update_calm();
@@ -104,19 +115,30 @@ impl Network {
         self.key = key;
     }
 
+    fn faults_changed(&mut self) {
+        self.blocked.fill(0);
+        for disturbance in &self.disturbances {
+            self.blocked.iter_mut().zip(&disturbance.blocked).for_each(|(all, row)| *all |= row);
+        }
+        self.update_calm();
+    }
+
     fn update_calm(&mut self) {
         let LinkSettings { loss, duplicate, reorder, .. } = self.settings.link;
         let chances = [loss, duplicate, reorder];
-        self.calm = self.uniform
+        let alters_links =
+            |fault: &Disturbance| matches!(fault.kind, Kind::Changed(_) | Kind::Late(_));
+        self.plain =
+            self.uniform && self.lanes.is_none() && !self.disturbances.iter().any(alters_links);
+        self.calm = self.plain
             && !self.inspected
-            && self.lanes.is_none()
             && self.disturbances.is_empty()
             && chances.into_iter().all(Chance::is_never);
     }
 
     /// Sets whether messages must avoid the fast path, because something outside the network inspects them.
-    pub(crate) fn inspect_all(&mut self) {
-        self.inspected = true;
+    pub(crate) fn set_inspected(&mut self, inspected: bool) {
+        self.inspected = inspected;
         self.update_calm();
     }
 
@@ -132,18 +154,21 @@ impl Network {
     }
 
     /// Whether nodes need time to process a message.
+    #[inline]
     pub(crate) fn processes(&self) -> bool {
         self.lanes.as_ref().is_some_and(|lanes| lanes.processes())
     }
 
     /// Queues a message with this hash at a node, and returns when its processing ends. Returns `None` if processing is
     /// instantaneous.
+    #[inline]
     pub(crate) fn handled(&mut self, node: Port, content: u64, now: Time) -> Option<Time> {
         let lanes = self.lanes.as_mut().filter(|lanes| lanes.processes())?;
         let message = self.key.about_both(content, now.as_nanos()).about(node.0.into());
         Some(lanes.handled(node, message, now))
     }
 
+    #[inline]
     pub(crate) fn port(&self, endpoint: Endpoint) -> Port {
         match endpoint {
             Endpoint::Seat(seat) => Port(seat.0),
@@ -157,21 +182,32 @@ impl Network {
         if !self.calm {
             return None;
         }
-        let mut draw = self.key.about_both(place, now.as_nanos()).draw();
-        Some(self.settings.link.latency.draw(&mut draw))
+        Some(self.settings.link.latency.sample(self.key.about_both(place, now.as_nanos())))
     }
 
     /// Decides whether and when a message of this [size](Self::weigh) arrives.
-    #[inline(never)]
+    #[inline(always)]
     pub(crate) fn fate(&mut self, link: Link, now: Time, position: u32, size: u64) -> Fate {
         let place = positions::place(link.from, link.to, position);
-        if let Some(after) = self.calm_delay(place, now) {
-            return Fate::Arrives { after, copy: None };
-        }
+
         if self.passage(link) == Passage::Cut {
             return Fate::Cut;
         }
         let message = self.key.about_both(place, now.as_nanos());
+        if !self.plain {
+            return self.fate_on_special_link(link, now, message, size);
+        }
+        let settings = &self.settings.link;
+        if happens(message, LOSS, settings.loss) {
+            Fate::Lost
+        } else {
+            fate_over(settings, message)
+        }
+    }
+
+    /// The general case of [`fate`](Self::fate), in which links can differ or have limited capacity.
+    #[inline(never)]
+    fn fate_on_special_link(&mut self, link: Link, now: Time, message: Key, size: u64) -> Fate {
         let settings = self.settings_of(link);
         let lost = match &self.lanes {
             None => happens(message, LOSS, settings.loss),
@@ -200,18 +236,22 @@ impl Network {
     /// flight.
     #[inline(always)]
     pub(crate) fn passage(&self, link: Link) -> Passage {
-        if self.disturbances.is_empty() { Passage::Open } else { self.disturbed_passage(link) }
+        let (Port(from), Port(to)) = (link.from, link.to);
+        let is_open = self.disturbances.is_empty()
+            || (from < TABLED_PORTS
+                && to < TABLED_PORTS
+                && self.blocked[from as usize] >> to & 1 == 0);
+        if is_open { Passage::Open } else { self.disturbed_passage(link) }
     }
 
     #[inline(never)]
     fn disturbed_passage(&self, link: Link) -> Passage {
         let mut passage = Passage::Open;
         for disturbance in &self.disturbances {
-            match disturbance.kind {
-                Kind::Partition if disturbance.separates(link) => return Passage::Cut,
-                Kind::Cut if disturbance.covers(link) => return Passage::Cut,
-                Kind::Clog if disturbance.covers(link) => passage = Passage::Held,
-                _ => {}
+            match disturbance.passage(link) {
+                Passage::Cut => return Passage::Cut,
+                Passage::Held => passage = Passage::Held,
+                Passage::Open => {}
             }
         }
         passage
@@ -222,7 +262,7 @@ impl Network {
         for (group, ports) in (1..).zip(groups) {
             ports.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), group));
         }
-        self.begin(Disturbance { fault, kind: Kind::Partition, member });
+        self.begin(Disturbance::new(fault, Kind::Partition, member));
     }
 
     pub(crate) fn cut(&mut self, fault: usize, from: &[Endpoint], to: &[Endpoint]) {
@@ -256,7 +296,7 @@ impl Network {
     /// Ends a network fault.
     pub(crate) fn end(&mut self, fault: usize) {
         self.disturbances.retain(|disturbance| disturbance.fault != fault);
-        self.update_calm();
+        self.faults_changed();
     }
 
     /// Whether any network fault is active.
@@ -267,19 +307,19 @@ impl Network {
     /// Ends all network faults. Delays caused by Byzantine nodes remain.
     pub(crate) fn heal(&mut self) {
         self.disturbances.retain(|disturbance| matches!(disturbance.kind, Kind::Late(_)));
-        self.update_calm();
+        self.faults_changed();
     }
 
     fn disturb(&mut self, fault: usize, kind: Kind, from: &[Endpoint], to: &[Endpoint]) {
         let mut member = Vec::new();
         from.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), FROM));
         to.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), TO));
-        self.begin(Disturbance { fault, kind, member });
+        self.begin(Disturbance::new(fault, kind, member));
     }
 
     fn begin(&mut self, disturbance: Disturbance) {
         self.disturbances.push(disturbance);
-        self.update_calm();
+        self.faults_changed();
     }
 
     fn settings_of(&self, link: Link) -> LinkSettings {
@@ -318,6 +358,29 @@ impl Network {
 }
 
 impl Disturbance {
+    fn new(fault: usize, kind: Kind, member: Vec<u16>) -> Self {
+        let ports = 0..member.len().min(TABLED_PORTS as usize) as u32;
+        let mut disturbance = Self { fault, kind, member, blocked: [0; TABLED_PORTS as usize] };
+        for from in ports.clone() {
+            let is_blocked = |to: &u32| {
+                disturbance.passage(Link { from: Port(from), to: Port(*to) }) != Passage::Open
+            };
+            disturbance.blocked[from as usize] =
+                ports.clone().filter(is_blocked).fold(0, |row, to| row | 1 << to);
+        }
+        disturbance
+    }
+
+    #[inline(always)]
+    fn passage(&self, link: Link) -> Passage {
+        match self.kind {
+            Kind::Partition if self.separates(link) => Passage::Cut,
+            Kind::Cut if self.covers(link) => Passage::Cut,
+            Kind::Clog if self.covers(link) => Passage::Held,
+            _ => Passage::Open,
+        }
+    }
+
     fn member(&self, port: Port) -> u16 {
         self.member.get(port.0 as usize).copied().unwrap_or(0)
     }
@@ -338,13 +401,14 @@ const fn key_of(network: Key, link: Link) -> Key {
 }
 
 /// Samples the latency, reordering and duplication of a message that is not lost.
+#[inline(always)]
 fn fate_over(settings: &LinkSettings, message: Key) -> Fate {
-    let mut after = settings.latency.draw(&mut message.draw());
+    let mut after = settings.latency.sample(message);
     if happens(message, REORDER, settings.reorder) {
         after = Duration::from_nanos(after.as_nanos().saturating_mul(10));
     }
     let copy = happens(message, DUPLICATE, settings.duplicate)
-        .then(|| settings.latency.draw(&mut message.about(COPY).draw()));
+        .then(|| settings.latency.sample(message.about(COPY)));
     Fate::Arrives { after, copy }
 }
 
@@ -357,7 +421,7 @@ fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
 }
 
 /// Returns `true` with the given probability. A probability of zero uses no random number (rule 6).
-#[inline]
+#[inline(always)]
 fn happens(message: Key, what: u64, chance: Chance) -> bool {
     !chance.is_never() && message.about(what).draw().chance(chance)
 }

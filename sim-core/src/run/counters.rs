@@ -123,7 +123,11 @@ impl Counters {
     }
 
     pub(crate) fn reached(&mut self, point: &'static str) {
-        self.reached_often(point, 1);
+        // Points are string literals, so comparing addresses usually finds the entry.
+        match self.reached.iter_mut().find(|(name, _)| std::ptr::eq(*name, point)) {
+            Some((_, count)) => *count += 1,
+            None => self.reached_often(point, 1),
+        }
     }
 
     fn reached_often(&mut self, point: &'static str, times: u64) {

@@ -126,7 +126,8 @@ impl<E> Queue<E> {
     #[inline(always)]
     fn occupy(&mut self, event: E) -> u32 {
         if let Some(slot) = self.free.pop() {
-            self.slab[slot as usize] = Some(event);
+            // A free slot is empty, so there is nothing to drop.
+            std::mem::forget(self.slab[slot as usize].replace(event));
             return slot;
         }
         let slot = u32::try_from(self.slab.len()).expect("fewer than 2³² events");

@@ -236,8 +236,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         for (name, within, goal) in &self.properties.goals {
             self.state.deadlines.watch(name, *within, goal.must_last());
         }
-        self.update_observed();
-        self.state.intercepted |= !self.properties.input_observers.is_empty();
+        self.arm_traps();
         self.reset_seats();
         self.plan_reseeds(reseeds);
         self.plan_beginning();
@@ -271,6 +270,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     pub fn swap_a_reply(&mut self) {
         self.state.swap_a_reply();
+        self.update_hooks();
     }
 
     /// The kind of request whose reply was swapped, if a swap has happened.
@@ -282,7 +282,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Attaches a [`Trace`] that observes the rest of the run, replacing any previous one.
     pub fn follow(&mut self, trace: Box<dyn Trace<P, C>>) {
         self.trace = Some(trace);
-        self.update_observed();
+        self.update_hooks();
     }
 
     /// Runs to the end, or to the first violation. A panic in a handler is a violation too.
@@ -448,6 +448,27 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.state.world
     }
 
+    #[cold]
+    fn arm_traps(&mut self) {
+        self.state.arm_traps();
+        self.update_hooks();
+    }
+
+    /// Recomputes the flags that let steps and messages skip the hooks that nothing uses.
+    fn update_hooks(&mut self) {
+        let Self { state, properties, .. } = self;
+        let (traced, decided) = (self.trace.is_some(), state.decider.is_some());
+        let checked = !properties.invariants.is_empty() || !properties.goals.is_empty();
+        state.intercepted =
+            decided || state.armed.watch_steps || state.adversaries > 0 || state.swap.is_some();
+        state.inputs_observed =
+            traced || state.intercepted || !properties.input_observers.is_empty();
+        state.observed = traced || checked || state.armed.watch_roles;
+        state.network.set_inspected(
+            traced || decided || state.armed.watch_messages || self.scheduler.is_some(),
+        );
+    }
+
     fn reset_seats(&mut self) {
         let seats = self.state.world.seats();
         self.nodes.truncate(seats as usize);
@@ -496,6 +517,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         };
         if time != self.state.now {
             (self.state.now, self.state.at_this_instant) = (time, 0);
+            if time >= self.state.armed.expires {
+                self.arm_traps();
+            }
         }
         // Most events are messages, so they are matched first.
         if let Event::Message { from, to, hash, message } = event {

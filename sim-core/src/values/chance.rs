@@ -7,7 +7,7 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use crate::values::rng::Draw;
+use crate::values::rng::{Draw, Key};
 use crate::values::time::Duration;
 
 /// A probability in parts per million. It parses the format that it prints: `2%` or `20ppm`.
@@ -167,10 +167,20 @@ impl Delay {
         }
     }
 
+    /// Like [`draw`](Self::draw) with the generator of `key`, but keeps that generator in a register.
+    #[inline(always)]
+    pub(crate) fn sample(&self, key: Key) -> Duration {
+        match *self {
+            Self::Uniform { from, to } => key.draw().between(from, to),
+            Self::Fixed(length) => length,
+            _ => self.draw_other(&mut key.draw()),
+        }
+    }
+
     /// Not inlined: a call is cheap compared to these distributions.
     #[inline(never)]
-    fn draw_other(self, draw: &mut Draw) -> Duration {
-        match self {
+    fn draw_other(&self, draw: &mut Draw) -> Duration {
+        match *self {
             Self::Fixed(length) => length,
             Self::Uniform { from, to } => draw.between(from, to),
             Self::Exponential { mean, max } => exponential(draw, mean).min(max),
@@ -252,7 +262,6 @@ fn scale(length: Duration, factor: f64) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::rng::Key;
 
     const MS: Duration = Duration::from_millis(1);
     const TEN_MS: Duration = Duration::from_millis(10);

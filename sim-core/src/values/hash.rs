@@ -113,15 +113,14 @@ impl Hasher for ContentHasher {
         self.0
     }
 
+    #[inline]
     fn write(&mut self, bytes: &[u8]) {
         let mut words = bytes.chunks_exact(8);
         for word in &mut words {
             self.write_u64(u64::from_le_bytes(word.try_into().expect("a chunk of eight")));
         }
-        let rest = words.remainder();
-        let mut last = [0; 8];
-        last[..rest.len()].copy_from_slice(rest);
-        self.write_u64(u64::from_le_bytes(last) ^ ((bytes.len() as u64) << 56));
+        let last = words.remainder().iter().rfold(0, |word, byte| word << 8 | u64::from(*byte));
+        self.write_u64(last ^ ((bytes.len() as u64) << 56));
     }
 
     #[inline]

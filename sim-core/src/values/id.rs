@@ -188,6 +188,7 @@ impl Peers {
     /// # Panics
     /// If `position` is not below [`len`](Self::len).
     #[must_use]
+    #[inline]
     pub fn get(self, position: usize) -> NodeId {
         assert!(position < self.len(), "peer {position} of {}", self.len());
         let position = position as u32;
@@ -223,6 +224,7 @@ pub struct PeersIter {
 impl Iterator for PeersIter {
     type Item = NodeId;
 
+    #[inline]
     fn next(&mut self) -> Option<NodeId> {
         if self.next == self.peers.me.0 {
             self.next += 1;
@@ -247,10 +249,21 @@ impl Iterator for PeersIter {
 /// assert_eq!(votes.len(), 2);
 /// assert_eq!(votes.iter().collect::<Vec<_>>(), [NodeId(0), NodeId(2)]);
 /// ```
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct NodeSet {
     low: u64,
     high: Vec<u64>,
+}
+
+/// Skips the call to `Vec::clone` in the usual case of at most 64 nodes.
+impl Clone for NodeSet {
+    #[inline]
+    fn clone(&self) -> Self {
+        Self {
+            low: self.low,
+            high: if self.high.is_empty() { Vec::new() } else { self.high.clone() },
+        }
+    }
 }
 
 impl Hash for NodeSet {
@@ -268,21 +281,27 @@ impl NodeSet {
     }
 
     /// Adds a node, and returns whether it was newly inserted.
+    #[inline]
     pub fn insert(&mut self, node: NodeId) -> bool {
-        let new = !self.contains(node);
-        match Self::place(node) {
-            (None, bit) => self.low |= bit,
-            (Some(word), bit) => {
-                if self.high.len() <= word {
-                    self.high.resize(word + 1, 0);
-                }
-                self.high[word] |= bit;
-            }
-        }
+        let (bits, bit) = match Self::place(node) {
+            (None, bit) => (&mut self.low, bit),
+            (Some(word), bit) => (self.high_word(word), bit),
+        };
+        let new = *bits & bit == 0;
+        *bits |= bit;
         new
     }
 
+    #[cold]
+    fn high_word(&mut self, word: usize) -> &mut u64 {
+        if self.high.len() <= word {
+            self.high.resize(word + 1, 0);
+        }
+        &mut self.high[word]
+    }
+
     /// Removes a node, and returns whether it was in the set.
+    #[inline]
     pub fn remove(&mut self, node: NodeId) -> bool {
         let there = self.contains(node);
         match Self::place(node) {
@@ -302,6 +321,7 @@ impl NodeSet {
 
     /// Whether a node is in the set.
     #[must_use]
+    #[inline]
     pub fn contains(&self, node: NodeId) -> bool {
         match Self::place(node) {
             (None, bit) => self.low & bit != 0,
@@ -334,6 +354,7 @@ impl NodeSet {
     /// assert!(wins(&old) && !wins(&new), "joint consensus needs both");
     /// ```
     #[must_use]
+    #[inline]
     pub fn overlap(&self, other: &Self) -> usize {
         let both = |(a, b): (&u64, &u64)| (a & b).count_ones();
         let high: u32 = self.high.iter().zip(&other.high).map(both).sum();
@@ -357,12 +378,14 @@ impl NodeSet {
     }
 
     /// Removes all nodes.
+    #[inline]
     pub fn clear(&mut self) {
         self.low = 0;
         self.high.clear();
     }
 
     /// Iterates over the nodes in ascending order of ID.
+    #[inline]
     pub fn iter(&self) -> impl Iterator<Item = NodeId> + '_ {
         let (mut bits, mut first, mut words) = (self.low, 0, self.high.iter());
         std::iter::from_fn(move || {
@@ -376,6 +399,7 @@ impl NodeSet {
         })
     }
 
+    #[inline]
     const fn place(node: NodeId) -> (Option<usize>, u64) {
         let bit = 1 << (node.0 % 64);
         match node.0 / 64 {

@@ -101,7 +101,12 @@ impl Draw {
     pub fn below(&mut self, bound: u64) -> u64 {
         assert!(bound > 0, "cannot choose among zero alternatives");
         let product = u128::from(self.word()) * u128::from(bound);
-        if low(product) < bound { self.fairly(product, bound) } else { high(product) }
+        if low(product) >= bound {
+            return high(product);
+        }
+        let (rest, number) = self.clone().without_bias(product, bound);
+        *self = rest;
+        number
     }
 
     /// Returns a uniformly random index in `0..length`.
@@ -109,14 +114,15 @@ impl Draw {
         usize::try_from(self.below(length as u64)).expect("below a usize")
     }
 
-    /// Rejects the words that would make some numbers more likely than others.
+    /// Rejects the words that would make some numbers more likely than others. Takes the generator by value, so that
+    /// the common path need not store it in memory.
     #[cold]
-    fn fairly(&mut self, mut product: u128, bound: u64) -> u64 {
+    fn without_bias(mut self, mut product: u128, bound: u64) -> (Self, u64) {
         let unfair = bound.wrapping_neg() % bound;
         while low(product) < unfair {
             product = u128::from(self.word()) * u128::from(bound);
         }
-        high(product)
+        (self, high(product))
     }
 
     /// Returns `true` with the given probability.
@@ -131,7 +137,9 @@ impl Draw {
     /// If the bounds are reversed.
     #[inline]
     pub fn between(&mut self, from: Duration, to: Duration) -> Duration {
-        assert!(from <= to, "the range {from}..{to} is reversed");
+        if from > to {
+            reversed_range(from, to);
+        }
         let width = to.as_nanos() - from.as_nanos();
         match width.checked_add(1) {
             // No overflow: the sum is at most `to`.
@@ -139,6 +147,13 @@ impl Draw {
             None => Duration::from_nanos(self.word()),
         }
     }
+}
+
+/// Panics out of line, so that the caller need not store the bounds in memory for the message.
+#[cold]
+#[track_caller]
+fn reversed_range(from: Duration, to: Duration) -> ! {
+    panic!("the range {from}..{to} is reversed")
 }
 
 /// The root keys of a run, one for each category of random decisions.

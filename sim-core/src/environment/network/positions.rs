@@ -47,6 +47,7 @@ impl Positions {
     }
 
     /// The position of the next message from a sender to a receiver, from one.
+    #[inline(always)]
     pub(crate) fn next(&mut self, now: Time, from: Port, to: Port) -> u32 {
         position(self.next_place(now, from, to))
     }

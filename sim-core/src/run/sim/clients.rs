@@ -473,6 +473,7 @@ impl RunState {
         if link.from == link.to { Passage::Open } else { self.network.passage(link) }
     }
 
+    #[inline(always)]
     fn fate(&mut self, link: Link, position: u32, size: u64, sent: &Sent) -> Fate {
         if link.from == link.to {
             return Fate::Arrives { after: Duration::ZERO, copy: None };

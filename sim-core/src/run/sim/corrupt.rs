@@ -36,7 +36,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let choices = Stream::new(self.adversary_key(seat).about(about));
         let corruption = Corruption { fault, about, adversary, choices };
         self.nodes[seat.index()].adversaries.push(corruption);
-        self.state.intercepted = true;
+        self.state.adversaries += 1;
+        self.update_hooks();
     }
 
     /// Marks a node as Byzantine, so that properties ignore it from now on.
@@ -105,7 +106,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             How::Mute | How::Replay | How::Equivocate | How::Parrot | How::Forge(_) => {
                 let adversaries = &mut self.nodes[seat.index()].adversaries;
-                adversaries.retain(|corruption| corruption.fault != Some(fault));
+                self.state.adversaries -= adversaries
+                    .extract_if(.., |corruption| corruption.fault == Some(fault))
+                    .count();
+                self.update_hooks();
             }
         }
     }

@@ -39,9 +39,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return Barrier::Failed;
         }
         node.disk.settle(upto);
-        if self.state.traps.is_some() {
-            self.notice_persisted(seat);
-        }
+        self.notice_persisted(seat);
         Barrier::Over
     }
 
@@ -81,9 +79,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Some(step) = &mut node.suspended {
             step.durable = true;
         }
-        if self.state.traps.is_some() {
-            self.notice_persisted(seat);
-        }
+        self.notice_persisted(seat);
         let node = &self.nodes[seat.index()];
         // The disk keeps working while the process is paused, but the step must wait.
         if node.status == Status::Up {

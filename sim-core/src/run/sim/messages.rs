@@ -74,10 +74,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn send_to_seat(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message) {
         count(&mut self.state.counters.sent);
         let place = self.state.positions.next_place(self.state.now, Port(from.0), Port(to.0));
-        if self.state.decider.is_none()
-            && self.trace.is_none()
-            && let Some(after) = self.state.network.calm_delay(place, self.state.now)
-        {
+        if let Some(after) = self.state.network.calm_delay(place, self.state.now) {
             let message = message.clone();
             let event = Event::Message { from, to, hash, message };
             return self.queue.push(self.state.now.saturating_add(after), event);
@@ -90,7 +87,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let link = Link { from: Port(from.0), to: Port(to.0) };
         let size = self.state.network.weigh(message);
         let mut drawn = self.state.network.fate(link, self.state.now, position, size);
-        if self.state.traps.is_some() {
+        if self.state.armed.watch_messages {
             drawn = self.notice_message(from, to, P::kind(message), drawn);
             if let Some(kind) = P::embedded_kind(message) {
                 drawn = self.notice_message(from, to, kind, drawn);

@@ -19,14 +19,6 @@ pub(super) struct Properties<P: Protocol> {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Updates whether steps are observed at all.
-    pub(super) fn update_observed(&mut self) {
-        self.state.observed = !self.properties.invariants.is_empty()
-            || !self.properties.goals.is_empty()
-            || self.trace.is_some()
-            || self.state.traps.is_some();
-    }
-
     /// Passes a step to the properties. If a crash interrupted the step, they see its effects but no state (rule 13).
     pub(super) fn judge(&mut self, seat: Seat, effects: &[Effect<P>], complete: bool) {
         let node = &self.nodes[seat.index()];
@@ -62,7 +54,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 break;
             }
         }
-        if self.state.traps.is_some() && complete {
+        if self.state.armed.watch_roles && complete {
             self.notice_role(seat);
         }
     }

@@ -9,7 +9,7 @@ use std::mem::swap;
 
 use super::deadlines::Deadlines;
 use super::swap::Swap;
-use super::traps::Traps;
+use super::traps::{ArmedTraps, Traps};
 use crate::check::NodeFailure;
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
@@ -47,8 +47,12 @@ pub(super) struct RunState {
     pub(super) intercepted: bool,
     /// Whether a property, a trace or a trap observes completed steps.
     pub(super) observed: bool,
-    /// The state of the traps, or `None` if there is no trap that can still fire.
-    pub(super) traps: Option<Box<Traps>>,
+    /// Whether anything needs to see the input of a step before its handler runs.
+    pub(super) inputs_observed: bool,
+    /// The number of adversaries that are active on all nodes.
+    pub(super) adversaries: usize,
+    pub(super) traps: Traps,
+    pub(super) armed: ArmedTraps,
     /// Set if one reply is to be swapped to test the properties.
     pub(super) swap: Option<Box<Swap>>,
     /// The number of crashes outside the fault schedule.
@@ -79,11 +83,8 @@ impl RunState {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
         world.seat_twins();
         let keys = Keys::new(seed);
-        let traps = Traps::of(&world);
-        let mut network = Network::new(keys.network, world.seats(), &world.network);
-        if traps.is_some() || world.network.scheduler.is_some() {
-            network.inspect_all();
-        }
+        let traps = Traps::new(&world);
+        let network = Network::new(keys.network, world.seats(), &world.network);
         Self {
             keys,
             now: Time::ZERO,
@@ -97,7 +98,10 @@ impl RunState {
             firsts: Vec::new(),
             fingerprint: Fingerprint::default(),
             violation: None,
-            intercepted: traps.is_some() || decider.is_some(),
+            intercepted: false,
+            inputs_observed: false,
+            adversaries: 0,
+            armed: ArmedTraps::default(),
             observed: false,
             swap: None,
             unplanned_crashes: 0,
@@ -158,7 +162,6 @@ impl RunState {
 
     pub(super) fn swap_a_reply(&mut self) {
         self.swap = Some(Box::new(Swap::new(&self.keys, &self.world)));
-        self.intercepted = true;
     }
 
     /// When the request of an operation arrived, if that was before the operation was invoked.

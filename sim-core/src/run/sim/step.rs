@@ -62,7 +62,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         count(&mut self.state.counters.steps);
         self.state.running = Some(seat);
         let mut cx = self.take_context();
-        if self.state.intercepted | self.trace.is_some() {
+        if self.state.inputs_observed {
             self.call_observed(&mut cx, seat, input, timer);
         } else {
             self.call(&mut cx, seat, input, timer);
@@ -85,7 +85,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Calls the handler of a step whose input a decider, a trap, a Byzantine node, an invariant or
     /// a trace observes.
-    #[cold]
+    #[inline(never)]
     fn call_observed(
         &mut self,
         cx: &mut Context<P>,
@@ -93,10 +93,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         input: Input<P>,
         timer: Option<P::Timer>,
     ) {
-        self.overhear(seat, &input);
-        let matters = self.state.decider.is_some() || self.state.traps.is_some();
+        if self.state.adversaries > 0 {
+            self.overhear(seat, &input);
+        }
+        let matters = self.state.decider.is_some() || self.state.armed.watch_steps;
         self.cause = matters.then(|| InputKind::of(&input, timer));
-        cx.choices_mut().decided_by(self.state.decider.as_ref(), seat);
+        if let Some(decider) = &self.state.decider {
+            cx.choices_mut().decided_by(Some(decider), seat);
+        }
         if self.trace.is_some() || !self.properties.input_observers.is_empty() {
             self.show_input(seat, &input, timer);
         }
@@ -161,16 +165,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             cx.choices().iter().for_each(|choice| self.state.fingerprint.absorb(choice.picked));
             cx.choices_mut().forget();
         }
-        if is_special {
-            let crash_after = self.intercept(cx, seat);
-            return self.apply_rest(cx, seat, 0, crash_after);
+        if is_special && let Some(crash_after) = self.intercept(cx, seat) {
+            return self.apply_rest(cx, seat, 0, Some(crash_after));
         }
         self.apply(cx, seat, 0, None);
     }
 
     /// Lets adversaries rewrite the effects, and decides after how many effects the process
     /// crashes, if it does. A process that halts crashes after its last effect.
-    #[cold]
+    #[inline(never)]
     fn intercept(&mut self, cx: &mut Context<P>, seat: Seat) -> Option<usize> {
         if !self.nodes[seat.index()].adversaries.is_empty() {
             self.rewrite(cx, seat);
@@ -310,7 +313,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn set_timer(&mut self, seat: Seat, timer: P::Timer, delay: Delay) {
         let node = &mut self.nodes[seat.index()];
         let (slot, named) = node.timers.slot(timer, node.key);
-        let drawn = delay.draw(&mut named.next_key().draw());
+        let drawn = delay.sample(named.next_key());
         let shown = ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
             decider.timer(seat, &timer, drawn)
         });
@@ -357,9 +360,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             Effect::Reached { point } => {
                 self.state.fingerprint.absorb_both(content(*point), what);
                 self.state.reach(point);
-                if self.state.traps.is_some() {
-                    self.notice_point(seat, point);
-                }
+                self.notice_point(seat, point);
             }
         }
     }

@@ -1,5 +1,11 @@
 //! Detects the triggers of traps during a run, and injects their faults.
 
+mod armed;
+mod filter;
+
+use std::fmt::{self, Write};
+
+pub(super) use self::armed::ArmedTraps;
 use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
@@ -21,13 +27,13 @@ const TRAPS: u64 = u64::MAX - 1;
 
 /// The state of all traps of a run.
 pub(super) struct Traps {
-    states: Vec<State>,
+    states: Vec<TrapState>,
     /// The last observed incarnation and role of each process.
     roles: Vec<(u32, &'static str)>,
 }
 
 #[derive(Clone, Default)]
-struct State {
+struct TrapState {
     /// How many times the trigger has occurred.
     seen: u64,
     sprung: u32,
@@ -58,25 +64,22 @@ impl Occurrence<'_> {
     }
 }
 
-/// Finds a trigger in a step. The result is `None` if the trigger does not occur, `Some(None)` if
-/// it applies to the step as a whole, and otherwise the number of effects up to and including it.
-type FindTrigger<'a> = dyn Fn(&Traps, &Trigger) -> Option<Option<usize>> + 'a;
-
 impl Traps {
-    /// Creates the initial state, or returns `None` if there are no traps.
-    pub(super) fn of(world: &World) -> Option<Box<Self>> {
-        if world.traps.is_empty() {
-            return None;
+    pub(super) fn new(world: &World) -> Self {
+        let seats = if world.traps.is_empty() { 0 } else { world.seats() as usize };
+        Self {
+            states: vec![TrapState::default(); world.traps.len()],
+            roles: vec![(u32::MAX, ""); seats],
         }
-        let states = vec![State::default(); world.traps.len()];
-        let roles = vec![(u32::MAX, ""); world.seats() as usize];
-        Some(Box::new(Self { states, roles }))
     }
 
     /// The role of the process in a seat, if it has changed since it was last seen.
     fn new_role<P: Protocol>(&self, seat: Seat, node: &Node<P>) -> Option<&'static str> {
         let role = node.process.as_ref()?.role();
-        (self.roles[seat.index()] != (node.incarnation, role)).then_some(role)
+        let (incarnation, last) = self.roles[seat.index()];
+        // Roles are string literals, so equal ones usually have the same address.
+        let is_same = incarnation == node.incarnation && (std::ptr::eq(last, role) || last == role);
+        (!is_same).then_some(role)
     }
 
     /// Counts an occurrence of a trap's trigger, and returns its ordinal if the trap is allowed to fire.
@@ -93,12 +96,11 @@ impl Traps {
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Fires the traps that wait for a role, if the process took that role in the step that has just completed.
-    #[cold]
+    #[inline]
     pub(super) fn notice_role(&mut self, seat: Seat) {
-        let Some(role) = self.new_role(seat) else { return };
-        if let Some(traps) = &mut self.state.traps {
-            traps.roles[seat.index()] = (self.nodes[seat.index()].incarnation, role);
-        }
+        let node = &self.nodes[seat.index()];
+        let Some(role) = self.state.traps.new_role(seat, node) else { return };
+        self.state.traps.roles[seat.index()] = (node.incarnation, role);
         self.notice(seat, None, Occurrence::Role(role));
     }
 
@@ -113,25 +115,23 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The role of a process, if it has changed since it was last observed.
-    fn new_role(&self, seat: Seat) -> Option<&'static str> {
-        self.state.traps.as_ref()?.new_role(seat, &self.nodes[seat.index()])
-    }
-
-    #[cold]
+    #[inline(always)]
     pub(super) fn notice_point(&mut self, seat: Seat, point: &'static str) {
         self.notice(seat, None, Occurrence::Reached(point));
     }
 
-    #[cold]
+    #[inline(always)]
     pub(super) fn notice_persisted(&mut self, seat: Seat) {
         self.notice(seat, None, Occurrence::Persisted);
     }
 
     /// Fires the traps that wait for this kind of message, and returns what happens to the message.
-    #[cold]
+    #[inline(always)]
     pub(super) fn notice_message(&mut self, from: Seat, to: Seat, kind: Kind, drawn: Fate) -> Fate {
         self.notice(from, Some(to), Occurrence::Message(kind));
+        if !self.state.armed.tampering.may_match(Occurrence::Message(kind)) {
+            return drawn;
+        }
         let (fate, times) = self.state.tamper(kind, drawn);
         for _ in 0..times {
             self.emit(|| Happening::Tampered);
@@ -141,7 +141,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Fires the traps that wait for this step, after its handler has returned. If one interrupts the step, returns the
     /// crash and the time by which the process must restart.
-    #[cold]
+    #[inline(always)]
     pub(super) fn notice_step(
         &mut self,
         seat: Seat,
@@ -149,17 +149,37 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         effects: &[Effect<P>],
     ) -> Option<(MidStepCrash, Time)> {
         self.notice(seat, None, Occurrence::Step(cause));
+        if effects.is_empty() {
+            return None;
+        }
         let node = &self.nodes[seat.index()];
-        self.state.cut_step(effects.len(), &|traps, when| match when {
-            Trigger::Role(role) => (traps.new_role(seat, node) == Some(role)).then_some(None),
-            Trigger::Step(step) => names(step, cause).then_some(None),
-            when => place(when, effects, node.disk.is_clean()).map(Some),
-        })
+        let mut earliest: Option<(MidStepCrash, Time)> = None;
+        for index in 0..self.state.armed.mid_step.len() {
+            let number = self.state.armed.mid_step[index];
+            let (is_triggered, after) = match &self.state.world.traps[number].when {
+                Trigger::Role(role) => (self.state.traps.new_role(seat, node) == Some(role), None),
+                Trigger::Step(step) => (names(step, cause), None),
+                when => {
+                    let after = place(when, effects, node.disk.is_clean());
+                    (after.is_some(), after)
+                }
+            };
+            if is_triggered
+                && let Some((crash, restart)) = self.state.cut_step(number, effects.len(), after)
+                && earliest.is_none_or(|(earliest, _)| crash.after < earliest.after)
+            {
+                earliest = Some((crash, restart));
+            }
+        }
+        earliest
     }
 
     /// Fires the fault-injecting traps that wait for this occurrence, and queues their faults.
-    #[inline(never)]
+    #[inline(always)]
     fn notice(&mut self, seat: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
+        if !self.state.armed.faults.may_match(what) {
+            return;
+        }
         let first = self.state.world.faults.len();
         self.state.spring_all(seat, receiver, what);
         if self.state.world.faults.len() > first {
@@ -235,32 +255,26 @@ impl RunState {
         (fate, times)
     }
 
-    /// Fires the traps that crash a process in the middle of a step with this many effects. Returns the earliest crash,
-    /// and the time by which the process must restart.
-    fn cut_step(&mut self, effects: usize, find: &FindTrigger<'_>) -> Option<(MidStepCrash, Time)> {
-        let mut cut: Option<(MidStepCrash, Time)> = None;
-        for number in 0..self.world.traps.len() {
-            let trap = &self.world.traps[number];
-            if !matches!(trap.blow, Blow::CutStep) || effects == 0 {
-                continue;
-            }
-            let Some(place) = find(self.traps.as_ref()?, &trap.when) else { continue };
-            let Some(mut draw) = self.springs(number) else { continue };
-            self.has_sprung(number);
-            let trap = &self.world.traps[number];
-            let after = place.unwrap_or_else(|| draw.index(effects + 1));
-            let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
-            if cut.is_none_or(|(cut, _)| after < cut.after) {
-                cut = Some((MidStepCrash { after, lasting }, last_moment(trap)));
-            }
-        }
-        cut
+    /// Triggers a trap that interrupts a step, either `after` some of its effects or at a random point. If the trap fires,
+    /// returns the crash and the time by which the process must restart.
+    fn cut_step(
+        &mut self,
+        number: usize,
+        effects: usize,
+        after: Option<usize>,
+    ) -> Option<(MidStepCrash, Time)> {
+        let mut draw = self.springs(number)?;
+        self.has_sprung(number);
+        let trap = &self.world.traps[number];
+        let after = after.unwrap_or_else(|| draw.index(effects + 1));
+        let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
+        Some((MidStepCrash { after, lasting }, last_moment(trap)))
     }
 
     /// Counts an occurrence of a trap's trigger. If the trap fires, returns the generator for the details of its fault.
     fn springs(&mut self, number: usize) -> Option<Draw> {
         let trap = &self.world.traps[number];
-        let seen = self.traps.as_mut()?.count(number, trap, self.now)?;
+        let seen = self.traps.count(number, trap, self.now)?;
         let key = self.keys.nemesis.about(TRAPS).about(number as u64).about(seen);
         let key = ask(self.decider.as_ref(), key, |decider, key| decider.trap(number, key));
         let mut draw = key.draw();
@@ -273,10 +287,11 @@ impl RunState {
             self.counters.fault(blow.family());
         }
         self.counters.sprung(number);
-        if let Some(traps) = &mut self.traps {
-            let state = &mut traps.states[number];
-            state.sprung += 1;
-            state.ready = self.now.saturating_add(rest);
+        let state = &mut self.traps.states[number];
+        state.sprung += 1;
+        state.ready = self.now.saturating_add(rest);
+        if state.is_finished(&self.world.traps[number], self.now) {
+            self.armed.expires = self.now;
         }
     }
 
@@ -345,13 +360,29 @@ fn tampered(tampering: Tampering, fate: Fate, draw: &mut Draw) -> Fate {
 }
 
 /// Whether the input of a step matches a step name.
+#[inline]
 fn names(step: &StepName, cause: &StepCause<'_>) -> bool {
     match (step, cause) {
         (StepName::Start, StepCause::Start)
         | (StepName::Request, StepCause::Request)
         | (StepName::Disk, StepCause::Disk) => true,
         (StepName::Message(one), StepCause::Message(other)) => one == other,
-        (StepName::Timer(name), StepCause::Timer(timer)) => *name == format!("{timer:?}"),
+        (StepName::Timer(name), StepCause::Timer(timer)) => prints_as(timer, name),
         _ => false,
     }
+}
+
+/// Whether the `Debug` output of a value equals `text`. Stops at the first difference, and does not allocate.
+fn prints_as(value: &dyn fmt::Debug, text: &str) -> bool {
+    struct Unmatched<'a>(&'a str);
+
+    impl Write for Unmatched<'_> {
+        fn write_str(&mut self, part: &str) -> fmt::Result {
+            self.0 = self.0.strip_prefix(part).ok_or(fmt::Error)?;
+            Ok(())
+        }
+    }
+
+    let mut rest = Unmatched(text);
+    write!(rest, "{value:?}").is_ok() && rest.0.is_empty()
 }

@@ -51,10 +51,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             InputKind::Request => StepCause::Request,
             InputKind::Disk => StepCause::Disk,
         };
-        let trapped = match self.state.traps {
-            Some(_) => self.notice_step(seat, &cause, effects),
-            None => None,
-        };
+        let trapped = self.notice_step(seat, &cause, effects);
+        if trapped.is_none() && self.state.decider.is_none() {
+            return planned;
+        }
         // The process may wait for its disk before it crashes, and must still restart before the
         // trap ends.
         let (trapped, over) = trapped.unzip();

@@ -1,0 +1,65 @@
+//! Tracks which traps are armed, so that steps and messages only pay for those.
+
+use super::filter::TriggerFilter;
+use super::{RunState, TrapState};
+use crate::environment::trap::{Blow, Trap, Trigger};
+use crate::values::time::Time;
+
+/// A summary of the traps that can fire at the current time.
+#[derive(Default)]
+pub(in crate::run::sim) struct ArmedTraps {
+    /// The triggers of the traps that inject a fault.
+    pub(super) faults: TriggerFilter,
+    /// The triggers of the traps that tamper with a message.
+    pub(super) tampering: TriggerFilter,
+    /// The indexes of the traps that crash a process in the middle of a step.
+    pub(super) mid_step: Vec<usize>,
+    /// Whether a trap must see each step before its effects are applied.
+    pub(in crate::run::sim) watch_steps: bool,
+    /// Whether a trap must see each message that is sent.
+    pub(in crate::run::sim) watch_messages: bool,
+    /// Whether a trap waits for a role, now or later. Roles are tracked before it is armed, so that it can recognise a change.
+    pub(in crate::run::sim) watch_roles: bool,
+    /// When this summary must be recomputed.
+    pub(in crate::run::sim) expires: Time,
+}
+
+impl TrapState {
+    /// Whether the trap can never fire again.
+    pub(super) fn is_finished(&self, trap: &Trap, now: Time) -> bool {
+        now >= trap.until
+            || self.sprung >= trap.times
+            || trap.nth.is_some_and(|nth| self.seen >= nth.max(1))
+    }
+}
+
+impl RunState {
+    /// Recomputes the summary of the armed traps. This must happen between steps.
+    pub(in crate::run::sim) fn arm_traps(&mut self) {
+        let mut mid_step = std::mem::take(&mut self.armed.mid_step);
+        mid_step.clear();
+        let mut armed = ArmedTraps { mid_step, expires: Time::MAX, ..ArmedTraps::default() };
+        for (number, (trap, state)) in self.world.traps.iter().zip(&self.traps.states).enumerate() {
+            if state.is_finished(trap, self.now) {
+                continue;
+            }
+            armed.watch_roles |= matches!(trap.when, Trigger::Role(_));
+            if self.now < trap.from {
+                armed.expires = armed.expires.min(trap.from);
+                continue;
+            }
+            armed.expires = armed.expires.min(trap.until);
+            match trap.blow {
+                Blow::Fault(_) => armed.faults.insert(&trap.when),
+                Blow::Tamper(_) => armed.tampering.insert(&trap.when),
+                Blow::CutStep => armed.mid_step.push(number),
+            }
+            match (&trap.blow, &trap.when) {
+                (Blow::CutStep, _) | (_, Trigger::Step(_)) => armed.watch_steps = true,
+                (_, Trigger::Message(_)) => armed.watch_messages = true,
+                _ => {}
+            }
+        }
+        self.armed = armed;
+    }
+}

@@ -1,0 +1,63 @@
+//! A fast test for whether any trap can be interested in an occurrence.
+//!
+//! Every message and every step is a potential trigger, but few match a trap that is armed at that time.
+
+use super::Occurrence;
+use crate::contract::decide::StepCause;
+use crate::contract::protocol::Kind;
+use crate::environment::schedule::StepName;
+use crate::environment::trap::Trigger;
+
+/// An approximate set of triggers. Similar triggers share a bit, so there are false positives but no false negatives.
+#[derive(Clone, Copy, Default)]
+pub(super) struct TriggerFilter(u64);
+
+const ROLE: u64 = 1;
+const REACHED: u64 = 1 << 1;
+const PERSISTED: u64 = 1 << 2;
+const START_STEP: u64 = 1 << 3;
+const TIMER_STEP: u64 = 1 << 4;
+const REQUEST_STEP: u64 = 1 << 5;
+const DISK_STEP: u64 = 1 << 6;
+
+/// Bits 16 to 31 are for steps that handle a message.
+const fn message_step(kind: Kind) -> u64 {
+    1 << (16 + kind.0 % 16)
+}
+
+/// Bits 32 to 63 are for messages that are sent.
+const fn message(kind: Kind) -> u64 {
+    1 << (32 + kind.0 % 32)
+}
+
+impl TriggerFilter {
+    pub(super) const fn insert(&mut self, trigger: &Trigger) {
+        self.0 |= match trigger {
+            Trigger::Role(_) => ROLE,
+            Trigger::Reached(_) => REACHED,
+            Trigger::Persisted => PERSISTED,
+            Trigger::Message(kind) => message(*kind),
+            Trigger::Step(StepName::Start) => START_STEP,
+            Trigger::Step(StepName::Timer(_)) => TIMER_STEP,
+            Trigger::Step(StepName::Request) => REQUEST_STEP,
+            Trigger::Step(StepName::Disk) => DISK_STEP,
+            Trigger::Step(StepName::Message(kind)) => message_step(*kind),
+        };
+    }
+
+    #[inline(always)]
+    pub(super) const fn may_match(self, occurrence: Occurrence<'_>) -> bool {
+        let bit = match occurrence {
+            Occurrence::Role(_) => ROLE,
+            Occurrence::Reached(_) => REACHED,
+            Occurrence::Persisted => PERSISTED,
+            Occurrence::Message(kind) => message(kind),
+            Occurrence::Step(StepCause::Start) => START_STEP,
+            Occurrence::Step(StepCause::Timer(_)) => TIMER_STEP,
+            Occurrence::Step(StepCause::Request) => REQUEST_STEP,
+            Occurrence::Step(StepCause::Disk) => DISK_STEP,
+            Occurrence::Step(StepCause::Message(kind)) => message_step(*kind),
+        };
+        self.0 & bit != 0
+    }
+}
