@@ -267,19 +267,19 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
     /// Records the start of an operation, which may take effect from now on.
     #[track_caller]
     pub fn invoke(&mut self, id: RequestId, asked: C::Asked) {
-        self.record(ClientAct::Invoke { id, asked });
+        self.record(|| ClientAct::Invoke { id, asked });
     }
 
     /// Records the outcome of the current operation.
     #[track_caller]
     pub fn complete(&mut self, outcome: Outcome<C::Told>) {
-        self.record(ClientAct::Complete { outcome });
+        self.record(|| ClientAct::Complete { outcome });
     }
 
     /// Sends a request to a node.
     #[track_caller]
     pub fn send(&mut self, to: NodeId, id: RequestId, request: P::Request) {
-        self.record(ClientAct::Send { to, id, request });
+        self.record(|| ClientAct::Send { to, id, request });
     }
 
     /// Sends a request to every node.
@@ -302,11 +302,12 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
 
     /// Records an action that appears in traces.
     #[track_caller]
-    fn record(&mut self, act: ClientAct<P, C>) {
+    #[inline(always)]
+    fn record(&mut self, act: impl FnOnce() -> ClientAct<P, C>) {
         if let Some(lines) = &mut self.lines {
             lines.push(Location::caller());
         }
-        self.acts.push(act);
+        self.acts.extend(std::iter::once_with(act));
     }
 }
 

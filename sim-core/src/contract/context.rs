@@ -270,21 +270,21 @@ impl<P: Protocol> Context<P> {
     #[inline]
     #[track_caller]
     pub fn send(&mut self, to: NodeId, message: P::Message) {
-        self.record(Effect::Send { to: Destination::One(to), message });
+        self.record(|| Effect::Send { to: Destination::One(to), message });
     }
 
     /// Sends a message to several nodes.
     #[inline]
     #[track_caller]
     pub fn multicast(&mut self, to: NodeSet, message: P::Message) {
-        self.record(Effect::Send { to: Destination::Many(to), message });
+        self.record(|| Effect::Send { to: Destination::Many(to), message });
     }
 
     /// Sends a message to every other node.
     #[inline]
     #[track_caller]
     pub fn broadcast(&mut self, message: P::Message) {
-        self.record(Effect::Send { to: Destination::Others, message });
+        self.record(|| Effect::Send { to: Destination::Others, message });
     }
 
     /// Sets a timer, replacing any pending timer with the same name. Its duration is sampled from `delay`.
@@ -301,14 +301,14 @@ impl<P: Protocol> Context<P> {
     #[inline]
     #[track_caller]
     pub fn set_timer(&mut self, timer: P::Timer, delay: impl Into<Delay>) {
-        self.record(Effect::SetTimer { timer, delay: delay.into() });
+        self.record(|| Effect::SetTimer { timer, delay: delay.into() });
     }
 
     /// Cancels a timer, if it is set.
     #[inline]
     #[track_caller]
     pub fn cancel_timer(&mut self, timer: P::Timer) {
-        self.record(Effect::CancelTimer { timer });
+        self.record(|| Effect::CancelTimer { timer });
     }
 
     /// Writes a record. A crash may lose it until a later [`sync`](Self::sync) or
@@ -316,7 +316,7 @@ impl<P: Protocol> Context<P> {
     #[inline]
     #[track_caller]
     pub fn write(&mut self, record: P::Record) {
-        self.record(Effect::Write { record });
+        self.record(|| Effect::Write { record });
     }
 
     /// Replaces everything on the disk with these records. The replacement is atomic, and happens when they become
@@ -334,7 +334,7 @@ impl<P: Protocol> Context<P> {
     /// ```
     #[track_caller]
     pub fn checkpoint(&mut self, records: Vec<P::Record>) {
-        self.record(Effect::Checkpoint { records });
+        self.record(|| Effect::Checkpoint { records });
     }
 
     /// Starts to make earlier writes durable, and does not wait. [`on_disk`](Protocol::on_disk)
@@ -353,7 +353,7 @@ impl<P: Protocol> Context<P> {
     /// ```
     #[track_caller]
     pub fn sync(&mut self, tag: Tag) {
-        self.record(Effect::Sync { tag });
+        self.record(|| Effect::Sync { tag });
     }
 
     /// Waits until all earlier writes are durable. Later effects and the node's inputs wait as
@@ -371,7 +371,7 @@ impl<P: Protocol> Context<P> {
     #[inline]
     #[track_caller]
     pub fn flush(&mut self) {
-        self.record(Effect::Flush);
+        self.record(|| Effect::Flush);
     }
 
     /// Writes a record and waits until it is durable.
@@ -386,7 +386,7 @@ impl<P: Protocol> Context<P> {
     #[inline]
     #[track_caller]
     pub fn reply(&mut self, request: RequestId, reply: P::Reply) {
-        self.record(Effect::Reply { request, reply });
+        self.record(|| Effect::Reply { request, reply });
     }
 
     /// Redirects a client: this node did not execute the request and never will, and `to` may.
@@ -403,7 +403,7 @@ impl<P: Protocol> Context<P> {
     #[inline]
     #[track_caller]
     pub fn redirect(&mut self, request: RequestId, to: Option<NodeId>) {
-        self.record(Effect::Redirect { request, to });
+        self.record(|| Effect::Redirect { request, to });
     }
 
     /// Signs a value, as this node (rule 9).
@@ -429,7 +429,7 @@ impl<P: Protocol> Context<P> {
     #[inline]
     #[track_caller]
     pub fn reached(&mut self, point: &'static str) {
-        self.record(Effect::Reached { point });
+        self.record(|| Effect::Reached { point });
     }
 
     /// Returns whether to do something legal but unusual here, such as sending one entry at a time or timing out
@@ -477,13 +477,18 @@ impl<P: Protocol> Context<P> {
     #[track_caller]
     pub fn halt(&mut self) {
         self.halts = true;
-        self.record(Effect::Halt);
+        self.record(|| Effect::Halt);
     }
 
+    /// Records an effect. The closure lets it be built directly in the buffer: `push` would build it on the stack first, in
+    /// case growing the buffer panics.
     #[inline(always)]
     #[track_caller]
-    fn record(&mut self, effect: Effect<P>) {
-        self.record_at(Location::caller(), effect);
+    fn record(&mut self, effect: impl FnOnce() -> Effect<P>) {
+        if self.lines.is_some() {
+            self.note(Location::caller());
+        }
+        self.effects.extend(std::iter::once_with(effect));
     }
 
     /// Records an effect, and attributes it to the given source location.

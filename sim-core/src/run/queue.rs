@@ -22,24 +22,36 @@ const FIRST_ARRIVALS: u64 = 1 << (ARRIVAL_BITS - 1);
 pub(crate) struct Queue<E> {
     /// Each key packs the time, the arrival number and the slab index, from the most significant bits down.
     keys: Ladder,
-    slab: Vec<Option<E>>,
-    /// The free slots of the slab.
-    free: Vec<u32>,
+    slab: Vec<Slot<E>>,
+    /// The head of the list of free slots, which ends at the length of the slab.
+    free: u32,
     arrivals: u64,
     /// The key for shuffling simultaneous events, if the scenario asks for that.
     ties: Option<Key>,
 }
 
+enum Slot<E> {
+    Occupied(E),
+    Free { next: u32 },
+}
+
+/// An event that has left the queue, but is still in its slot until it is [taken](Queue::take).
+pub(crate) struct Popped {
+    pub(crate) time: Time,
+    pub(crate) arrival: Arrival,
+    slot: u32,
+}
+
 impl<E> Queue<E> {
     pub(crate) const fn new() -> Self {
-        Self { keys: Ladder::new(), slab: Vec::new(), free: Vec::new(), arrivals: 0, ties: None }
+        Self { keys: Ladder::new(), slab: Vec::new(), free: 0, arrivals: 0, ties: None }
     }
 
     /// Removes all events, keeping the allocations.
     pub(crate) fn clear(&mut self, ties: Option<Key>) {
         self.keys.clear();
         self.slab.clear();
-        self.free.clear();
+        self.free = 0;
         self.arrivals = 0;
         self.ties = ties;
     }
@@ -85,7 +97,7 @@ impl<E> Queue<E> {
     /// An out-of-line copy of [`push_as`](Self::push_as), which keeps the generated code small.
     #[inline(never)]
     fn push_apart(&mut self, time: Time, arrival: Arrival, event: E) {
-        self.push_as(time, arrival, event);
+        self.push_as(time, arrival, || event);
     }
 
     /// Replaces the key for shuffling simultaneous events, if shuffling is enabled.
@@ -93,16 +105,16 @@ impl<E> Queue<E> {
         self.ties = self.ties.map(|_| key);
     }
 
-    /// Queues an event, after those already queued for that instant.
+    /// Queues an event, after those already queued for that instant. The closure builds it directly in its slot.
     #[inline(always)]
-    pub(crate) fn push(&mut self, time: Time, event: E) {
+    pub(crate) fn push(&mut self, time: Time, event: impl FnOnce() -> E) {
         let arrival = self.arrive();
         self.push_as(time, arrival, event);
     }
 
     /// Queues an event with an arrival number that was allocated earlier.
     #[inline(always)]
-    pub(crate) fn push_as(&mut self, time: Time, arrival: Arrival, event: E) {
+    pub(crate) fn push_as(&mut self, time: Time, arrival: Arrival, event: impl FnOnce() -> E) {
         let slot = self.occupy(event);
         let place = arrival.0 << SLOT_BITS | u64::from(slot);
         self.keys.push(u128::from(time.as_nanos()) << 64 | u128::from(place));
@@ -110,31 +122,57 @@ impl<E> Queue<E> {
 
     /// Removes the next event, if it happens no later than `end`.
     #[inline(always)]
-    pub(crate) fn pop_until(&mut self, end: Time) -> Option<(Time, Arrival, E)> {
+    pub(crate) fn pop_until(&mut self, end: Time) -> Option<Popped> {
         let first = self.keys.first()?;
         let time = time_of(first);
         if time > end {
             return None;
         }
         self.keys.remove_first();
-        let slot = slot_of(first);
-        self.free.push(slot);
-        let event = self.slab[slot as usize].take().expect("a key is pending, and so is its event");
-        Some((time, arrival_of(first), event))
+        Some(Popped { time, arrival: arrival_of(first), slot: slot_of(first) })
     }
 
     #[inline(always)]
-    fn occupy(&mut self, event: E) -> u32 {
-        if let Some(slot) = self.free.pop() {
-            // A free slot is empty, so there is nothing to drop.
-            std::mem::forget(self.slab[slot as usize].replace(event));
-            return slot;
+    pub(crate) fn peek(&self, popped: &Popped) -> &E {
+        match &self.slab[popped.slot as usize] {
+            Slot::Occupied(event) => event,
+            Slot::Free { .. } => unreachable!("a slot is occupied until its event is taken"),
         }
-        let slot = u32::try_from(self.slab.len()).expect("fewer than 2³² events");
-        assert!(slot < 1 << SLOT_BITS, "more than 2²⁴ events are pending");
-        self.slab.push(Some(event));
-        slot
     }
+
+    /// Moves an event out of its slot. If the caller has peeked at its variant, only that variant's fields are copied.
+    #[inline(always)]
+    pub(crate) fn take(&mut self, popped: Popped) -> E {
+        let free = Slot::Free { next: self.free };
+        let taken = std::mem::replace(&mut self.slab[popped.slot as usize], free);
+        self.free = popped.slot;
+        match taken {
+            Slot::Occupied(event) => event,
+            Slot::Free { .. } => unreachable!("a slot is occupied until its event is taken"),
+        }
+    }
+
+    #[inline(always)]
+    fn occupy(&mut self, event: impl FnOnce() -> E) -> u32 {
+        let index = self.free;
+        let slot = match self.slab.get_mut(index as usize) {
+            Some(slot) => slot,
+            None => grow(&mut self.slab),
+        };
+        let Slot::Free { next } = *slot else { unreachable!("the free list only has free slots") };
+        // A free slot has nothing to drop.
+        std::mem::forget(std::mem::replace(slot, Slot::Occupied(event())));
+        self.free = next;
+        index
+    }
+}
+
+#[cold]
+fn grow<E>(slab: &mut Vec<Slot<E>>) -> &mut Slot<E> {
+    let index = slab.len();
+    assert!(index < 1 << SLOT_BITS, "more than 2²⁴ events are pending");
+    slab.push(Slot::Free { next: index as u32 + 1 });
+    &mut slab[index]
 }
 
 const fn time_of(key: u128) -> Time {
@@ -153,6 +191,10 @@ const fn slot_of(key: u128) -> u32 {
 mod tests {
     use super::*;
 
+    fn pop<E>(queue: &mut Queue<E>, end: Time) -> Option<(Time, Arrival, E)> {
+        queue.pop_until(end).map(|popped| (popped.time, popped.arrival, queue.take(popped)))
+    }
+
     #[test]
     fn events_leave_by_time_and_then_by_arrival() {
         let mut queue = Queue::new();
@@ -160,12 +202,12 @@ mod tests {
         let mut expected = Vec::new();
         for number in 0..2_000u64 {
             let time = Time::from_nanos(draw.below(50));
-            queue.push(time, number);
+            queue.push(time, || number);
             expected.push((time, number));
         }
         expected.sort();
         let mut left = Vec::new();
-        while let Some((time, _, number)) = queue.pop_until(Time::MAX) {
+        while let Some((time, _, number)) = pop(&mut queue, Time::MAX) {
             left.push((time, number));
         }
         assert_eq!(left, expected);
@@ -175,29 +217,29 @@ mod tests {
     fn a_place_taken_earlier_comes_first() {
         let mut queue = Queue::new();
         let early = queue.arrive();
-        queue.push(Time::ZERO, "late");
-        queue.push_as(Time::ZERO, early, "early");
-        assert_eq!(queue.pop_until(Time::ZERO).map(|(_, _, event)| event), Some("early"));
+        queue.push(Time::ZERO, || "late");
+        queue.push_as(Time::ZERO, early, || "early");
+        assert_eq!(pop(&mut queue, Time::ZERO).map(|(_, _, event)| event), Some("early"));
     }
 
     #[test]
     fn nothing_leaves_after_the_end() {
         let mut queue = Queue::new();
         queue.push(Time::from_nanos(2), ());
-        assert!(queue.pop_until(Time::from_nanos(1)).is_none());
-        assert!(queue.pop_until(Time::from_nanos(2)).is_some());
+        assert!(pop(&mut queue, Time::from_nanos(1)).is_none());
+        assert!(pop(&mut queue, Time::from_nanos(2)).is_some());
     }
 
     #[test]
     fn a_plan_keeps_its_order_before_all_that_is_drawn() {
         let mut queue = Queue::new();
         queue.clear(Some(Key::new(9)));
-        (0..20).for_each(|_| queue.push(Time::ZERO, "drawn"));
+        (0..20).for_each(|_| queue.push(Time::ZERO, || "drawn"));
         for planned in ["begins", "ends"] {
             let arrival = queue.arrive_first();
-            queue.push_as(Time::ZERO, arrival, planned);
+            queue.push_as(Time::ZERO, arrival, || planned);
         }
-        let mut next = || queue.pop_until(Time::ZERO).map(|(_, _, event)| event);
+        let mut next = || pop(&mut queue, Time::ZERO).map(|(_, _, event)| event);
         assert_eq!([next(), next(), next()], [Some("begins"), Some("ends"), Some("drawn")]);
     }
 
@@ -206,8 +248,8 @@ mod tests {
         let order = |ties| {
             let mut queue = Queue::new();
             queue.clear(ties);
-            (0..20).for_each(|number| queue.push(Time::ZERO, number));
-            std::iter::from_fn(|| queue.pop_until(Time::ZERO))
+            (0..20).for_each(|number| queue.push(Time::ZERO, || number));
+            std::iter::from_fn(|| pop(&mut queue, Time::ZERO))
                 .map(|(_, _, n)| n)
                 .collect::<Vec<_>>()
         };

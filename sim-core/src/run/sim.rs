@@ -92,6 +92,8 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     cause: Option<unplanned::InputKind<P::Timer>>,
 }
 
+// An explicit tag is cheaper to read than one stored in the niche of a message.
+#[repr(u8)]
 enum Event<P: Protocol> {
     Message { from: Seat, to: Seat, hash: u64, message: P::Message },
     // A message that the scheduler or a busy receiver may still delay on arrival.
@@ -512,9 +514,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if self.state.violation.is_some() {
             return false;
         }
-        let Some((time, arrival, event)) = self.queue.pop_until(self.state.world.end) else {
+        let Some(popped) = self.queue.pop_until(self.state.world.end) else {
             return false;
         };
+        let (time, arrival) = (popped.time, popped.arrival);
         if time != self.state.now {
             (self.state.now, self.state.at_this_instant) = (time, 0);
             if time >= self.state.armed.expires {
@@ -522,12 +525,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
         // Most events are messages, so they are matched first.
-        if let Event::Message { from, to, hash, message } = event {
+        if let Event::Message { .. } = self.queue.peek(&popped) {
+            let Event::Message { from, to, hash, message } = self.queue.take(popped) else {
+                unreachable!("the event was a message when it was peeked at")
+            };
             if self.count_event() {
                 self.dispatch_message(from, to, hash, message);
                 self.check_goals();
             }
         } else {
+            let event = self.queue.take(popped);
             if self.handle_internal(&event, (time, arrival)) {
                 return true;
             }
@@ -550,23 +557,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// was cancelled or postponed. They are neither counted nor traced. A postponed timer is queued again.
     #[inline(always)]
     fn handle_internal(&mut self, event: &Event<P>, due: Deadline) -> bool {
-        let (surfaced, entry) = match *event {
+        let surfaced = match *event {
             Event::Timer { seat, slot } => {
                 let surfaced = self.nodes[seat.index()].timers.surface(slot, due);
-                (surfaced, Event::Timer { seat, slot })
+                if let Surfaced::Later((deadline, arrival)) = surfaced {
+                    self.queue.push_as(deadline, arrival, || Event::Timer { seat, slot });
+                }
+                surfaced
             }
-            Event::ClientTimer { client } => {
-                (self.surface_client_timer(client, due), Event::ClientTimer { client })
-            }
+            Event::ClientTimer { client } => self.surface_client_timer(client, due),
             Event::Reseed { seed } => {
                 self.reseed(seed);
                 return true;
             }
             _ => return false,
         };
-        if let Surfaced::Later((deadline, place)) = surfaced {
-            self.queue.push_as(deadline, place, entry);
-        }
+
         !matches!(surfaced, Surfaced::Fires)
     }
 
@@ -574,7 +580,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     fn dispatch(&mut self, arrival: Arrival, event: Event<P>) {
         match event {
-            Event::Message { .. } => unreachable!("it was dispatched before the others"),
+            Event::Message { .. } => unreachable!("`next_event` dispatches messages itself"),
             Event::Scheduled { from, to, hash, message } => {
                 self.put_off_or_deliver(from, to, hash, message);
             }

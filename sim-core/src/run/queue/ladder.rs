@@ -131,7 +131,7 @@ impl Ladder {
         self.near.pop();
     }
 
-    #[inline(never)]
+    #[inline]
     fn defer(&mut self, key: u128) {
         if key < self.crowded {
             return self.insert_late(key);
@@ -192,8 +192,14 @@ impl Ladder {
         }
     }
 
+    /// Most buckets have one or two keys, for which a general sort is slow.
+    #[inline(always)]
     fn sort_near(&mut self) {
-        self.near.sort_unstable_by(|one, other| other.cmp(one));
+        match &mut self.near[..] {
+            [] | [_] => {}
+            [first, second] => (*first, *second) = ((*first).max(*second), (*first).min(*second)),
+            keys => keys.sort_unstable_by(|one, other| other.cmp(one)),
+        }
     }
 
     /// Sorts `near` when it holds many keys with the same time. Further keys with that time go into a separate rung, so

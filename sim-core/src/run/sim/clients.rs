@@ -29,6 +29,7 @@ pub(super) struct ClientSeat<P: Protocol, C: Client<P>> {
     machine: C,
     cx: ClientContext<P, C>,
     place: Place,
+    port: Port,
     key: Key,
     /// Tasks that arrived while the client was busy.
     queue: VecDeque<Arrived<C::Task>>,
@@ -66,11 +67,12 @@ struct Arrived<T> {
 }
 
 impl<P: Protocol, C: Client<P>> ClientSeat<P, C> {
-    fn new(setup: ClientSetup, place: Place, key: Key) -> Self {
+    fn new(setup: ClientSetup, place: Place, port: Port, key: Key) -> Self {
         Self {
             machine: C::new(&setup),
             cx: ClientContext::new(setup, key.draw()),
             place,
+            port,
             key,
             queue: VecDeque::new(),
             busy: None,
@@ -131,7 +133,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             retry: self.state.world.clients.retry,
         };
         let key = key(self.state.keys.clients, me);
-        self.clients.push(ClientSeat::new(setup, place, key));
+        let port = match place {
+            Place::Beside(seat) => Port(seat.0),
+            Place::Own => self.state.network.port(Endpoint::Client(me)),
+            Place::With(first) => self.port_beside(first),
+        };
+        self.clients.push(ClientSeat::new(setup, place, port, key));
     }
 
     pub(super) fn plan_clients(&mut self) {
@@ -204,7 +211,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.next_task(me);
     }
 
+    /// Starts the queued tasks of a client, until it is busy.
+    #[inline(always)]
     fn next_task(&mut self, client: ClientId) {
+        if !self.clients[client.index()].queue.is_empty() {
+            self.start_queued_tasks(client);
+        }
+    }
+
+    fn start_queued_tasks(&mut self, client: ClientId) {
         while self.state.violation.is_none() && self.clients[client.index()].busy.is_none() {
             let next = self.clients[client.index()].queue.pop_front();
             let Some(Arrived { task, line, at }) = next else { return };
@@ -221,7 +236,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     pub(super) fn surface_client_timer(&mut self, client: ClientId, due: Deadline) -> Surfaced {
-        self.clients[client.index()].expiry.surface(due)
+        let surfaced = self.clients[client.index()].expiry.surface(due);
+        if let Surfaced::Later((deadline, arrival)) = surfaced {
+            self.queue.push_as(deadline, arrival, || Event::ClientTimer { client });
+        }
+        surfaced
     }
 
     #[inline(never)]
@@ -315,7 +334,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         for act in acts.drain(..) {
             self.act(client, act);
         }
-        self.clients[client.index()].cx.acts = acts;
+        // The placeholder is empty, so there is nothing to drop.
+        std::mem::forget(std::mem::replace(&mut self.clients[client.index()].cx.acts, acts));
     }
 
     fn act(&mut self, client: ClientId, act: ClientAct<P, C>) {
@@ -339,7 +359,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn set_client_timer(&mut self, client: ClientId, after: Duration) {
         let deadline = (self.state.now.saturating_add(after), self.queue.arrive());
         if self.clients[client.index()].expiry.set(deadline) {
-            self.queue.push_as(deadline.0, deadline.1, Event::ClientTimer { client });
+            self.queue.push_as(deadline.0, deadline.1, || Event::ClientTimer { client });
         }
     }
 
@@ -458,11 +478,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// The network port that a client sends from and receives on.
     fn port_beside(&self, client: ClientId) -> Port {
-        match self.clients[client.index()].place {
-            Place::Beside(seat) => Port(seat.0),
-            Place::Own => self.state.network.port(Endpoint::Client(client)),
-            Place::With(first) => self.state.network.port(Endpoint::Client(first)),
-        }
+        self.clients[client.index()].port
     }
 }
 

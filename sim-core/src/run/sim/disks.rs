@@ -31,7 +31,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         let upto = node.disk.written();
         if !latency.is_zero() {
-            let event = Event::Durable { seat, incarnation: node.incarnation, upto };
+            let event = || Event::Durable { seat, incarnation: node.incarnation, upto };
             self.queue.push(self.state.now.saturating_add(latency), event);
             return Barrier::Waits;
         }

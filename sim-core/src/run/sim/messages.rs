@@ -52,10 +52,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[inline]
     fn check_receiver(&self, node: NodeId) {
-        assert!(
-            node.0 < self.state.world.nodes,
-            "a message was sent to {node}, which does not exist"
-        );
+        if node.0 >= self.state.world.nodes {
+            unknown_receiver(node);
+        }
     }
 
     /// Sends a message to a node, and to any twin that shares its identity.
@@ -75,8 +74,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         count(&mut self.state.counters.sent);
         let place = self.state.positions.next_place(self.state.now, Port(from.0), Port(to.0));
         if let Some(after) = self.state.network.calm_delay(place, self.state.now) {
-            let message = message.clone();
-            let event = Event::Message { from, to, hash, message };
+            let event = || Event::Message { from, to, hash, message: message.clone() };
             return self.queue.push(self.state.now.saturating_add(after), event);
         }
         self.send_on(from, to, hash, message, position(place));
@@ -110,12 +108,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Queues the arrival of a message, request or reply, or counts its loss.
     #[inline(always)]
     pub(super) fn travel(&mut self, to: Endpoint, fate: Fate, event: impl Fn() -> Event<P>) {
-        self.emit(|| Happening::Fate { to, fate });
+        self.emit(move || Happening::Fate { to, fate });
         match fate {
             Fate::Cut => self.state.counters.cut += 1,
             Fate::Lost => self.state.counters.lost += 1,
             Fate::Arrives { after, copy } => {
-                self.queue.push(self.state.now.saturating_add(after), event());
+                self.queue.push(self.state.now.saturating_add(after), &event);
                 if let Some(after) = copy {
                     self.state.counters.duplicated += 1;
                     self.queue.push_rare(self.state.now.saturating_add(after), event());
@@ -168,4 +166,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.emit(|| Happening::Undelivered { to, from, why: Undelivered::Held });
         self.held.push((link, event));
     }
+}
+
+#[cold]
+fn unknown_receiver(node: NodeId) -> ! {
+    panic!("a message was sent to {node}, which does not exist")
 }

@@ -28,7 +28,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.is_ready() {
             // A node that becomes ready first handles all its queued inputs, so none are queued
             // now.
-            self.step(seat, input());
+            if self.state.inputs_observed {
+                self.observed_step(seat, input());
+            } else {
+                self.step::<false>(seat, input());
+            }
             return true;
         }
         let alive = node.status.is_alive();
@@ -42,13 +46,19 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn catch_up(&mut self, seat: Seat) {
         while self.state.violation.is_none() && self.nodes[seat.index()].is_ready() {
             let Some(input) = self.nodes[seat.index()].waiting.pop_front() else { return };
-            self.step(seat, input);
+            self.observed_step(seat, input);
         }
+    }
+
+    /// Executes a step with all hooks. This is correct for any step, but slower.
+    #[inline(never)]
+    fn observed_step(&mut self, seat: Seat, input: Input<P>) {
+        self.step::<true>(seat, input);
     }
 
     // Inlined because the kind of input is known at each call, which removes most branches here.
     #[inline(always)]
-    fn step(&mut self, seat: Seat, input: Input<P>) {
+    fn step<const OBSERVED: bool>(&mut self, seat: Seat, input: Input<P>) {
         let timer = match &input {
             Input::Timer { slot, due } => {
                 match self.nodes[seat.index()].timers.fire(*slot, *due) {
@@ -62,12 +72,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         count(&mut self.state.counters.steps);
         self.state.running = Some(seat);
         let mut cx = self.take_context();
-        if self.state.inputs_observed {
+        if OBSERVED {
             self.call_observed(&mut cx, seat, input, timer);
         } else {
             self.call(&mut cx, seat, input, timer);
         }
-        self.end_step(&mut cx, seat);
+        self.end_step::<OBSERVED>(&mut cx, seat);
         self.put_back(cx);
     }
 
@@ -85,7 +95,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Calls the handler of a step whose input a decider, a trap, a Byzantine node, an invariant or
     /// a trace observes.
-    #[inline(never)]
+    #[inline(always)]
     fn call_observed(
         &mut self,
         cx: &mut Context<P>,
@@ -156,11 +166,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Applies the effects that the handler recorded.
-    #[inline(never)]
-    fn end_step(&mut self, cx: &mut Context<P>, seat: Seat) {
+    #[inline(always)]
+    fn end_step<const OBSERVED: bool>(&mut self, cx: &mut Context<P>, seat: Seat) {
         let node = &mut self.nodes[seat.index()];
         node.choices = cx.choices_mut().stream();
-        let is_special = node.pending_crash.is_some() | self.state.intercepted | cx.halts();
+        let is_special =
+            node.pending_crash.is_some() | (OBSERVED && self.state.intercepted) | cx.halts();
         if !cx.choices().is_empty() {
             cx.choices().iter().for_each(|choice| self.state.fingerprint.absorb(choice.picked));
             cx.choices_mut().forget();
@@ -168,7 +179,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if is_special && let Some(crash_after) = self.intercept(cx, seat) {
             return self.apply_rest(cx, seat, 0, Some(crash_after));
         }
+        if cx.effects().is_empty() {
+            return self.complete_step(seat, &[]);
+        }
+        self.apply_all(cx, seat);
+    }
+
+    /// Applies the effects of a step that does not crash.
+    #[inline(never)]
+    fn apply_all(&mut self, cx: &mut Context<P>, seat: Seat) {
         self.apply(cx, seat, 0, None);
+    }
+
+    /// Checks a step whose effects have all been applied.
+    #[inline(always)]
+    fn complete_step(&mut self, seat: Seat, effects: &[Effect<P>]) {
+        self.state.running = None;
+        if self.state.observed {
+            self.judge(seat, effects, true);
+        }
     }
 
     /// Lets adversaries rewrite the effects, and decides after how many effects the process
@@ -221,7 +250,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let end = crash_after.unwrap_or_else(|| cx.effects().len());
         let mut left = cx.effects()[applied..end].iter();
         while let Some(effect) = left.next() {
-            self.emit(|| Happening::Effect { seat, effect });
+            self.emit(move || Happening::Effect { seat, effect });
             // `running` stays set here, because a panic in a message's `Hash` or `Clone` is the protocol's fault too.
             let barrier = self.perform(seat, effect);
             if !matches!(barrier, Barrier::Over) {
@@ -237,10 +266,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.suspend(cx, seat, end, crash_after);
             return self.crash(seat);
         }
-        self.state.running = None;
-        if self.state.observed {
-            self.judge(seat, cx.effects(), true);
-        }
+        self.complete_step(seat, cx.effects());
         cx.effects_mut().clear();
     }
 
@@ -321,7 +347,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let place = self.queue.arrive();
         self.state.fingerprint.absorb_both(deadline.as_nanos(), SET_TIMER ^ named.name);
         if named.expiry.set((deadline, place)) {
-            self.queue.push_as(deadline, place, Event::Timer { seat, slot });
+            self.queue.push_as(deadline, place, || Event::Timer { seat, slot });
         }
     }
 
