@@ -48,8 +48,8 @@ use self::counterexample::explain;
 pub use self::counterexample::{Counterexample, Entry, Misfit, Placed};
 use self::partition::Partition;
 use self::plan::{Plan, Role};
-use self::search::{EASY, End, GoesOn, Search};
-use self::trial::{Buffers, Trial};
+use self::search::{EASY, Search, SearchOutcome, ShouldContinue};
+use self::trial::{Buffers, WindowTester};
 use crate::check::{Judge, Judgement};
 use crate::observe::history::{History, Operation};
 
@@ -206,11 +206,11 @@ impl<M: Model> Checker<M> {
             for next in 0..open.len() {
                 let place = open[next];
                 match self.search(place, operations, budget, goes_on) {
-                    End::Ordered => explored += self.search.explored(),
-                    End::Stuck => {
+                    SearchOutcome::Ordered => explored += self.search.explored(),
+                    SearchOutcome::DeadEnd => {
                         return Verdict::Violated(self.explain(place, operations, goes_on));
                     }
-                    End::Exhausted | End::Obstructed => {
+                    SearchOutcome::Exhausted | SearchOutcome::Obstructed => {
                         given_up += self.search.explored();
                         open[hard] = place;
                         hard += 1;
@@ -240,14 +240,14 @@ impl<M: Model> Checker<M> {
         place: usize,
         operations: &[Operation<M::Operation, M::Result>],
         budget: u64,
-        goes_on: GoesOn<'_>,
-    ) -> End {
+        goes_on: ShouldContinue<'_>,
+    ) -> SearchOutcome {
         let (key, events) = self.partition.get(place);
         self.plan.build::<M>(events, operations, Role::of);
         let (plan, trials) = (&mut self.plan, &mut self.trials);
         self.search.order::<M>(plan, operations, key, budget, goes_on, |plan, stuck, steps| {
             let due = plan.returns()[stuck.event].operation;
-            let trial = Trial::<M>::new(key, events, operations, due, trials, goes_on);
+            let trial = WindowTester::<M>::new(key, events, operations, due, trials, goes_on);
             shrink::is_proven(trial, steps)
         })
     }
@@ -257,12 +257,12 @@ impl<M: Model> Checker<M> {
         &mut self,
         place: usize,
         operations: &[Operation<M::Operation, M::Result>],
-        goes_on: GoesOn<'_>,
+        goes_on: ShouldContinue<'_>,
     ) -> Counterexample {
         let (key, events) = self.partition.get(place);
         let stuck = self.search.stuck().clone();
         let due = self.plan.returns()[stuck.event].operation;
-        let trial = Trial::<M>::new(key, events, operations, due, &mut self.trials, goes_on);
+        let trial = WindowTester::<M>::new(key, events, operations, due, &mut self.trials, goes_on);
         let window = shrink::window(trial);
         explain::<M>(key, operations, &window, due, &stuck)
     }

@@ -261,7 +261,7 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
     /// Picks a node uniformly at random.
     pub fn any_node(&mut self) -> NodeId {
         let node = self.draw.below(u64::from(self.setup.nodes));
-        NodeId(u32::try_from(node).expect("below a u32"))
+        NodeId(u32::try_from(node).expect("the result is less than a u32"))
     }
 
     /// Records the start of an operation, which may take effect from now on.
@@ -342,11 +342,11 @@ pub struct OneReply<P: Protocol> {
     /// The node to ask next.
     target: NodeId,
     operations: u32,
-    waiting: Option<Waiting<P>>,
+    waiting: Option<PendingRequest<P>>,
 }
 
 #[derive(Clone, Hash, Debug)]
-struct Waiting<P: Protocol> {
+struct PendingRequest<P: Protocol> {
     id: RequestId,
     request: P::Request,
     gives_up: Time,
@@ -378,7 +378,7 @@ impl<P: Protocol<Reply: PartialEq>> Client<P> for OneReply<P> {
             self.target = beside;
         }
         let (unanswered, hops, pausing) = (0, 0, false);
-        self.waiting = Some(Waiting { id, request, gives_up, unanswered, hops, pausing });
+        self.waiting = Some(PendingRequest { id, request, gives_up, unanswered, hops, pausing });
         self.ask(cx);
     }
 

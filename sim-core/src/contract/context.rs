@@ -4,6 +4,9 @@
 //! the simulation applies the effects afterwards. A test calls a handler with a bare context
 //! (feature `testing`) and compares [`effects`](Context::effects).
 
+mod effect;
+mod lift;
+
 use std::any::Any;
 use std::fmt;
 use std::panic::Location;
@@ -11,6 +14,8 @@ use std::panic::Location;
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;
 
+pub use self::effect::{Destination, Effect};
+pub use self::lift::Lift;
 use crate::contract::choice::{Choice, Choices};
 use crate::contract::protocol::{Protocol, Tag};
 use crate::contract::signed::Signed;
@@ -19,105 +24,6 @@ use crate::values::hash::content;
 use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
 use crate::values::rng::Key;
 use crate::values::time::Time;
-
-/// An effect that a handler recorded.
-///
-/// ```
-/// use sim_core::context::{Destination, Effect};
-/// # use sim_core::{Context, NodeId, example::Highest};
-/// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
-///
-/// cx.send(NodeId(1), 7);
-/// let Effect::Send { to: Destination::One(to), message } = &cx.effects()[0] else { panic!() };
-/// assert_eq!((*to, *message), (NodeId(1), 7));
-/// // Or compare the effect as it prints, which is shorter:
-/// assert_eq!(cx.effects(), ["-> n1 7"]);
-/// ```
-// An explicit tag saves about ten instructions per message, compared with one stored in a field's niche.
-#[repr(u8)]
-pub enum Effect<P: Protocol> {
-    /// Sends a message to one node, several nodes, or all others.
-    Send {
-        /// The receivers.
-        to: Destination,
-        /// The message.
-        message: P::Message,
-    },
-    /// Sets a timer, replacing any pending timer with the same name.
-    SetTimer {
-        /// The name of the timer.
-        timer: P::Timer,
-        /// The time until it fires, by the node's own clock.
-        delay: Delay,
-    },
-    /// Cancels a timer.
-    CancelTimer {
-        /// The name of the timer.
-        timer: P::Timer,
-    },
-    /// Writes a record to the disk. It is buffered, and not yet durable.
-    Write {
-        /// The record.
-        record: P::Record,
-    },
-    /// Replaces everything written so far with these records. They are buffered, and not yet durable.
-    Checkpoint {
-        /// The new records, oldest first.
-        records: Vec<P::Record>,
-    },
-    /// Makes earlier writes durable, and reports the result through [`on_disk`](Protocol::on_disk).
-    Sync {
-        /// Identifies this sync in the completion that the node receives.
-        tag: Tag,
-    },
-    /// Makes earlier writes durable, and blocks the node until they are (rule 3).
-    Flush,
-    /// Answers a client.
-    Reply {
-        /// The request.
-        request: RequestId,
-        /// The reply.
-        reply: P::Reply,
-    },
-    /// Redirects a client: this node did not execute the request and never will.
-    Redirect {
-        /// The request.
-        request: RequestId,
-        /// The node to ask instead; `None` if it is not known.
-        to: Option<NodeId>,
-    },
-    /// Notes that the run reached a coverage point.
-    Reached {
-        /// The name of the point, which the protocol must declare.
-        point: &'static str,
-    },
-    /// Ends the process, as a crash would.
-    Halt,
-}
-
-/// The receivers of a message.
-///
-/// ```
-/// use sim_core::context::Destination;
-/// use sim_core::id::NodeSet;
-/// use sim_core::NodeId;
-///
-/// let odd: NodeSet = [NodeId(1), NodeId(3)].into_iter().collect();
-/// assert_eq!(format!("{:?}", Destination::One(NodeId(1))), "n1");
-/// assert_eq!(format!("{:?}", Destination::Many(odd)), "{n1, n3}");
-/// assert_eq!(format!("{:?}", Destination::Others), "*");
-/// ```
-// An explicit tag, as in [`Effect`].
-#[repr(u8)]
-#[derive(Clone, PartialEq, Eq, Hash)]
-pub enum Destination {
-    /// One node. A message to the sender itself travels over the network too.
-    One(NodeId),
-    /// Each of these nodes.
-    Many(NodeSet),
-    /// Every other node.
-    Others,
-}
 
 /// A handler's only access to its environment. It provides clocks and random choices, and records effects.
 ///
@@ -239,7 +145,8 @@ impl<P: Protocol> Context<P> {
         let mut picked = NodeSet::new();
         // Floyd's algorithm (Bentley & Floyd 1987) needs exactly one random choice per member.
         for last in peers.len() - count.min(peers.len())..peers.len() {
-            let position = usize::try_from(self.choose(last as u64 + 1)).expect("below a usize");
+            let position =
+                usize::try_from(self.choose(last as u64 + 1)).expect("the choice is a valid index");
             if !picked.insert(peers.get(position)) {
                 picked.insert(peers.get(last));
             }
@@ -504,158 +411,6 @@ impl<P: Protocol> Context<P> {
     fn note(&mut self, line: Line) {
         self.lines.iter_mut().for_each(|lines| lines.push(line));
     }
-
-    /// Runs a protocol inside this one with a context of its own, and converts its effects in
-    /// order: see [`Lift`].
-    pub fn within<Q: Protocol, L: Lift<Q, Outer = P>, T>(
-        &mut self,
-        lift: &mut L,
-        run: impl FnOnce(&mut Context<Q>) -> T,
-    ) -> T {
-        let kept = self.inner.iter().position(|inner| inner.is::<Context<Q>>());
-        let mut inner = match kept {
-            Some(place) => {
-                self.inner.swap_remove(place).downcast().expect("a context of this type")
-            }
-            None => Box::new(Context::<Q>::new(self.me, self.nodes)),
-        };
-        inner.load(self.me, (self.now, self.wall));
-        inner.nodes = self.nodes;
-        inner.lines = self.lines.is_some().then(Vec::new);
-        std::mem::swap(&mut inner.choices, &mut self.choices);
-        std::mem::swap(&mut inner.armed, &mut self.armed);
-        let result = run(&mut inner);
-        std::mem::swap(&mut inner.choices, &mut self.choices);
-        std::mem::swap(&mut inner.armed, &mut self.armed);
-        self.disk_error |= inner.take_disk_error();
-        let mut lines = inner.take_lines().into_iter();
-        for effect in inner.effects.drain(..) {
-            self.lift(lift, effect, lines.next());
-        }
-        self.inner.push(inner);
-        result
-    }
-
-    /// Converts an effect of an inner protocol. Its source location is only known in traced runs.
-    fn lift<Q: Protocol, L: Lift<Q, Outer = P>>(
-        &mut self,
-        lift: &mut L,
-        effect: Effect<Q>,
-        line: Option<Line>,
-    ) {
-        let lifted = match effect {
-            Effect::Send { to, message } => Effect::Send { to, message: lift.message(message) },
-            Effect::SetTimer { timer, delay } => {
-                Effect::SetTimer { timer: lift.timer(timer), delay }
-            }
-            Effect::CancelTimer { timer } => Effect::CancelTimer { timer: lift.timer(timer) },
-            Effect::Write { record } => Effect::Write { record: lift.record(record) },
-            Effect::Checkpoint { records } => lift.checkpoint(records),
-            Effect::Sync { tag } => Effect::Sync { tag: lift.tag(tag) },
-            Effect::Flush => Effect::Flush,
-            Effect::Reply { request, reply } => return lift.reply(self, request, reply),
-            Effect::Redirect { request, to } => return lift.redirect(self, request, to),
-            Effect::Reached { point } => Effect::Reached { point },
-            Effect::Halt => {
-                self.halts = true;
-                Effect::Halt
-            }
-        };
-        if let Some(line) = line {
-            self.note(line);
-        }
-        self.effects.push(lifted);
-    }
-}
-
-/// Converts the effects of an inner protocol into those of the protocol around it.
-///
-/// ```
-/// use sim_core::context::Lift;
-/// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId};
-/// # use sim_core::example::{Highest, Tell};
-///
-/// /// Greets, and runs `Highest` inside.
-/// #[derive(Debug)]
-/// struct Greeter {
-///     highest: Highest,
-/// }
-///
-/// #[derive(Clone, Hash, Debug)]
-/// enum Message {
-///     Hello,
-///     Highest(u64),
-/// }
-///
-/// struct Outward;
-///
-/// impl Lift<Highest> for Outward {
-///     type Outer = Greeter;
-///
-///     fn message(&mut self, number: u64) -> Message {
-///         Message::Highest(number)
-///     }
-///     fn timer(&mut self, timer: Tell) -> Tell {
-///         timer
-///     }
-///     fn record(&mut self, number: u64) -> u64 {
-///         number
-///     }
-///     fn reply(&mut self, cx: &mut Context<Greeter>, request: RequestId, reply: u64) {
-///         cx.reply(request, reply);
-///     }
-/// }
-///
-/// impl Protocol for Greeter {
-/// #     type Config = Duration;
-/// #     type Message = Message;
-/// #     type Timer = Tell;
-/// #     type Request = u64;
-/// #     type Reply = u64;
-/// #     type Record = u64;
-/// #     fn new(me: NodeId, cluster: &Cluster<Duration>) -> Self {
-/// #         Self { highest: Highest::new(me, cluster) }
-/// #     }
-/// #     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Message) {}
-///     // …
-///     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Tell) {
-///         cx.within(&mut Outward, |inner| self.highest.on_timer(inner, timer));
-///         cx.broadcast(Message::Hello);
-///     }
-/// }
-///
-/// let mut cx = Context::bare(NodeId(0), 3);
-/// let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-/// Greeter::new(NodeId(0), &cluster).on_timer(&mut cx, Tell);
-/// assert_eq!(cx.effects(), ["-> * Highest(0)", "timer Tell in 10ms", "-> * Hello"]);
-/// ```
-pub trait Lift<Q: Protocol> {
-    /// The outer protocol.
-    type Outer: Protocol;
-
-    /// Wraps a message.
-    fn message(&mut self, message: Q::Message) -> <Self::Outer as Protocol>::Message;
-    /// Wraps the name of a timer.
-    fn timer(&mut self, timer: Q::Timer) -> <Self::Outer as Protocol>::Timer;
-    /// Wraps a record.
-    fn record(&mut self, record: Q::Record) -> <Self::Outer as Protocol>::Record;
-    /// Converts a checkpoint. By default it replaces the *whole* disk, which is right only if the
-    /// inner protocol wrote all records on it. Otherwise, add the other records to the checkpoint, or
-    /// write the inner ones as a single record.
-    fn checkpoint(&mut self, records: Vec<Q::Record>) -> Effect<Self::Outer> {
-        Effect::Checkpoint { records: records.into_iter().map(|it| self.record(it)).collect() }
-    }
-
-    /// Renames a sync, so that the syncs of two inner protocols can be told apart.
-    fn tag(&mut self, tag: Tag) -> Tag {
-        tag
-    }
-    /// Handles a reply: the outer protocol may be the client, or pass the reply on.
-    fn reply(&mut self, cx: &mut Context<Self::Outer>, request: RequestId, reply: Q::Reply);
-    /// Handles a redirect.
-    fn redirect(&mut self, cx: &mut Context<Self::Outer>, request: RequestId, to: Option<NodeId>) {
-        cx.redirect(request, to);
-    }
 }
 
 /// Methods for engines and adversaries.
@@ -869,92 +624,5 @@ impl<P: Protocol> fmt::Debug for Context<P> {
             .field("now", &self.now)
             .field("effects", &self.effects)
             .finish_non_exhaustive()
-    }
-}
-
-impl fmt::Debug for Destination {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::One(node) => fmt::Debug::fmt(node, f),
-            Self::Many(nodes) => fmt::Debug::fmt(nodes, f),
-            Self::Others => f.write_str("*"),
-        }
-    }
-}
-
-impl Destination {
-    /// A number that identifies the destination, for the fingerprint.
-    #[inline]
-    pub(crate) fn word(&self) -> u64 {
-        match self {
-            Self::One(node) => u64::from(node.0),
-            Self::Others => 1 << 32,
-            Self::Many(nodes) => content(nodes) | 1 << 33,
-        }
-    }
-}
-
-impl<P: Protocol> Effect<P> {
-    /// A number that identifies the kind of effect, for the fingerprint.
-    pub(crate) const fn discriminant(&self) -> u64 {
-        match self {
-            Self::Send { .. } => 1,
-            Self::SetTimer { .. } => 2,
-            Self::CancelTimer { .. } => 3,
-            Self::Write { .. } => 4,
-            Self::Checkpoint { .. } => 5,
-            Self::Sync { .. } => 6,
-            Self::Flush => 7,
-            Self::Reply { .. } => 8,
-            Self::Redirect { .. } => 9,
-            Self::Reached { .. } => 10,
-            Self::Halt => 11,
-        }
-    }
-}
-
-impl<P: Protocol> Clone for Effect<P> {
-    fn clone(&self) -> Self {
-        match self {
-            Self::Send { to, message } => Self::Send { to: to.clone(), message: message.clone() },
-            Self::SetTimer { timer, delay } => Self::SetTimer { timer: *timer, delay: *delay },
-            Self::CancelTimer { timer } => Self::CancelTimer { timer: *timer },
-            Self::Write { record } => Self::Write { record: record.clone() },
-            Self::Checkpoint { records } => Self::Checkpoint { records: records.clone() },
-            Self::Sync { tag } => Self::Sync { tag: *tag },
-            Self::Flush => Self::Flush,
-            Self::Reply { request, reply } => {
-                Self::Reply { request: *request, reply: reply.clone() }
-            }
-            Self::Redirect { request, to } => Self::Redirect { request: *request, to: *to },
-            Self::Reached { point } => Self::Reached { point },
-            Self::Halt => Self::Halt,
-        }
-    }
-}
-
-impl<P: Protocol> fmt::Debug for Effect<P> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Send { to, message } => write!(f, "-> {to:?} {message:?}"),
-            Self::SetTimer { timer, delay } => write!(f, "timer {timer:?} in {delay}"),
-            Self::CancelTimer { timer } => write!(f, "cancel {timer:?}"),
-            Self::Write { record } => write!(f, "write {record:?}"),
-            Self::Checkpoint { records } => write!(f, "checkpoint {records:?}"),
-            Self::Sync { tag } => write!(f, "sync {}", tag.0),
-            Self::Flush => f.write_str("flush"),
-            Self::Reply { request, reply } => write!(f, "=> {request} {reply:?}"),
-            Self::Redirect { request, to: Some(to) } => write!(f, "=> {request} ask {to}"),
-            Self::Redirect { request, to: None } => write!(f, "=> {request} ask another"),
-            Self::Reached { point } => write!(f, "reached {point}"),
-            Self::Halt => f.write_str("halt"),
-        }
-    }
-}
-
-/// Effects compare equal to the text they print as, so tests need no `PartialEq` on messages.
-impl<P: Protocol> PartialEq<&str> for Effect<P> {
-    fn eq(&self, printed: &&str) -> bool {
-        format!("{self:?}") == *printed
     }
 }

@@ -7,9 +7,9 @@ mod volume;
 
 use std::hash::{Hash, Hasher};
 
-use self::log::{Log, Written};
+use self::log::{BufferedWrite, Log};
 pub use self::settings::DiskSettings;
-use self::volume::{Leave, Volume};
+use self::volume::{ChooseSurvivors, Volume};
 use crate::contract::decide::Left;
 use crate::contract::protocol::{Cluster, Found, Protocol, Recovered};
 use crate::environment::fault::Ailment;
@@ -23,7 +23,7 @@ pub(crate) struct Disk<P: Protocol> {
     log: Log<P::Record>,
     volume: Volume,
     /// Writes that are not yet synced, oldest first.
-    buffered: Vec<Written<P::Record>>,
+    buffered: Vec<BufferedWrite<P::Record>>,
     /// The number of this process's writes that have left the buffer, durable or lost. A sync
     /// covers all writes up to a number.
     settled: u64,
@@ -43,7 +43,7 @@ impl<P: Protocol> Hash for Disk<P> {
 }
 
 /// Collects descriptions of lost writes, if a trace needs them.
-pub(crate) type Losses<'a> = Option<&'a mut Vec<String>>;
+pub(crate) type LostWrites<'a> = Option<&'a mut Vec<String>>;
 
 /// A sequence of unsynced writes to a log, a sector or a piece of metadata. Only a prefix of it survives a crash.
 #[derive(Clone, Copy)]
@@ -97,7 +97,7 @@ impl<P: Protocol> Disk<P> {
         }
         match P::DISK.files {
             None => {
-                self.buffered.extend(records.into_iter().map(Written::Record));
+                self.buffered.extend(records.into_iter().map(BufferedWrite::Record));
                 self.settle(self.written());
             }
             Some(files) => records.iter().for_each(|it| self.volume.install((files.call)(it))),
@@ -202,7 +202,7 @@ impl<P: Protocol> Disk<P> {
     fn rot(&mut self, place: Chance) -> bool {
         let Some(last) = self.size().checked_sub(1) else { return false };
         let position = last as u64 * u64::from(place.ppm()) / u64::from(Chance::ALWAYS.ppm());
-        let position = usize::try_from(position).expect("in memory");
+        let position = usize::try_from(position).expect("an index into the disk fits in a usize");
         match P::DISK.files {
             None => self.log.rot(position),
             Some(_) => self.volume.rot(position),
@@ -210,7 +210,7 @@ impl<P: Protocol> Disk<P> {
     }
 
     pub(crate) fn write(&mut self, record: P::Record) {
-        self.buffered.push(Written::Record(record));
+        self.buffered.push(BufferedWrite::Record(record));
     }
 
     pub(crate) fn checkpoint(&mut self, records: Vec<P::Record>) {
@@ -218,7 +218,7 @@ impl<P: Protocol> Disk<P> {
             P::DISK.files.is_none(),
             "a disk of files does not support checkpoints: write a new file and rename it over the old one"
         );
-        self.buffered.push(Written::Checkpoint(records));
+        self.buffered.push(BufferedWrite::Checkpoint(records));
     }
 
     /// The sequence number of the last write. A sync that starts now covers all writes up to it.
@@ -239,7 +239,8 @@ impl<P: Protocol> Disk<P> {
     /// The number of buffered writes that a sync covers, given the number of the last write at its
     /// start.
     fn covered(&self, upto: u64) -> usize {
-        let count = usize::try_from(upto.saturating_sub(self.settled)).expect("in memory");
+        let count = usize::try_from(upto.saturating_sub(self.settled))
+            .expect("an index into the disk fits in a usize");
         count.min(self.buffered.len())
     }
 
@@ -254,10 +255,10 @@ impl<P: Protocol> Disk<P> {
         &mut self,
         upto: u64,
         mut leave: impl FnMut(Unsynced) -> Left,
-        losses: Losses<'_>,
+        losses: LostWrites<'_>,
     ) -> bool {
         let (covered, has_room) = (self.covered(upto), self.has_room());
-        let leave: Leave<'_> = &mut |lost| {
+        let leave: ChooseSurvivors<'_> = &mut |lost| {
             let left = leave(Unsynced { may_tear: false, has_room, ..lost });
             Left { torn: false, ..left }
         };
@@ -271,7 +272,7 @@ impl<P: Protocol> Disk<P> {
         &mut self,
         count: usize,
         mut leave: impl FnMut(Unsynced) -> Left,
-        mut losses: Losses<'_>,
+        mut losses: LostWrites<'_>,
     ) {
         let written = self.buffered.drain(..count);
         self.settled += count as u64;
@@ -287,9 +288,13 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// The process crashed: `leave` decides which unsynced writes survive.
-    pub(crate) fn crash(&mut self, mut leave: impl FnMut(Unsynced) -> Left, losses: Losses<'_>) {
+    pub(crate) fn crash(
+        &mut self,
+        mut leave: impl FnMut(Unsynced) -> Left,
+        losses: LostWrites<'_>,
+    ) {
         let has_room = self.has_room();
-        let leave: Leave<'_> = &mut |lost| leave(Unsynced { has_room, ..lost });
+        let leave: ChooseSurvivors<'_> = &mut |lost| leave(Unsynced { has_room, ..lost });
         if !self.is_clean() {
             // The numbering is only reset if there were unsynced writes. Recorded runs depend on this, because a failed
             // sync derives its random key from the number.
@@ -309,7 +314,7 @@ impl<P: Protocol> Disk<P> {
     /// The process was killed, and the operating system keeps its cache. A log has no cache that a
     /// protocol could see, and what a process reads from it is durable. So its writes become
     /// durable, as if the next process synced the log before reading it, unless that sync fails.
-    pub(crate) fn kill(&mut self, leave: Leave<'_>, losses: Losses<'_>) {
+    pub(crate) fn kill(&mut self, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
         let written = self.written();
         match P::DISK.files {
             None if self.sync_fails(written) => drop(self.fail(written, leave, losses)),

@@ -11,8 +11,8 @@ use std::hash::Hash;
 
 pub(crate) use self::positions::{Positions, position};
 pub use self::settings::{LinkSettings, NetworkSettings, Regions};
-use self::traffic::Lanes;
 pub use self::traffic::Traffic;
+use self::traffic::TrafficQueues;
 use crate::values::chance::{Chance, Delay};
 use crate::values::fate::Fate;
 use crate::values::hash::size;
@@ -26,7 +26,7 @@ pub(crate) struct Port(pub(crate) u32);
 
 /// Whether a link delivers, drops or holds back its messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Passage {
+pub(crate) enum LinkState {
     Open,
     Cut,
     Held,
@@ -60,15 +60,15 @@ pub(crate) struct Network {
     plain: bool,
     /// Whether something outside the network, such as a trap or a trace, needs to see every message.
     inspected: bool,
-    disturbances: Vec<Disturbance>,
+    disturbances: Vec<NetworkFault>,
     /// For each of the first ports, a bitset of the first ports to which its link is cut or clogged.
     blocked: [u32; TABLED_PORTS as usize],
     /// The queues of links and nodes, if their capacity is limited.
-    lanes: Option<Box<Lanes>>,
+    lanes: Option<Box<TrafficQueues>>,
 }
 
 /// A network fault in progress.
-struct Disturbance {
+struct NetworkFault {
     fault: usize,
     kind: Kind,
     /// For each port, its partition group (starting at one) or its `FROM` and `TO` flags. Zero if the fault does not
@@ -106,7 +106,7 @@ impl Network {
             blocked: [0; TABLED_PORTS as usize],
             lanes: None,
         };
-        network.update_calm();
+        network.update_fast_paths();
         network
     }
 
@@ -120,14 +120,14 @@ impl Network {
         for disturbance in &self.disturbances {
             self.blocked.iter_mut().zip(&disturbance.blocked).for_each(|(all, row)| *all |= row);
         }
-        self.update_calm();
+        self.update_fast_paths();
     }
 
-    fn update_calm(&mut self) {
+    fn update_fast_paths(&mut self) {
         let LinkSettings { loss, duplicate, reorder, .. } = self.settings.link;
         let chances = [loss, duplicate, reorder];
         let alters_links =
-            |fault: &Disturbance| matches!(fault.kind, Kind::Changed(_) | Kind::Late(_));
+            |fault: &NetworkFault| matches!(fault.kind, Kind::Changed(_) | Kind::Late(_));
         self.plain =
             self.uniform && self.lanes.is_none() && !self.disturbances.iter().any(alters_links);
         self.calm = self.plain
@@ -139,18 +139,22 @@ impl Network {
     /// Sets whether messages must avoid the fast path, because something outside the network inspects them.
     pub(crate) fn set_inspected(&mut self, inspected: bool) {
         self.inspected = inspected;
-        self.update_calm();
+        self.update_fast_paths();
     }
 
     /// Sets limits for links and nodes.
     pub(crate) fn limit(&mut self, traffic: Traffic) {
-        self.lanes = (traffic != Traffic::default()).then(|| Box::new(Lanes::new(traffic)));
-        self.update_calm();
+        self.lanes = (traffic != Traffic::default()).then(|| Box::new(TrafficQueues::new(traffic)));
+        self.update_fast_paths();
     }
 
     /// The size of a message in bytes, or zero if bandwidth is unlimited.
-    pub(crate) fn weigh<T: Hash + ?Sized>(&self, message: &T) -> u64 {
-        if self.lanes.as_ref().is_some_and(|lanes| lanes.weighs()) { size(message) } else { 0 }
+    pub(crate) fn message_size<T: Hash + ?Sized>(&self, message: &T) -> u64 {
+        if self.lanes.as_ref().is_some_and(|lanes| lanes.limits_bandwidth()) {
+            size(message)
+        } else {
+            0
+        }
     }
 
     /// Whether nodes need time to process a message.
@@ -178,19 +182,19 @@ impl Network {
 
     /// Samples the latency of a message if it can take the fast path. `place` comes from [`Positions`].
     #[inline(always)]
-    pub(crate) fn calm_delay(&self, place: u64, now: Time) -> Option<Duration> {
+    pub(crate) fn fast_path_delay(&self, place: u64, now: Time) -> Option<Duration> {
         if !self.calm {
             return None;
         }
         Some(self.settings.link.latency.sample(self.key.about_both(place, now.as_nanos())))
     }
 
-    /// Decides whether and when a message of this [size](Self::weigh) arrives.
+    /// Decides whether and when a message of this [size](Self::message_size) arrives.
     #[inline(always)]
     pub(crate) fn fate(&mut self, link: Link, now: Time, position: u32, size: u64) -> Fate {
         let place = positions::place(link.from, link.to, position);
 
-        if self.passage(link) == Passage::Cut {
+        if self.link_state(link) == LinkState::Cut {
             return Fate::Cut;
         }
         let message = self.key.about_both(place, now.as_nanos());
@@ -235,26 +239,26 @@ impl Network {
     /// The current state of a link. This is also checked on delivery, so that a cut drops messages that were already in
     /// flight.
     #[inline(always)]
-    pub(crate) fn passage(&self, link: Link) -> Passage {
+    pub(crate) fn link_state(&self, link: Link) -> LinkState {
         let (Port(from), Port(to)) = (link.from, link.to);
         let is_open = self.disturbances.is_empty()
             || (from < TABLED_PORTS
                 && to < TABLED_PORTS
                 && self.blocked[from as usize] >> to & 1 == 0);
-        if is_open { Passage::Open } else { self.disturbed_passage(link) }
+        if is_open { LinkState::Open } else { self.link_state_under_faults(link) }
     }
 
     #[inline(never)]
-    fn disturbed_passage(&self, link: Link) -> Passage {
-        let mut passage = Passage::Open;
+    fn link_state_under_faults(&self, link: Link) -> LinkState {
+        let mut link_state = LinkState::Open;
         for disturbance in &self.disturbances {
-            match disturbance.passage(link) {
-                Passage::Cut => return Passage::Cut,
-                Passage::Held => passage = Passage::Held,
-                Passage::Open => {}
+            match disturbance.link_state(link) {
+                LinkState::Cut => return LinkState::Cut,
+                LinkState::Held => link_state = LinkState::Held,
+                LinkState::Open => {}
             }
         }
-        passage
+        link_state
     }
 
     pub(crate) fn partition(&mut self, fault: usize, groups: &[Vec<Endpoint>]) {
@@ -262,7 +266,7 @@ impl Network {
         for (group, ports) in (1..).zip(groups) {
             ports.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), group));
         }
-        self.begin(Disturbance::new(fault, Kind::Partition, member));
+        self.begin(NetworkFault::new(fault, Kind::Partition, member));
     }
 
     pub(crate) fn cut(&mut self, fault: usize, from: &[Endpoint], to: &[Endpoint]) {
@@ -314,10 +318,10 @@ impl Network {
         let mut member = Vec::new();
         from.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), FROM));
         to.iter().for_each(|&endpoint| mark(&mut member, self.port(endpoint), TO));
-        self.begin(Disturbance::new(fault, kind, member));
+        self.begin(NetworkFault::new(fault, kind, member));
     }
 
-    fn begin(&mut self, disturbance: Disturbance) {
+    fn begin(&mut self, disturbance: NetworkFault) {
         self.disturbances.push(disturbance);
         self.faults_changed();
     }
@@ -357,13 +361,13 @@ impl Network {
     }
 }
 
-impl Disturbance {
+impl NetworkFault {
     fn new(fault: usize, kind: Kind, member: Vec<u16>) -> Self {
         let ports = 0..member.len().min(TABLED_PORTS as usize) as u32;
         let mut disturbance = Self { fault, kind, member, blocked: [0; TABLED_PORTS as usize] };
         for from in ports.clone() {
             let is_blocked = |to: &u32| {
-                disturbance.passage(Link { from: Port(from), to: Port(*to) }) != Passage::Open
+                disturbance.link_state(Link { from: Port(from), to: Port(*to) }) != LinkState::Open
             };
             disturbance.blocked[from as usize] =
                 ports.clone().filter(is_blocked).fold(0, |row, to| row | 1 << to);
@@ -372,12 +376,12 @@ impl Disturbance {
     }
 
     #[inline(always)]
-    fn passage(&self, link: Link) -> Passage {
+    fn link_state(&self, link: Link) -> LinkState {
         match self.kind {
-            Kind::Partition if self.separates(link) => Passage::Cut,
-            Kind::Cut if self.covers(link) => Passage::Cut,
-            Kind::Clog if self.covers(link) => Passage::Held,
-            _ => Passage::Open,
+            Kind::Partition if self.separates(link) => LinkState::Cut,
+            Kind::Cut if self.covers(link) => LinkState::Cut,
+            Kind::Clog if self.covers(link) => LinkState::Held,
+            _ => LinkState::Open,
         }
     }
 

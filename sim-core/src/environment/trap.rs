@@ -221,19 +221,19 @@ pub const fn another(number: u32) -> Seat {
 /// The largest number of random nodes in a fault.
 pub const MOST_OTHERS: u32 = 1_000;
 
-const fn is_stand_in(seat: Seat) -> bool {
+const fn is_placeholder(seat: Seat) -> bool {
     seat.0 >= REST.0 - MOST_OTHERS
 }
 
 /// The values for the placeholders in a trap's fault.
-pub(crate) struct StandIns {
+pub(crate) struct TrapTargets {
     pub(crate) it: Seat,
     pub(crate) receiver: Option<Seat>,
     /// The number of seats.
     pub(crate) seats: u32,
 }
 
-impl StandIns {
+impl TrapTargets {
     /// Replaces the placeholders in a fault. Returns `None` if there are too few nodes to choose from.
     pub(crate) fn resolve(&self, kind: &FaultKind, draw: &mut Draw) -> Option<FaultKind> {
         // The triggering node is never drawn.
@@ -243,11 +243,11 @@ impl StandIns {
             let known = match seat {
                 IT => Some(self.it),
                 RECEIVER => self.receiver,
-                seat if is_stand_in(seat) => None,
+                seat if is_placeholder(seat) => None,
                 seat => Some(seat),
             };
             named.extend(known);
-            if seat.0 < REST.0 && is_stand_in(seat) {
+            if seat.0 < REST.0 && is_placeholder(seat) {
                 others = others.max(REST.0 - seat.0);
             }
             vec![seat]
@@ -257,14 +257,14 @@ impl StandIns {
         let mut drawn = Vec::new();
         for _ in 0..others {
             let place = draw.below(u64::try_from(left.len()).ok().filter(|&len| len > 0)?);
-            drawn.push(left.remove(usize::try_from(place).expect("below a length")));
+            drawn.push(left.remove(usize::try_from(place).expect("the result is a valid index")));
         }
         let mut resolved = kind.clone();
         resolved.replace_seats(&mut |seat| match seat {
             IT => vec![self.it],
             RECEIVER => self.receiver.into_iter().collect(),
             REST => left.clone(),
-            seat if is_stand_in(seat) => vec![drawn[(REST.0 - seat.0 - 1) as usize]],
+            seat if is_placeholder(seat) => vec![drawn[(REST.0 - seat.0 - 1) as usize]],
             seat => vec![seat],
         });
         Some(resolved)
@@ -283,7 +283,7 @@ mod tests {
 
     #[test]
     fn stand_ins_resolve_to_distinct_nodes_and_rest_to_all_others() {
-        let targets = StandIns { it: Seat(1), receiver: Some(Seat(2)), seats: 5 };
+        let targets = TrapTargets { it: Seat(1), receiver: Some(Seat(2)), seats: 5 };
         let groups = vec![ends(&[IT, another(0)]), ends(&[REST])];
         for key in 0..100 {
             let kind = FaultKind::Partition { groups: groups.clone() };
@@ -301,7 +301,7 @@ mod tests {
 
     #[test]
     fn a_fault_with_too_few_nodes_to_draw_from_does_not_resolve() {
-        let targets = StandIns { it: Seat(0), receiver: None, seats: 2 };
+        let targets = TrapTargets { it: Seat(0), receiver: None, seats: 2 };
         let kind = FaultKind::Pause { seats: vec![another(0), another(1)] };
         assert_eq!(targets.resolve(&kind, &mut Key::new(0).draw()), None);
     }

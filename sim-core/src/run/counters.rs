@@ -76,10 +76,10 @@ impl Counters {
             self.kind(kind, count);
         }
         for (trap, &count) in other.sprung.iter().enumerate() {
-            self.sprung_often(trap, count);
+            self.add_firings(trap, count);
         }
         for &(point, count) in &other.reached {
-            self.reached_often(point, count);
+            self.add_reached(point, count);
         }
     }
 
@@ -98,10 +98,10 @@ impl Counters {
     }
 
     pub(crate) fn sprung(&mut self, trap: usize) {
-        self.sprung_often(trap, 1);
+        self.add_firings(trap, 1);
     }
 
-    fn sprung_often(&mut self, trap: usize, times: u64) {
+    fn add_firings(&mut self, trap: usize, times: u64) {
         if self.sprung.len() <= trap {
             self.sprung.resize(trap + 1, 0);
         }
@@ -126,11 +126,11 @@ impl Counters {
         // Points are string literals, so comparing addresses usually finds the entry.
         match self.reached.iter_mut().find(|(name, _)| std::ptr::eq(*name, point)) {
             Some((_, count)) => *count += 1,
-            None => self.reached_often(point, 1),
+            None => self.add_reached(point, 1),
         }
     }
 
-    fn reached_often(&mut self, point: &'static str, times: u64) {
+    fn add_reached(&mut self, point: &'static str, times: u64) {
         match self.reached.iter_mut().find(|(name, _)| *name == point) {
             Some((_, count)) => *count += times,
             None => self.reached.push((point, times)),

@@ -4,7 +4,7 @@ pub mod counters;
 pub mod scheduler;
 pub mod sim;
 
-pub(crate) mod holders;
+pub(crate) mod fault_causes;
 pub(crate) mod node;
 pub(crate) mod panics;
 pub(crate) mod queue;

@@ -8,7 +8,7 @@ use crate::contract::protocol::{DiskDone, Protocol};
 use crate::environment::adversary::Adversary;
 use crate::environment::clock::Clock;
 use crate::environment::disk::Disk;
-use crate::run::holders::Holders;
+use crate::run::fault_causes::FaultCauses;
 use crate::run::timers::{Deadline, Timers};
 use crate::values::id::{NodeId, RequestId, Seat};
 use crate::values::rng::{Draw, Key};
@@ -16,7 +16,7 @@ use crate::values::time::{Duration, Time};
 
 /// A mid-step crash that is not part of the fault schedule.
 #[derive(Clone, Copy)]
-pub(crate) struct Unplanned {
+pub(crate) struct UnscheduledCrash {
     /// The sequence number of this crash within the run.
     pub(crate) number: u32,
     /// The time from the crash to the restart.
@@ -43,19 +43,19 @@ pub(crate) struct Node<P: Protocol> {
     /// Inputs that arrived while the process was busy or paused.
     pub(crate) waiting: VecDeque<Input<P>>,
     /// The step that is waiting for a flush, if any.
-    pub(crate) suspended: Option<Suspended<P>>,
+    pub(crate) suspended: Option<SuspendedStep<P>>,
     /// Why the process is down, or will be once a pending mid-step crash happens.
-    pub(crate) down_by: Holders,
+    pub(crate) down_by: FaultCauses,
     /// Why the process is paused.
-    pub(crate) paused_by: Holders,
+    pub(crate) paused_by: FaultCauses,
     /// Set when a crash is scheduled for the middle of the next step. Holds the generator that picks the crash point.
     pub(crate) pending_crash: Option<Draw>,
     /// An unscheduled crash that has been decided but has not happened yet.
-    pub(crate) unplanned: Option<Unplanned>,
+    pub(crate) unplanned: Option<UnscheduledCrash>,
     /// The adversaries that rewrite the process's effects, in the order in which they are applied.
-    pub(crate) adversaries: Vec<Corruption<P>>,
+    pub(crate) adversaries: Vec<ActiveAdversary<P>>,
     /// Why the disk is wiped at every restart.
-    pub(crate) wiped_by: Holders,
+    pub(crate) wiped_by: FaultCauses,
     /// Whether the node has ever been Byzantine. Properties ignore such nodes.
     pub(crate) is_byzantine: bool,
 }
@@ -107,7 +107,7 @@ pub(crate) enum Input<P: Protocol> {
 }
 
 /// A step whose effects have only been partly applied.
-pub(crate) struct Suspended<P: Protocol> {
+pub(crate) struct SuspendedStep<P: Protocol> {
     pub(crate) effects: Vec<Effect<P>>,
     /// The number of effects that have been applied.
     pub(crate) applied: usize,
@@ -117,14 +117,14 @@ pub(crate) struct Suspended<P: Protocol> {
     pub(crate) durable: bool,
 }
 
-impl<P: Protocol> Suspended<P> {
+impl<P: Protocol> SuspendedStep<P> {
     /// Whether the last applied effect was [`Effect::Halt`].
     pub(crate) fn halted(&self) -> bool {
         matches!(self.effects[..self.applied].last(), Some(Effect::Halt))
     }
 }
 
-pub(crate) struct Corruption<P: Protocol> {
+pub(crate) struct ActiveAdversary<P: Protocol> {
     /// The index of the fault that installed this adversary, if any.
     pub(crate) fault: Option<u32>,
     /// Distinguishes this adversary's random numbers from those of other adversaries on the same node.
@@ -148,12 +148,12 @@ impl<P: Protocol> Node<P> {
             syncs: 0,
             waiting: VecDeque::new(),
             suspended: None,
-            down_by: Holders::new(),
-            paused_by: Holders::new(),
+            down_by: FaultCauses::new(),
+            paused_by: FaultCauses::new(),
             pending_crash: None,
             unplanned: None,
             adversaries: Vec::new(),
-            wiped_by: Holders::new(),
+            wiped_by: FaultCauses::new(),
             is_byzantine: false,
         }
     }

@@ -1,11 +1,11 @@
 //! The event queue, ordered by (time, arrival) (rule 7).
 //!
-//! The events are stored in a slab, and a [`Ladder`] orders their integer keys, so sorting moves only sixteen bytes per
+//! The events are stored in a slab, and a [`LadderQueue`] orders their integer keys, so sorting moves only sixteen bytes per
 //! event. Events cannot be cancelled: an obsolete event is ignored when it reaches the front.
 
 mod ladder;
 
-use ladder::Ladder;
+use ladder::LadderQueue;
 
 use crate::values::rng::Key;
 use crate::values::time::Time;
@@ -21,7 +21,7 @@ const FIRST_ARRIVALS: u64 = 1 << (ARRIVAL_BITS - 1);
 
 pub(crate) struct Queue<E> {
     /// Each key packs the time, the arrival number and the slab index, from the most significant bits down.
-    keys: Ladder,
+    keys: LadderQueue,
     slab: Vec<Slot<E>>,
     /// The head of the list of free slots, which ends at the length of the slab.
     free: u32,
@@ -36,7 +36,7 @@ enum Slot<E> {
 }
 
 /// An event that has left the queue, but is still in its slot until it is [taken](Queue::take).
-pub(crate) struct Popped {
+pub(crate) struct PoppedEvent {
     pub(crate) time: Time,
     pub(crate) arrival: Arrival,
     slot: u32,
@@ -44,7 +44,7 @@ pub(crate) struct Popped {
 
 impl<E> Queue<E> {
     pub(crate) const fn new() -> Self {
-        Self { keys: Ladder::new(), slab: Vec::new(), free: 0, arrivals: 0, ties: None }
+        Self { keys: LadderQueue::new(), slab: Vec::new(), free: 0, arrivals: 0, ties: None }
     }
 
     /// Removes all events, keeping the allocations.
@@ -79,24 +79,24 @@ impl<E> Queue<E> {
 
     /// Queues an entry ahead of all others at the same time, without using up an arrival number.
     pub(crate) fn push_before_all(&mut self, time: Time, event: E) {
-        self.push_apart(time, Arrival(0), event);
+        self.push_outlined(time, Arrival(0), event);
     }
 
     /// Queues an event ahead of shuffled events at the same time. The fault schedule uses this to keep its order.
     pub(crate) fn push_first(&mut self, time: Time, event: E) {
         let arrival = self.arrive_first();
-        self.push_apart(time, arrival, event);
+        self.push_outlined(time, arrival, event);
     }
 
     /// Like [`push`](Self::push), but not inlined, for rare kinds of events.
     pub(crate) fn push_rare(&mut self, time: Time, event: E) {
         let arrival = self.arrive();
-        self.push_apart(time, arrival, event);
+        self.push_outlined(time, arrival, event);
     }
 
     /// An out-of-line copy of [`push_as`](Self::push_as), which keeps the generated code small.
     #[inline(never)]
-    fn push_apart(&mut self, time: Time, arrival: Arrival, event: E) {
+    fn push_outlined(&mut self, time: Time, arrival: Arrival, event: E) {
         self.push_as(time, arrival, || event);
     }
 
@@ -122,18 +122,18 @@ impl<E> Queue<E> {
 
     /// Removes the next event, if it happens no later than `end`.
     #[inline(always)]
-    pub(crate) fn pop_until(&mut self, end: Time) -> Option<Popped> {
+    pub(crate) fn pop_until(&mut self, end: Time) -> Option<PoppedEvent> {
         let first = self.keys.first()?;
         let time = time_of(first);
         if time > end {
             return None;
         }
         self.keys.remove_first();
-        Some(Popped { time, arrival: arrival_of(first), slot: slot_of(first) })
+        Some(PoppedEvent { time, arrival: arrival_of(first), slot: slot_of(first) })
     }
 
     #[inline(always)]
-    pub(crate) fn peek(&self, popped: &Popped) -> &E {
+    pub(crate) fn peek(&self, popped: &PoppedEvent) -> &E {
         match &self.slab[popped.slot as usize] {
             Slot::Occupied(event) => event,
             Slot::Free { .. } => unreachable!("a slot is occupied until its event is taken"),
@@ -142,7 +142,7 @@ impl<E> Queue<E> {
 
     /// Moves an event out of its slot. If the caller has peeked at its variant, only that variant's fields are copied.
     #[inline(always)]
-    pub(crate) fn take(&mut self, popped: Popped) -> E {
+    pub(crate) fn take(&mut self, popped: PoppedEvent) -> E {
         let free = Slot::Free { next: self.free };
         let taken = std::mem::replace(&mut self.slab[popped.slot as usize], free);
         self.free = popped.slot;

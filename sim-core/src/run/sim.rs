@@ -11,6 +11,7 @@ mod disks;
 mod faults;
 mod lifecycle;
 mod messages;
+mod postpone;
 mod properties;
 mod reseed;
 mod setup;
@@ -18,7 +19,6 @@ mod state;
 mod step;
 mod swap;
 mod traps;
-mod turn;
 mod unplanned;
 
 use std::mem::{swap, take};
@@ -37,14 +37,14 @@ use crate::run::counters::Counters;
 use crate::run::node::{Input, Node, Status};
 use crate::run::queue::{Arrival, Queue};
 use crate::run::scheduler::PutsOff;
-use crate::run::timers::{Deadline, Surfaced};
+use crate::run::timers::{Deadline, TimerEntryAction};
 use crate::values::hash::content;
 use crate::values::id::{ClientId, NodeId, RequestId, Seat};
 use crate::values::time::{Duration, Time};
 
-use clients::ClientSeat;
+use clients::ClientState;
 use properties::Properties;
-use state::{Planned, RunState};
+use state::{InitialEvent, RunState};
 
 pub use reseed::Reseed;
 pub use setup::{Setup, Workload};
@@ -72,7 +72,7 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     upgrades: Vec<P::Config>,
     queue: Queue<Event<P>>,
     nodes: Vec<Node<P>>,
-    clients: Vec<ClientSeat<P, C>>,
+    clients: Vec<ClientState<P, C>>,
     workload: Option<std::rc::Rc<Workload<C::Task>>>,
     script: Vec<Scripted<C::Task, C::Told>>,
     history: History<C::Asked, C::Told>,
@@ -118,7 +118,7 @@ enum Event<P: Protocol> {
 
 /// The kinds of events in the fingerprint. Recorded runs depend on these numbers.
 #[derive(Clone, Copy)]
-enum Code {
+enum FingerprintTag {
     Message = 1,
     Timer = 2,
     Durable = 3,
@@ -181,7 +181,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Creates a simulation that has no nodes, clients or events yet.
     #[inline(never)]
     fn without_buffers(setup: Setup<P, C>) -> Self {
-        let scheduler = turn::scheduler_of(&setup.world, &setup.schedulers);
+        let scheduler = postpone::scheduler_of(&setup.world, &setup.schedulers);
         Self {
             state: RunState::new(
                 setup.seed,
@@ -390,7 +390,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// The arrival times of the requests that are still queued at busy clients.
     pub fn waiting(&self) -> impl Iterator<Item = Time> + '_ {
-        self.clients.iter().flat_map(ClientSeat::waiting)
+        self.clients.iter().flat_map(ClientState::waiting)
     }
 
     /// Counters of events, messages and faults.
@@ -482,16 +482,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 None => self.nodes.push(Node::new(identity, clock)),
             }
         }
-        self.seat_clients();
+        self.create_clients();
     }
 
     fn plan_beginning(&mut self) {
         self.state.plan_beginning(&mut |at, planned| {
             let event = match planned {
-                Planned::FaultBegins(fault) => Event::FaultBegins { fault },
-                Planned::FaultEnds(fault) => Event::FaultEnds { fault },
-                Planned::Start(seat) => Event::Start { seat },
-                Planned::TrapSet(trap) => Event::TrapSet { trap },
+                InitialEvent::FaultBegins(fault) => Event::FaultBegins { fault },
+                InitialEvent::FaultEnds(fault) => Event::FaultEnds { fault },
+                InitialEvent::Start(seat) => Event::Start { seat },
+                InitialEvent::TrapSet(trap) => Event::TrapSet { trap },
             };
             self.queue.push_first(at, event);
         });
@@ -560,7 +560,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let surfaced = match *event {
             Event::Timer { seat, slot } => {
                 let surfaced = self.nodes[seat.index()].timers.surface(slot, due);
-                if let Surfaced::Later((deadline, arrival)) = surfaced {
+                if let TimerEntryAction::Later((deadline, arrival)) = surfaced {
                     self.queue.push_as(deadline, arrival, || Event::Timer { seat, slot });
                 }
                 surfaced
@@ -573,7 +573,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             _ => return false,
         };
 
-        !matches!(surfaced, Surfaced::Fires)
+        !matches!(surfaced, TimerEntryAction::Fires)
     }
 
     // The handlers called from here are `#[inline(never)]`, to leave more registers for the delivery of messages.
@@ -582,64 +582,64 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         match event {
             Event::Message { .. } => unreachable!("`next_event` dispatches messages itself"),
             Event::Scheduled { from, to, hash, message } => {
-                self.put_off_or_deliver(from, to, hash, message);
+                self.postpone_or_deliver(from, to, hash, message);
             }
             Event::Timer { seat, slot } => {
-                self.absorb(Code::Timer, seat.0, u64::from(slot));
+                self.absorb(FingerprintTag::Timer, seat.0, u64::from(slot));
                 count(&mut self.state.counters.timers);
                 let due = (self.state.now, arrival);
                 self.input(seat, || Input::Timer { slot, due });
             }
             Event::Durable { seat, incarnation, upto } => {
-                self.absorb(Code::Durable, seat.0, upto);
+                self.absorb(FingerprintTag::Durable, seat.0, upto);
                 self.durable(seat, incarnation, upto);
             }
             Event::Synced { seat, incarnation, upto, tag } => {
-                self.absorb(Code::Synced, seat.0, tag.0);
+                self.absorb(FingerprintTag::Synced, seat.0, tag.0);
                 self.synced(seat, incarnation, upto, tag);
             }
             Event::Request { from, to, id, hash, request } => {
-                self.absorb(Code::Request, to.0, hash);
+                self.absorb(FingerprintTag::Request, to.0, hash);
                 self.deliver_request(from, to, id, hash, request);
             }
             Event::Turn { from, to, id, request } => {
-                self.absorb(Code::Turn, to.0, content(&id));
+                self.absorb(FingerprintTag::Turn, to.0, content(&id));
                 self.take_request(from, to, id, request);
             }
             Event::Answer { from, id, hash, answer } => {
-                self.absorb(Code::Answer, id.client.0, hash);
+                self.absorb(FingerprintTag::Answer, id.client.0, hash);
                 self.deliver_answer(from, id, hash, answer);
             }
             Event::ClientTimer { client } => {
-                self.absorb(Code::ClientTimer, client.0, 0);
+                self.absorb(FingerprintTag::ClientTimer, client.0, 0);
                 self.client_timer(client, (self.state.now, arrival));
             }
             Event::Arrival { client } => {
-                self.absorb(Code::Arrival, client.0, 0);
+                self.absorb(FingerprintTag::Arrival, client.0, 0);
                 self.task_arrives(client);
             }
             Event::Scripted { line } => {
-                self.absorb(Code::Scripted, line, 0);
+                self.absorb(FingerprintTag::Scripted, line, 0);
                 self.scripted(line);
             }
             Event::FaultBegins { fault } => {
-                self.absorb(Code::FaultBegins, fault, 0);
+                self.absorb(FingerprintTag::FaultBegins, fault, 0);
                 self.begin_fault(fault);
             }
             Event::FaultEnds { fault } => {
-                self.absorb(Code::FaultEnds, fault, 0);
+                self.absorb(FingerprintTag::FaultEnds, fault, 0);
                 self.end_fault(fault);
             }
             Event::TrapSet { trap } => {
-                self.absorb(Code::TrapSet, trap, 0);
-                self.spring_for_current_role(trap as usize);
+                self.absorb(FingerprintTag::TrapSet, trap, 0);
+                self.fire_for_current_role(trap as usize);
             }
             Event::Start { seat } => {
-                self.absorb(Code::Start, seat.0, 0);
+                self.absorb(FingerprintTag::Start, seat.0, 0);
                 self.start(seat);
             }
             Event::CrashOver { seat, crash } => {
-                self.absorb(Code::CrashOver, seat.0, u64::from(crash));
+                self.absorb(FingerprintTag::CrashOver, seat.0, u64::from(crash));
                 self.end_unplanned_crash(seat, crash);
             }
             Event::Reseed { .. } => unreachable!("handled as an internal entry"),
@@ -670,7 +670,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Adds an event to the fingerprint (rule 11).
     #[inline]
-    fn absorb(&mut self, what: Code, who: u32, content: u64) {
+    fn absorb(&mut self, what: FingerprintTag, who: u32, content: u64) {
         // An odd factor spreads `who` over all bits, so that it cannot cancel a small `content`.
         let place = ((what as u64) << 32 | u64::from(who)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         self.state.fingerprint.absorb_both(self.state.now.as_nanos(), place ^ content);

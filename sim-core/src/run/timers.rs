@@ -18,13 +18,13 @@ pub(crate) struct Timers<T> {
     slots: Vec<Slot<T>>,
     /// An index of all but the first few slots, by the hash of the timer's name. A protocol with one timer per request
     /// soon has thousands.
-    by_name: ByName,
+    by_name: TimerIndex,
 }
 
 /// Pairs of a name's hash and a slot. Its methods are not generic, so that the tree is compiled once.
-struct ByName(BTreeSet<(u64, u32)>);
+struct TimerIndex(BTreeSet<(u64, u32)>);
 
-impl ByName {
+impl TimerIndex {
     fn insert(&mut self, name: u64, slot: u32) {
         self.0.insert((name, slot));
     }
@@ -60,7 +60,7 @@ pub(crate) struct Expiry {
 
 /// What to do with a timer's queue entry when it reaches the front of the queue.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Surfaced {
+pub(crate) enum TimerEntryAction {
     /// The timer fires.
     Fires,
     /// The timer was postponed: queue it again.
@@ -71,7 +71,7 @@ pub(crate) enum Surfaced {
 
 impl<T: Copy + Eq + Hash> Timers<T> {
     pub(crate) const fn new() -> Self {
-        Self { slots: Vec::new(), by_name: ByName(BTreeSet::new()) }
+        Self { slots: Vec::new(), by_name: TimerIndex(BTreeSet::new()) }
     }
 
     pub(crate) fn clear(&mut self) {
@@ -134,9 +134,9 @@ impl<T: Copy + Eq + Hash> Timers<T> {
 
     /// Decides what to do with a queue entry of this slot that has become due.
     #[inline]
-    pub(crate) fn surface(&mut self, slot: u32, due: Deadline) -> Surfaced {
+    pub(crate) fn surface(&mut self, slot: u32, due: Deadline) -> TimerEntryAction {
         let slot = self.slots.get_mut(slot as usize);
-        slot.map_or(Surfaced::Stale, |slot| slot.expiry.surface(due))
+        slot.map_or(TimerEntryAction::Stale, |slot| slot.expiry.surface(due))
     }
 
     /// The timer that fires, unless it was cancelled or set again while the node was busy.
@@ -173,17 +173,17 @@ impl Expiry {
 
     /// Decides what to do with a queue entry that has become due.
     #[inline]
-    pub(crate) fn surface(&mut self, due: Deadline) -> Surfaced {
+    pub(crate) fn surface(&mut self, due: Deadline) -> TimerEntryAction {
         if self.queued != Some(due) {
-            return Surfaced::Stale;
+            return TimerEntryAction::Stale;
         }
         self.queued = None;
         match self.deadline {
-            None => Surfaced::Stale,
-            Some(deadline) if deadline == due => Surfaced::Fires,
+            None => TimerEntryAction::Stale,
+            Some(deadline) if deadline == due => TimerEntryAction::Fires,
             Some(deadline) => {
                 self.queued = Some(deadline);
-                Surfaced::Later(deadline)
+                TimerEntryAction::Later(deadline)
             }
         }
     }
@@ -229,8 +229,8 @@ mod tests {
         let (slot, queued) = set(&mut timers, Timer::Election, first);
         assert!(queued);
         assert_eq!(set(&mut timers, Timer::Election, second), (slot, false));
-        assert_eq!(timers.surface(slot, first), Surfaced::Later(second));
-        assert_eq!(timers.surface(slot, second), Surfaced::Fires);
+        assert_eq!(timers.surface(slot, first), TimerEntryAction::Later(second));
+        assert_eq!(timers.surface(slot, second), TimerEntryAction::Fires);
         assert_eq!(timers.fire(slot, second), Some(Timer::Election));
         assert_eq!(timers.fire(slot, second), None);
     }
@@ -242,9 +242,9 @@ mod tests {
         let (late, early) = (at(30, &mut queue), at(10, &mut queue));
         let (slot, _) = set(&mut timers, Timer::Heartbeat, late);
         assert_eq!(set(&mut timers, Timer::Heartbeat, early), (slot, true));
-        assert_eq!(timers.surface(slot, early), Surfaced::Fires);
+        assert_eq!(timers.surface(slot, early), TimerEntryAction::Fires);
         assert!(timers.fire(slot, early).is_some());
-        assert_eq!(timers.surface(slot, late), Surfaced::Stale);
+        assert_eq!(timers.surface(slot, late), TimerEntryAction::Stale);
     }
 
     #[test]
@@ -253,7 +253,7 @@ mod tests {
         let mut timers = Timers::new();
         let deadline = at(10, &mut queue);
         let (slot, _) = set(&mut timers, Timer::Election, deadline);
-        assert_eq!(timers.surface(slot, deadline), Surfaced::Fires);
+        assert_eq!(timers.surface(slot, deadline), TimerEntryAction::Fires);
         timers.cancel(Timer::Election);
         assert_eq!(timers.fire(slot, deadline), None);
     }
@@ -265,9 +265,9 @@ mod tests {
         let old = at(10, &mut queue);
         let (slot, _) = set(&mut timers, Timer::Election, old);
         timers.clear();
-        assert_eq!(timers.surface(slot, old), Surfaced::Stale);
+        assert_eq!(timers.surface(slot, old), TimerEntryAction::Stale);
         let (slot, _) = set(&mut timers, Timer::Election, at(20, &mut queue));
-        assert_eq!(timers.surface(slot, old), Surfaced::Stale);
+        assert_eq!(timers.surface(slot, old), TimerEntryAction::Stale);
     }
 
     #[test]

@@ -111,7 +111,7 @@ impl Draw {
 
     /// Returns a uniformly random index in `0..length`.
     pub(crate) fn index(&mut self, length: usize) -> usize {
-        usize::try_from(self.below(length as u64)).expect("below a usize")
+        usize::try_from(self.below(length as u64)).expect("the result is less than a usize")
     }
 
     /// Rejects the words that would make some numbers more likely than others. Takes the generator by value, so that

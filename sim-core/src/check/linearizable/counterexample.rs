@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::Model;
-use super::search::Stuck;
+use super::search::DeadEnd;
 use crate::check::rows::{COLUMNS, Columns, Row, fit};
 use crate::observe::history::{Moment, Operation, Outcome};
 use crate::values::id::RequestId;
@@ -128,7 +128,7 @@ pub(super) fn explain<M: Model>(
     operations: &[Operation<M::Operation, M::Result>],
     window: &[u32],
     due: u32,
-    stuck: &Stuck<M::State>,
+    stuck: &DeadEnd<M::State>,
 ) -> Counterexample {
     let get = |position: u32| &operations[position as usize];
     let misfit = |state: &M::State| Misfit {

@@ -31,7 +31,7 @@ impl Role {
 
 /// A required operation that has been invoked and has not yet returned.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Open {
+pub(super) struct PendingOperation {
     /// The operation's index in the history.
     pub(super) operation: u32,
     /// The operation's bit in a configuration. Operations that never overlap share a bit, so the size of a
@@ -52,7 +52,7 @@ pub(super) struct Return {
 
 /// An operation that may or may not have taken effect.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Spare {
+pub(super) struct OptionalOperation {
     pub(super) operation: u32,
     /// The most recent identical operation. The earlier one can always replace the later, so they are used in order of
     /// invocation.
@@ -68,13 +68,13 @@ pub(super) struct Plan {
     returns: Vec<Return>,
     /// For each return in turn: the operation that returns, then the others that are open at that
     /// moment.
-    open: Vec<Open>,
-    optional: Vec<Spare>,
+    open: Vec<PendingOperation>,
+    optional: Vec<OptionalOperation>,
     /// The optional operations that are not blind writes, and so can observe earlier operations.
     seeing: Vec<u32>,
     slots: usize,
     /// The operations that are open while the plan is built; afterwards those that never return.
-    running: Vec<Open>,
+    running: Vec<PendingOperation>,
     /// The free slots while the plan is built.
     free: Vec<u32>,
 }
@@ -112,18 +112,18 @@ impl Plan {
     }
 
     /// The required operations that are open at a return, the returning one first.
-    pub(super) fn open(&self, event: usize) -> &[Open] {
+    pub(super) fn open(&self, event: usize) -> &[PendingOperation] {
         let end = self.returns.get(event + 1).map_or(self.open.len(), |next| next.open as usize);
         &self.open[self.returns[event].open as usize..end]
     }
 
     /// The optional operations, in order of invocation.
-    pub(super) fn optional(&self) -> &[Spare] {
+    pub(super) fn optional(&self) -> &[OptionalOperation] {
         &self.optional
     }
 
     /// The optional operations invoked before a return.
-    pub(super) fn optional_at(&self, event: usize) -> &[Spare] {
+    pub(super) fn optional_at(&self, event: usize) -> &[OptionalOperation] {
         &self.optional[..self.returns[event].optional as usize]
     }
 
@@ -164,7 +164,7 @@ impl Plan {
             self.slots += 1;
             small(self.slots - 1)
         });
-        self.running.push(Open { operation, slot });
+        self.running.push(PendingOperation { operation, slot });
     }
 
     fn spare<M: Model>(
@@ -177,7 +177,11 @@ impl Plan {
         if !M::overwrites(asked(operation)) {
             self.seeing.push(small(self.optional.len()));
         }
-        self.optional.push(Spare { operation, twin: twin.map(small), alike_from: u32::MAX });
+        self.optional.push(OptionalOperation {
+            operation,
+            twin: twin.map(small),
+            alike_from: u32::MAX,
+        });
     }
 
     fn finish(&mut self, operation: u32) {

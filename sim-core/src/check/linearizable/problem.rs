@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use super::Model;
 use super::bits::has;
-use super::plan::{Open, Plan, Spare};
+use super::plan::{OptionalOperation, PendingOperation, Plan};
 use crate::observe::history::{Operation, Outcome};
 
 /// A plan, and the history to which its operations belong.
@@ -46,13 +46,14 @@ impl<'a, M: Model> Problem<'a, M> {
     /// too few, the error is `number` minus their count.
     pub(super) fn required(&self, event: usize, number: usize) -> Result<Choice, usize> {
         let open = self.plan.open(event);
-        let &Open { operation, slot } = open.get(number).ok_or_else(|| number - open.len())?;
+        let &PendingOperation { operation, slot } =
+            open.get(number).ok_or_else(|| number - open.len())?;
         Ok(Choice { operation, bit: slot as usize, required: true, twin: None })
     }
 
     /// An optional operation as a choice. Optional operations come after the required ones.
     pub(super) fn optional(&self, place: usize) -> Choice {
-        let Spare { operation, twin, .. } = self.plan.optional()[place];
+        let OptionalOperation { operation, twin, .. } = self.plan.optional()[place];
         let first = self.plan.slot_words() * 64;
         let twin = twin.map(|twin| first + twin as usize);
         Choice { operation, bit: first + place, required: false, twin }

@@ -6,11 +6,11 @@
 //! reject are left out here.
 
 use super::Model;
-use super::plan::{Open, small};
+use super::plan::{PendingOperation, small};
 use super::problem::Problem;
 
 /// Lazily built lists of the optional operations that are relevant at each return.
-pub(super) struct Relevant<S> {
+pub(super) struct RelevantOperations<S> {
     /// The state that each optional operation leaves, if it overwrites.
     left: Vec<Option<S>>,
     /// The operations that can matter at any return: they do not overwrite, or an optional
@@ -33,7 +33,7 @@ enum List {
     },
 }
 
-impl<S> Default for Relevant<S> {
+impl<S> Default for RelevantOperations<S> {
     fn default() -> Self {
         Self {
             left: Vec::new(),
@@ -45,7 +45,7 @@ impl<S> Default for Relevant<S> {
     }
 }
 
-impl<S: Clone + Eq> Relevant<S> {
+impl<S: Clone + Eq> RelevantOperations<S> {
     /// Removes all lists, keeping the allocations.
     pub(super) fn clear(&mut self) {
         self.left.clear();
@@ -108,7 +108,7 @@ impl<S: Clone + Eq> Relevant<S> {
         all: usize,
     ) -> List {
         let mut relevant = self.always.clone();
-        for &Open { operation, slot } in problem.plan.open(event) {
+        for &PendingOperation { operation, slot } in problem.plan.open(event) {
             if problem.overwrites(operation) {
                 continue;
             }

@@ -29,12 +29,12 @@ use super::bits::{has, set, unset};
 use super::memo::Memo;
 use super::plan::Plan;
 use super::problem::{Choice, Problem};
-use super::relevant::Relevant;
+use super::relevant::RelevantOperations;
 use super::twins;
 use crate::observe::history::Operation;
 
 /// Polled periodically to decide whether a search may continue. This lets a caller impose a wall-clock limit.
-pub(super) type GoesOn<'a> = &'a dyn Fn() -> bool;
+pub(super) type ShouldContinue<'a> = &'a dyn Fn() -> bool;
 
 /// The bounds of a search.
 #[derive(Clone, Copy)]
@@ -43,7 +43,7 @@ pub(super) struct Limit<'a> {
     pub(super) steps: u64,
     /// How many configurations may be explored without progress before the search pauses.
     pub(super) patience: u64,
-    pub(super) goes_on: GoesOn<'a>,
+    pub(super) goes_on: ShouldContinue<'a>,
 }
 
 /// A configuration from which the search can start.
@@ -55,11 +55,11 @@ pub(super) struct Start<S> {
 }
 
 /// How a search ended.
-pub(super) enum End {
+pub(super) enum SearchOutcome {
     /// An order exists.
     Ordered,
     /// No order exists; [`Search::stuck`] says how far one can get.
-    Stuck,
+    DeadEnd,
     /// The budget ran out.
     Exhausted,
     /// The search has made no progress for a while, but can be resumed.
@@ -69,7 +69,7 @@ pub(super) enum End {
 /// The furthest point that any order reaches: all operations that returned earlier are placed, and
 /// the one that is due does not fit.
 #[derive(Clone)]
-pub(super) struct Stuck<S> {
+pub(super) struct DeadEnd<S> {
     /// The return at which all orders end.
     pub(super) event: usize,
     /// The states in which these orders end. In none of them does the due operation return its
@@ -87,8 +87,8 @@ pub(super) struct Search<S> {
     order: Vec<u32>,
     /// The bits of the configuration that is being built: slots, then optional operations.
     bits: Vec<u64>,
-    stuck: Stuck<S>,
-    relevant: Relevant<S>,
+    stuck: DeadEnd<S>,
+    relevant: RelevantOperations<S>,
     /// The furthest return that an order reached, and the number of configurations before that.
     furthest: (usize, u64),
     /// How many times an operation was applied to a state, in all searches and in those before the current one.
@@ -122,8 +122,8 @@ where
             path: Vec::new(),
             order: Vec::new(),
             bits: Vec::new(),
-            stuck: Stuck { event: 0, states: Vec::new(), order: Vec::new() },
-            relevant: Relevant::default(),
+            stuck: DeadEnd { event: 0, states: Vec::new(), order: Vec::new() },
+            relevant: RelevantOperations::default(),
             furthest: (0, 0),
             steps: 0,
             before: 0,
@@ -144,30 +144,32 @@ impl<S: Clone + Eq + Hash> Search<S> {
         operations: &[Operation<M::Operation, M::Result>],
         key: &M::Key,
         budget: u64,
-        goes_on: GoesOn<'_>,
-        mut prove: impl FnMut(&Plan, &Stuck<S>, u64) -> bool,
-    ) -> End {
+        goes_on: ShouldContinue<'_>,
+        mut prove: impl FnMut(&Plan, &DeadEnd<S>, u64) -> bool,
+    ) -> SearchOutcome {
         let mut limit = Limit { configurations: budget, steps: u64::MAX, patience: EASY, goes_on };
         let start = || [Start { state: M::initial(key), spent: Vec::new() }];
         let mut end = self.run(&Problem::<M>::new(plan, operations), start(), limit);
         match end {
-            End::Ordered | End::Stuck => return end,
-            End::Exhausted if budget <= EASY => return end,
-            End::Obstructed if prove(plan, &self.stuck, (self.steps - self.before) / 4) => {
-                return End::Stuck;
+            SearchOutcome::Ordered | SearchOutcome::DeadEnd => return end,
+            SearchOutcome::Exhausted if budget <= EASY => return end,
+            SearchOutcome::Obstructed
+                if prove(plan, &self.stuck, (self.steps - self.before) / 4) =>
+            {
+                return SearchOutcome::DeadEnd;
             }
-            End::Exhausted | End::Obstructed => {}
+            SearchOutcome::Exhausted | SearchOutcome::Obstructed => {}
         }
         twins::find::<M>(plan, operations, &M::initial(key));
         let problem = Problem::<M>::new(plan, operations);
         limit.patience *= 4;
         end = self.run(&problem, start(), limit);
-        while matches!(end, End::Obstructed) {
+        while matches!(end, SearchOutcome::Obstructed) {
             if prove(plan, &self.stuck, (self.steps - self.before) / 4) {
-                return End::Stuck;
+                return SearchOutcome::DeadEnd;
             }
             limit.patience = limit.patience.saturating_mul(4);
-            end = self.go_on(&problem, limit);
+            end = self.resume(&problem, limit);
         }
         end
     }
@@ -178,7 +180,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         problem: &Problem<'_, M>,
         starts: impl IntoIterator<Item = Start<S>>,
         limit: Limit<'_>,
-    ) -> End {
+    ) -> SearchOutcome {
         let (slots, optional) = (problem.plan.slot_words(), problem.plan.optional_words());
         self.visited.clear(slots, optional);
         self.bits.resize(slots + optional, 0);
@@ -194,12 +196,12 @@ impl<S: Clone + Eq + Hash> Search<S> {
             self.bits[slots..slots + spent.len()].copy_from_slice(&spent);
             let arrived = self.arrive(problem, 0, state, None, limit);
             self.steps = self.before + problem.steps();
-            let end = arrived.break_value().unwrap_or_else(|| self.go_on(problem, limit));
-            if !matches!(end, End::Stuck) {
+            let end = arrived.break_value().unwrap_or_else(|| self.resume(problem, limit));
+            if !matches!(end, SearchOutcome::DeadEnd) {
                 return end;
             }
         }
-        End::Stuck
+        SearchOutcome::DeadEnd
     }
 
     /// The number of configurations that the last search visited, not counting forced steps.
@@ -213,27 +215,31 @@ impl<S: Clone + Eq + Hash> Search<S> {
     }
 
     /// The furthest point of the last run, if it got stuck.
-    pub(super) fn stuck(&self) -> &Stuck<S> {
+    pub(super) fn stuck(&self) -> &DeadEnd<S> {
         &self.stuck
     }
 
     /// Continues the search.
-    fn go_on<M: Model<State = S>>(&mut self, problem: &Problem<'_, M>, limit: Limit<'_>) -> End {
+    fn resume<M: Model<State = S>>(
+        &mut self,
+        problem: &Problem<'_, M>,
+        limit: Limit<'_>,
+    ) -> SearchOutcome {
         let end = self.explore(problem, limit);
         self.steps = self.before + problem.steps();
-        end.break_value().unwrap_or(End::Stuck)
+        end.break_value().unwrap_or(SearchOutcome::DeadEnd)
     }
 
     fn explore<M: Model<State = S>>(
         &mut self,
         problem: &Problem<'_, M>,
         limit: Limit<'_>,
-    ) -> ControlFlow<End> {
+    ) -> ControlFlow<SearchOutcome> {
         while let Some(frame) = self.path.last_mut() {
             self.turns += 1;
-            let is_interrupted = self.turns.is_multiple_of(ASKED) && !(limit.goes_on)();
+            let is_interrupted = self.turns.is_multiple_of(POLL_INTERVAL) && !(limit.goes_on)();
             if problem.steps() > limit.steps || is_interrupted {
-                return ControlFlow::Break(End::Exhausted);
+                return ControlFlow::Break(SearchOutcome::Exhausted);
             }
             self.order.truncate(frame.placed);
             let Frame { configuration, choice, spent_at, .. } = *frame;
@@ -279,13 +285,13 @@ impl<S: Clone + Eq + Hash> Search<S> {
         state: S,
         spent_at: Option<u32>,
         limit: Limit<'_>,
-    ) -> ControlFlow<End> {
+    ) -> ControlFlow<SearchOutcome> {
         let placed = self.order.len();
         let Some((event, state)) = self.settle(problem, event, state)? else {
             return ControlFlow::Continue(());
         };
         if self.explored() >= limit.configurations {
-            return ControlFlow::Break(End::Exhausted);
+            return ControlFlow::Break(SearchOutcome::Exhausted);
         }
         if let Some(configuration) = self.visited.insert(event, &self.bits, state) {
             let spent_at = spent_at.filter(|_| placed == self.order.len());
@@ -294,7 +300,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
             if event > self.furthest.0 {
                 self.furthest = (event, self.explored());
             } else if self.explored() - self.furthest.1 > limit.patience {
-                return ControlFlow::Break(End::Obstructed);
+                return ControlFlow::Break(SearchOutcome::Obstructed);
             }
         }
         ControlFlow::Continue(())
@@ -306,7 +312,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         problem: &Problem<'_, M>,
         mut event: usize,
         mut state: S,
-    ) -> ControlFlow<End, Option<(usize, S)>> {
+    ) -> ControlFlow<SearchOutcome, Option<(usize, S)>> {
         while let Some(due) = problem.plan.returns().get(event) {
             let mut waiting = 0;
             for open in problem.plan.open(event) {
@@ -336,7 +342,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
             unset(&mut self.bits, due.slot as usize);
             event += 1;
         }
-        ControlFlow::Break(End::Ordered)
+        ControlFlow::Break(SearchOutcome::Ordered)
     }
 
     /// The state after a choice, if the choice is available and worthwhile.
@@ -362,7 +368,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
     }
 }
 
-impl<S: Clone + Eq> Stuck<S> {
+impl<S: Clone + Eq> DeadEnd<S> {
     /// Records that an order ended here.
     fn note(&mut self, event: usize, state: &S, order: &[u32]) {
         if event > self.event || self.states.is_empty() {
@@ -382,7 +388,7 @@ impl<S: Clone + Eq> Stuck<S> {
 pub(super) const STATES: usize = 4;
 
 /// The number of candidates between two checks for cancellation, which is a few milliseconds of work.
-const ASKED: u64 = 1 << 12;
+const POLL_INTERVAL: u64 = 1 << 12;
 
 /// The number of configurations that an easy search may visit without getting further.
 pub(super) const EASY: u64 = 1_000;

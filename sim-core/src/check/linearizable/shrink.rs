@@ -2,7 +2,7 @@
 //!
 //! It takes three steps, for the history of one key:
 //!
-//! 1. *Early operations are left out.* In a short history the shortest [contradictory](Trial) tail
+//! 1. *Early operations are left out.* In a short history the shortest [contradictory](WindowTester) tail
 //!    remains. In a long one a tail can begin in too many states, so the window begins with a write
 //!    that hides them.
 //! 2. *Further operations are left out*, many at a time, until none can go.
@@ -13,11 +13,11 @@
 //! The cost is therefore independent of the length of the history, apart from reading it.
 
 use super::Model;
-use super::trial::Trial;
+use super::trial::WindowTester;
 use crate::check::minimal;
 
 /// Whether a small subset of the operations proves a violation that the full search has not yet proved.
-pub(super) fn is_proven<M: Model>(mut trial: Trial<'_, M>, effort: u64) -> bool {
+pub(super) fn is_proven<M: Model>(mut trial: WindowTester<'_, M>, effort: u64) -> bool {
     trial.set_effort(effort.min(EFFORT));
     let told = trial.returned().to_vec();
     after_a_write(&mut trial, &told).is_some()
@@ -25,7 +25,7 @@ pub(super) fn is_proven<M: Model>(mut trial: Trial<'_, M>, effort: u64) -> bool 
 
 /// A small window, as indexes into the history, in order of invocation. It contains the operation
 /// at whose return every order fails, because all operations that returned before can be ordered.
-pub(super) fn window<M: Model>(mut trial: Trial<'_, M>) -> Vec<u32> {
+pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
     trial.set_effort(EFFORT);
     let returned = trial.returned().to_vec();
     // An operation that is still open counts too: its later result can rule out that it came first.
@@ -48,7 +48,7 @@ pub(super) fn window<M: Model>(mut trial: Trial<'_, M>) -> Vec<u32> {
 
 /// A part of a contradictory window that is also contradictory, and would not be without any one of
 /// its operations.
-fn irreducible<M: Model>(trial: &mut Trial<'_, M>, window: &[u32]) -> Vec<u32> {
+fn irreducible<M: Model>(trial: &mut WindowTester<'_, M>, window: &[u32]) -> Vec<u32> {
     let mut window = minimal::part(window, |part| trial.is_contradictory(part));
     // Contradictions are almost monotone, but not quite, so each removal is tested again.
     let mut place = window.len();
@@ -65,7 +65,7 @@ fn irreducible<M: Model>(trial: &mut Trial<'_, M>, window: &[u32]) -> Vec<u32> {
 }
 
 /// The shortest contradictory tail of some operations.
-fn tail<M: Model>(trial: &mut Trial<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
+fn tail<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
     let all = told.len().min(RECENT);
     let tail = |length: usize| &told[told.len() - length..];
     let length = minimal::shortest(all, |length| trial.is_contradictory(tail(length)));
@@ -76,7 +76,7 @@ fn tail<M: Model>(trial: &mut Trial<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
 /// A contradictory window that consists of an overwriting write and of some last operations, all
 /// invoked after it returned. Tries few last operations first: the ones in between are excused,
 /// which makes the search easier.
-fn after_a_write<M: Model>(trial: &mut Trial<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
+fn after_a_write<M: Model>(trial: &mut WindowTester<'_, M>, told: &[u32]) -> Option<Vec<u32>> {
     let operations = trial.operations();
     let get = |position: u32| &operations[position as usize];
     let due = get(*trial.returned().last()?).invoked;
@@ -109,7 +109,7 @@ fn after_a_write<M: Model>(trial: &mut Trial<'_, M>, told: &[u32]) -> Option<Vec
 
 /// The operation at whose return every order fails, with the open operations that matter, if no
 /// other is excused.
-fn last<M: Model>(trial: &mut Trial<'_, M>) -> Vec<u32> {
+fn last<M: Model>(trial: &mut WindowTester<'_, M>) -> Vec<u32> {
     trial.set_effort(EFFORT);
     let open = trial.open().to_vec();
     let mut window = minimal::part(&open, |open| trial.contradicts_the_past(open));

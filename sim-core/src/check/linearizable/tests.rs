@@ -14,7 +14,7 @@ use crate::values::time::Time;
 struct Registers;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Ask {
+enum Request {
     Get(u32),
     Put(u32, u64),
     /// Replaces the first value by the second.
@@ -22,20 +22,20 @@ enum Ask {
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Told {
+enum Reply {
     Done(bool),
     Value(Option<u64>),
 }
 
 impl Model for Registers {
-    type Operation = Ask;
-    type Result = Told;
+    type Operation = Request;
+    type Result = Reply;
     type Key = u32;
     type State = Option<u64>;
 
-    fn key(operation: &Ask) -> u32 {
+    fn key(operation: &Request) -> u32 {
         match *operation {
-            Ask::Get(key) | Ask::Put(key, _) | Ask::Cas(key, ..) => key,
+            Request::Get(key) | Request::Put(key, _) | Request::Cas(key, ..) => key,
         }
     }
 
@@ -43,27 +43,27 @@ impl Model for Registers {
         None
     }
 
-    fn apply(state: &Option<u64>, operation: &Ask) -> (Option<u64>, Told) {
+    fn apply(state: &Option<u64>, operation: &Request) -> (Option<u64>, Reply) {
         match *operation {
-            Ask::Get(_) => (*state, Told::Value(*state)),
-            Ask::Put(_, value) => (Some(value), Told::Done(true)),
-            Ask::Cas(_, old, new) if *state == Some(old) => (Some(new), Told::Done(true)),
-            Ask::Cas(..) => (*state, Told::Done(false)),
+            Request::Get(_) => (*state, Reply::Value(*state)),
+            Request::Put(_, value) => (Some(value), Reply::Done(true)),
+            Request::Cas(_, old, new) if *state == Some(old) => (Some(new), Reply::Done(true)),
+            Request::Cas(..) => (*state, Reply::Done(false)),
         }
     }
 
-    fn is_read(operation: &Ask) -> bool {
-        matches!(operation, Ask::Get(_))
+    fn is_read(operation: &Request) -> bool {
+        matches!(operation, Request::Get(_))
     }
 
-    fn overwrites(operation: &Ask) -> bool {
-        matches!(operation, Ask::Put(..))
+    fn overwrites(operation: &Request) -> bool {
+        matches!(operation, Request::Put(..))
     }
 }
 
 /// Parameters for generating a random history of one register, in which half of the operations are reads.
 #[derive(Clone, Copy)]
-struct Sort {
+struct HistoryShape {
     key: u32,
     clients: u64,
     length: usize,
@@ -75,16 +75,17 @@ struct Sort {
     mixed: bool,
 }
 
-const PLAIN: Sort = Sort { key: 0, clients: 10, length: 0, stale: None, mixed: false };
+const PLAIN: HistoryShape =
+    HistoryShape { key: 0, clients: 10, length: 0, stale: None, mixed: false };
 
 /// A pending operation of a client, with its result once it has taken effect.
-type Running = Option<(Ask, Option<Told>)>;
+type PendingCall = Option<(Request, Option<Reply>)>;
 
-fn record(history: &mut History<Ask, Told>, sort: Sort, seed: u64) {
-    let Sort { key, clients, length, mut stale, mixed } = sort;
+fn record(history: &mut History<Request, Reply>, sort: HistoryShape, seed: u64) {
+    let HistoryShape { key, clients, length, mut stale, mixed } = sort;
     let mut draw = Key::new(seed).draw();
     let mut states = vec![None];
-    let mut running: Vec<Running> = (0..clients).map(|_| None).collect();
+    let mut running: Vec<PendingCall> = (0..clients).map(|_| None).collect();
     let mut invoked = 0;
     while invoked < length || running.iter().any(Option::is_some) {
         let client = ClientId(u32::try_from(draw.below(clients)).expect("a client"));
@@ -95,9 +96,9 @@ fn record(history: &mut History<Ask, Told>, sort: Sort, seed: u64) {
                 invoked += 1;
                 let value = if mixed { draw.below(3) } else { invoked as u64 };
                 let ask = match draw.below(6) {
-                    0..3 => Ask::Get(key),
-                    3 if mixed => Ask::Cas(key, draw.below(3), value),
-                    _ => Ask::Put(key, value),
+                    0..3 => Request::Get(key),
+                    3 if mixed => Request::Cas(key, draw.below(3), value),
+                    _ => Request::Put(key, value),
                 };
                 let number = u32::try_from(history.operations().len()).expect("few operations");
                 history.invoke(RequestId { client, number }, ask, Time::ZERO);
@@ -106,7 +107,7 @@ fn record(history: &mut History<Ask, Told>, sort: Sort, seed: u64) {
             Some((ask, None)) => {
                 let (after, mut told) = Registers::apply(&states[states.len() - 1], &ask);
                 if Registers::is_read(&ask) && stale.is_some_and(|stale| stale < invoked) {
-                    (told, stale) = (Told::Value(states[states.len().saturating_sub(100)]), None);
+                    (told, stale) = (Reply::Value(states[states.len().saturating_sub(100)]), None);
                 }
                 states.push(after);
                 Some((ask, Some(told)))
@@ -122,7 +123,7 @@ fn record(history: &mut History<Ask, Told>, sort: Sort, seed: u64) {
 }
 
 /// The steps to find and explain a violation, and the number of operations in the explanation.
-fn work(history: &History<Ask, Told>) -> (u64, usize) {
+fn work(history: &History<Request, Reply>) -> (u64, usize) {
     let mut checker = Checker::<Registers>::new(1_000_000_000);
     match checker.check(history) {
         Verdict::Violated(found) => {
@@ -138,7 +139,7 @@ fn ten_times_the_operations_are_little_more_than_ten_times_the_work() {
         let [small, large] = [2_000, 20_000].map(|length| {
             let mut history = History::default();
             let stale = Some(length / 100 * share);
-            record(&mut history, Sort { length, stale, ..PLAIN }, 7);
+            record(&mut history, HistoryShape { length, stale, ..PLAIN }, 7);
             let (steps, window) = work(&history);
             assert!(window <= 4, "{share} % of {length}: {window} operations");
             steps
@@ -150,8 +151,8 @@ fn ten_times_the_operations_are_little_more_than_ten_times_the_work() {
 #[test]
 fn a_violation_does_not_wait_for_a_key_that_is_hard_to_judge() {
     let mut history = History::default();
-    record(&mut history, Sort { clients: 50, length: 5_000, ..PLAIN }, 7);
-    record(&mut history, Sort { key: 1, length: 200, stale: Some(150), ..PLAIN }, 7);
+    record(&mut history, HistoryShape { clients: 50, length: 5_000, ..PLAIN }, 7);
+    record(&mut history, HistoryShape { key: 1, length: 200, stale: Some(150), ..PLAIN }, 7);
     let (steps, window) = work(&history);
     assert!(window <= 4, "{window} operations");
     assert!(steps < 1_000_000, "{steps} steps");
@@ -162,14 +163,20 @@ fn no_operations_of_a_linearizable_history_are_contradictory() {
     let (mut partition, mut buffers) = (Partition::default(), Buffers::default());
     for seed in 0..500 {
         let mut history = History::default();
-        record(&mut history, Sort { clients: 4, length: 16, mixed: true, ..PLAIN }, seed);
+        record(&mut history, HistoryShape { clients: 4, length: 16, mixed: true, ..PLAIN }, seed);
         let operations = history.operations();
         partition.split::<Registers>(operations);
         let (key, events) = partition.get(0);
         for event in events {
             if let Event::Returned(due) = *event {
-                let trial =
-                    Trial::<Registers>::new(key, events, operations, due, &mut buffers, &|| true);
+                let trial = WindowTester::<Registers>::new(
+                    key,
+                    events,
+                    operations,
+                    due,
+                    &mut buffers,
+                    &|| true,
+                );
                 assert!(!shrink::is_proven(trial, u64::MAX), "{due}: {history:#?}");
             }
         }
@@ -184,7 +191,11 @@ fn the_search_finds_an_order_with_twins_if_and_only_if_it_does_without() {
     for seed in 0..1_000 {
         let mut history = History::default();
         let stale = Some(seed as usize % 40);
-        record(&mut history, Sort { clients: 4, length: 30, stale, mixed: true, ..PLAIN }, seed);
+        record(
+            &mut history,
+            HistoryShape { clients: 4, length: 30, stale, mixed: true, ..PLAIN },
+            seed,
+        );
         let operations = history.operations();
         partition.split::<Registers>(operations);
         let (key, events) = partition.get(0);
@@ -194,7 +205,7 @@ fn the_search_finds_an_order_with_twins_if_and_only_if_it_does_without() {
         let limit = Limit { configurations, steps, patience, goes_on: &|| true };
         let mut is_ordered = |plan: &Plan| {
             let problem = Problem::<Registers>::new(plan, operations);
-            matches!(search.run(&problem, start(), limit), End::Ordered)
+            matches!(search.run(&problem, start(), limit), SearchOutcome::Ordered)
         };
         let without = is_ordered(&plan);
         twins::find::<Registers>(&mut plan, operations, &Registers::initial(key));

@@ -31,7 +31,7 @@ use super::memo::Memo;
 use super::partition::Event;
 use super::plan::{Plan, Role, small};
 use super::problem::Problem;
-use super::search::{EASY, End, GoesOn, Limit, Search, Start};
+use super::search::{EASY, Limit, Search, SearchOutcome, ShouldContinue, Start};
 use super::twins;
 use crate::observe::history::{Operation, Outcome};
 
@@ -50,13 +50,13 @@ impl<S: Clone + Eq + Hash> Default for Buffers<S> {
 }
 
 /// Tests candidate windows until its budget of steps runs out.
-pub(super) struct Trial<'a, M: Model> {
+pub(super) struct WindowTester<'a, M: Model> {
     key: &'a M::Key,
     /// The events up to the moment at which the search was stuck.
     events: &'a [Event],
     operations: &'a [Operation<M::Operation, M::Result>],
     buffers: &'a mut Buffers<M::State>,
-    goes_on: GoesOn<'a>,
+    goes_on: ShouldContinue<'a>,
     /// The operations that returned by then, in order of return.
     returned: Vec<u32>,
     /// The operations that returned later, in order of invocation.
@@ -72,7 +72,7 @@ pub(super) struct Trial<'a, M: Model> {
     cut_short: bool,
 }
 
-impl<'a, M: Model> Trial<'a, M> {
+impl<'a, M: Model> WindowTester<'a, M> {
     /// Prepares to test windows of one key's history, in which `due` could not be linearized.
     pub(super) fn new(
         key: &'a M::Key,
@@ -80,7 +80,7 @@ impl<'a, M: Model> Trial<'a, M> {
         operations: &'a [Operation<M::Operation, M::Result>],
         due: u32,
         buffers: &'a mut Buffers<M::State>,
-        goes_on: GoesOn<'a>,
+        goes_on: ShouldContinue<'a>,
     ) -> Self {
         let end = events.iter().position(|event| *event == Event::Returned(due));
         let events = end.map_or(events, |end| &events[..=end]);
@@ -163,9 +163,10 @@ impl<'a, M: Model> Trial<'a, M> {
         } else {
             self.starts(self.get(first).invoked.order)
         };
-        let end = starts.map_or(End::Exhausted, |starts| self.run(&starts, CONFIGURATIONS));
-        self.cut_short |= matches!(end, End::Exhausted);
-        matches!(end, End::Stuck)
+        let end =
+            starts.map_or(SearchOutcome::Exhausted, |starts| self.run(&starts, CONFIGURATIONS));
+        self.cut_short |= matches!(end, SearchOutcome::Exhausted);
+        matches!(end, SearchOutcome::DeadEnd)
     }
 
     /// Whether no order exists if only operations that had not returned by then are excused, except
@@ -180,11 +181,11 @@ impl<'a, M: Model> Trial<'a, M> {
                 role => role,
             }
         });
-        matches!(self.run(&[self.start()], u64::MAX), End::Stuck)
+        matches!(self.run(&[self.start()], u64::MAX), SearchOutcome::DeadEnd)
     }
 
-    fn run(&mut self, starts: &[Start<M::State>], configurations: u64) -> End {
-        let mut end = End::Exhausted;
+    fn run(&mut self, starts: &[Start<M::State>], configurations: u64) -> SearchOutcome {
+        let mut end = SearchOutcome::Exhausted;
         for configurations in [EASY, configurations] {
             let Buffers { plan, search, .. } = &mut *self.buffers;
             let (steps, goes_on) = (self.effort, self.goes_on);
@@ -194,7 +195,7 @@ impl<'a, M: Model> Trial<'a, M> {
             end = search.run(&problem, starts.iter().cloned(), limit);
             let steps = search.steps() - before;
             self.spend(steps);
-            if !matches!(end, End::Exhausted) || self.effort == 0 {
+            if !matches!(end, SearchOutcome::Exhausted) || self.effort == 0 {
                 break;
             }
             let plan = &mut self.buffers.plan;

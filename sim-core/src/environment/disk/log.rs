@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{Losses, Unsynced};
+use super::{LostWrites, Unsynced};
 use crate::contract::decide::Left;
 use crate::contract::protocol::{Found, Recovered};
 
@@ -13,13 +13,13 @@ pub(super) struct Log<R> {
 
 /// A buffered write that is not yet durable.
 #[derive(Clone, Hash)]
-pub(super) enum Written<R> {
+pub(super) enum BufferedWrite<R> {
     Record(R),
     /// Replaces all earlier records.
     Checkpoint(Vec<R>),
 }
 
-impl<R> Written<R> {
+impl<R> BufferedWrite<R> {
     /// The record, for disks without checkpoints.
     pub(super) fn record(&self) -> &R {
         match self {
@@ -29,7 +29,7 @@ impl<R> Written<R> {
     }
 }
 
-impl<R: fmt::Debug> fmt::Debug for Written<R> {
+impl<R: fmt::Debug> fmt::Debug for BufferedWrite<R> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Record(record) => record.fmt(f),
@@ -51,13 +51,16 @@ impl<R: Clone + fmt::Debug> Log<R> {
         self.durable.len()
     }
 
-    pub(super) fn would_hold<'a>(&self, written: impl Iterator<Item = &'a Written<R>>) -> usize
+    pub(super) fn would_hold<'a>(
+        &self,
+        written: impl Iterator<Item = &'a BufferedWrite<R>>,
+    ) -> usize
     where
         R: 'a,
     {
         written.fold(self.durable.len(), |held, written| match written {
-            Written::Record(_) => held + 1,
-            Written::Checkpoint(records) => records.len(),
+            BufferedWrite::Record(_) => held + 1,
+            BufferedWrite::Checkpoint(records) => records.len(),
         })
     }
 
@@ -69,9 +72,9 @@ impl<R: Clone + fmt::Debug> Log<R> {
     #[inline]
     pub(super) fn take(
         &mut self,
-        mut written: impl ExactSizeIterator<Item = Written<R>>,
+        mut written: impl ExactSizeIterator<Item = BufferedWrite<R>>,
         leave: impl FnOnce(Unsynced) -> Left,
-        losses: Losses<'_>,
+        losses: LostWrites<'_>,
     ) {
         if written.len() == 0 {
             return;
@@ -85,8 +88,8 @@ impl<R: Clone + fmt::Debug> Log<R> {
         let kept = usize::try_from(left.kept).unwrap_or(usize::MAX);
         for written in written.by_ref().take(kept) {
             match written {
-                Written::Record(record) => self.durable.push(Found::Record(record)),
-                Written::Checkpoint(records) => {
+                BufferedWrite::Record(record) => self.durable.push(Found::Record(record)),
+                BufferedWrite::Checkpoint(records) => {
                     self.durable.clear();
                     self.durable.extend(records.into_iter().map(Found::Record));
                 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
-use super::{Losses, Unsynced};
+use super::{LostWrites, Unsynced};
 use crate::contract::decide::Left;
 use crate::contract::files::{Call, Contents, SECTOR};
 
@@ -12,7 +12,7 @@ use crate::contract::files::{Call, Contents, SECTOR};
 ///
 /// Nothing in this module is generic. Otherwise a file system would be compiled for every protocol,
 /// though most have no files.
-pub(super) type Leave<'a> = &'a mut dyn FnMut(Unsynced) -> Left;
+pub(super) type ChooseSurvivors<'a> = &'a mut dyn FnMut(Unsynced) -> Left;
 
 #[derive(Default)]
 pub(crate) struct Volume {
@@ -21,9 +21,9 @@ pub(crate) struct Volume {
     cached: BTreeMap<String, Inode>,
     /// The durable contents of each file, even if no durable name leads to it.
     contents: BTreeMap<Inode, Contents>,
-    /// Changes that are only in the cache, by [file](Dirty::file) and then by age, so that a sync
+    /// Changes that are only in the cache, by [file](CachedChange::file) and then by age, so that a sync
     /// only visits those that it covers.
-    dirty: BTreeMap<Option<Inode>, Vec<(u64, Dirty)>>,
+    dirty: BTreeMap<Option<Inode>, Vec<(u64, CachedChange)>>,
     /// The number of changes ever made, which gives each its age.
     changes: u64,
     /// The number of files ever created.
@@ -93,7 +93,7 @@ impl References {
 type Inode = u32;
 
 #[derive(Clone, Hash)]
-enum Dirty {
+enum CachedChange {
     /// Bytes within one sector.
     Bytes {
         file: Inode,
@@ -110,7 +110,7 @@ enum Dirty {
 
 /// The part of a change that becomes durable.
 #[derive(Clone, Copy, PartialEq)]
-enum Share {
+enum DurablePart {
     Nothing,
     Half,
     All,
@@ -123,12 +123,12 @@ impl Volume {
     }
 
     /// Executes a call. At a sync, `leave` decides which of the covered changes become durable.
-    pub(super) fn call(&mut self, call: &Call, leave: Leave<'_>, losses: Losses<'_>) {
+    pub(super) fn call(&mut self, call: &Call, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
         match call {
             Call::Write { file, at, bytes } => self.write(file, *at, bytes),
             Call::Truncate { file, length } => {
                 if let Some(&file) = self.cached.get(file) {
-                    self.add(Dirty::Length { file, length: *length });
+                    self.add(CachedChange::Length { file, length: *length });
                 }
             }
             Call::Rename { from, to } => {
@@ -171,7 +171,7 @@ impl Volume {
         });
         while !bytes.is_empty() {
             let (now, rest) = bytes.split_at(bytes.len().min(SECTOR - at % SECTOR));
-            self.add(Dirty::Bytes { file, at, bytes: now.to_vec() });
+            self.add(CachedChange::Bytes { file, at, bytes: now.to_vec() });
             (at, bytes) = (at + now.len(), rest);
         }
     }
@@ -179,30 +179,35 @@ impl Volume {
     fn link(&mut self, names: Vec<(String, Option<Inode>)>) {
         names.iter().for_each(|(_, file)| self.references.add(*file));
         names.iter().for_each(|(name, file)| self.references.assign(&mut self.cached, name, *file));
-        self.add(Dirty::Names(names));
+        self.add(CachedChange::Names(names));
     }
 
-    fn add(&mut self, change: Dirty) {
+    fn add(&mut self, change: CachedChange) {
         self.changes += 1;
         self.dirty.entry(change.file()).or_default().push((self.changes, change));
     }
 
     /// Writes back the changes to the contents of a file, or those to all names.
-    fn sync(&mut self, file: Option<Inode>, leave: Leave<'_>, losses: Losses<'_>) {
+    fn sync(&mut self, file: Option<Inode>, leave: ChooseSurvivors<'_>, losses: LostWrites<'_>) {
         let covered = oldest_first(self.dirty.remove(&file).into_iter().flatten());
         self.write_back(covered, leave, losses);
     }
 
     /// Writes changes back from the cache. `leave` is called for each sector and each metadata change, oldest first, to
     /// decide how many of its writes become durable.
-    fn write_back(&mut self, covered: Vec<Dirty>, leave: Leave<'_>, losses: Losses<'_>) {
+    fn write_back(
+        &mut self,
+        covered: Vec<CachedChange>,
+        leave: ChooseSurvivors<'_>,
+        losses: LostWrites<'_>,
+    ) {
         let mut sectors: BTreeMap<_, Vec<usize>> = BTreeMap::new();
         for (index, change) in covered.iter().enumerate() {
             if let Some(sector) = change.sector() {
                 sectors.entry(sector).or_default().push(index);
             }
         }
-        let mut shares = vec![Share::Nothing; covered.len()];
+        let mut shares = vec![DurablePart::Nothing; covered.len()];
         for (first, change) in covered.iter().enumerate() {
             let (sector, alone) = (change.sector(), [first]);
             let place = sector.map_or(&alone[..], |sector| &sectors[&sector]);
@@ -213,17 +218,17 @@ impl Volume {
             let left = leave(Unsynced { writes: place.len() as u64, may_tear, has_room: true });
             for (nth, &change) in (0..).zip(place) {
                 shares[change] = match nth {
-                    nth if nth < left.kept => Share::All,
-                    nth if nth == left.kept && left.torn && may_tear => Share::Half,
-                    _ => Share::Nothing,
+                    nth if nth < left.kept => DurablePart::All,
+                    nth if nth == left.kept && left.torn && may_tear => DurablePart::Half,
+                    _ => DurablePart::Nothing,
                 };
             }
         }
         if let Some(losses) = losses {
             losses.extend(covered.iter().zip(&shares).filter_map(|(change, share)| match share {
-                Share::All => None,
-                Share::Half => Some(format!("half of {}", self.describe(change))),
-                Share::Nothing => Some(self.describe(change)),
+                DurablePart::All => None,
+                DurablePart::Half => Some(format!("half of {}", self.describe(change))),
+                DurablePart::Nothing => Some(self.describe(change)),
             }));
         }
         for (change, share) in covered.into_iter().zip(shares) {
@@ -234,20 +239,20 @@ impl Volume {
         }
     }
 
-    fn keep(&mut self, change: Dirty, share: Share) {
+    fn keep(&mut self, change: CachedChange, share: DurablePart) {
         match change {
-            Dirty::Names(names) => {
-                for (name, file) in names.iter().filter(|_| share != Share::Nothing) {
+            CachedChange::Names(names) => {
+                for (name, file) in names.iter().filter(|_| share != DurablePart::Nothing) {
                     self.references.assign(&mut self.durable, name, *file);
                 }
                 names.iter().for_each(|(_, file)| self.references.remove(*file));
             }
-            _ if share == Share::Nothing => {}
-            Dirty::Bytes { file, at, bytes } => {
-                let length = if share == Share::Half { bytes.len() / 2 } else { bytes.len() };
+            _ if share == DurablePart::Nothing => {}
+            CachedChange::Bytes { file, at, bytes } => {
+                let length = if share == DurablePart::Half { bytes.len() / 2 } else { bytes.len() };
                 self.contents.entry(file).or_default().write(at, &bytes[..length]);
             }
-            Dirty::Length { file, length } => {
+            CachedChange::Length { file, length } => {
                 self.contents.entry(file).or_default().set_len(length)
             }
         }
@@ -262,7 +267,12 @@ impl Volume {
 
     /// The machine crashed, and the cache is lost. `last` is as for
     /// [`end_process`](Self::end_process).
-    pub(super) fn crash(&mut self, last: &[&Call], leave: Leave<'_>, losses: Losses<'_>) {
+    pub(super) fn crash(
+        &mut self,
+        last: &[&Call],
+        leave: ChooseSurvivors<'_>,
+        losses: LostWrites<'_>,
+    ) {
         self.end_process(last);
         let dirty = oldest_first(std::mem::take(&mut self.dirty).into_values().flatten());
         self.write_back(dirty, leave, losses);
@@ -284,17 +294,19 @@ impl Volume {
     }
 
     /// The call that made a change, as text.
-    fn describe(&self, change: &Dirty) -> String {
+    fn describe(&self, change: &CachedChange) -> String {
         let name = |file| {
             let name = self.cached.iter().find(|(_, cached)| **cached == file);
             name.map_or_else(|| String::from("an unlinked file"), |(name, _)| name.clone())
         };
         let call = match change {
-            Dirty::Bytes { file, at, bytes } => {
+            CachedChange::Bytes { file, at, bytes } => {
                 Call::Write { file: name(*file), at: *at, bytes: bytes.clone() }
             }
-            Dirty::Length { file, length } => Call::Truncate { file: name(*file), length: *length },
-            Dirty::Names(names) => {
+            CachedChange::Length { file, length } => {
+                Call::Truncate { file: name(*file), length: *length }
+            }
+            CachedChange::Names(names) => {
                 let (first, now) = names[0].clone();
                 match (now, names.get(1)) {
                     (_, Some((to, _))) => Call::Rename { from: first, to: to.clone() },
@@ -313,9 +325,9 @@ impl Volume {
             let mut contents = self.contents.get(file).cloned().unwrap_or_default();
             for (_, change) in self.dirty.get(&Some(*file)).into_iter().flatten() {
                 match change {
-                    Dirty::Bytes { at, bytes, .. } => contents.write(*at, bytes),
-                    Dirty::Length { length, .. } => contents.set_len(*length),
-                    Dirty::Names(_) => unreachable!("changes to names belong to no file"),
+                    CachedChange::Bytes { at, bytes, .. } => contents.write(*at, bytes),
+                    CachedChange::Length { length, .. } => contents.set_len(*length),
+                    CachedChange::Names(_) => unreachable!("changes to names belong to no file"),
                 }
             }
             contents.calls(name)
@@ -351,7 +363,7 @@ impl Volume {
     }
 }
 
-impl Dirty {
+impl CachedChange {
     /// The file whose contents this change affects, if any.
     const fn file(&self) -> Option<Inode> {
         match self {

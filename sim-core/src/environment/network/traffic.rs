@@ -56,16 +56,16 @@ impl Default for Traffic {
 }
 
 /// The queueing state of all links and nodes.
-pub(crate) struct Lanes {
+pub(crate) struct TrafficQueues {
     limits: Traffic,
     /// The links that were used, by sender and receiver.
-    links: BTreeMap<(Port, Port), Lane>,
+    links: BTreeMap<(Port, Port), LinkQueue>,
     /// When each node is free, by port.
     free: Vec<Time>,
 }
 
 #[derive(Clone, Copy)]
-struct Lane {
+struct LinkQueue {
     /// When the link finishes transmitting its last message.
     free: Time,
     /// When the last message arrives.
@@ -76,13 +76,13 @@ struct Lane {
 const BURST: u64 = 5;
 const RESET: u64 = 6;
 
-impl Lanes {
+impl TrafficQueues {
     pub(super) const fn new(limits: Traffic) -> Self {
         Self { limits, links: BTreeMap::new(), free: Vec::new() }
     }
 
     /// Whether the size of a message matters.
-    pub(super) const fn weighs(&self) -> bool {
+    pub(super) const fn limits_bandwidth(&self) -> bool {
         self.limits.bandwidth.is_some()
     }
 
@@ -111,7 +111,7 @@ impl Lanes {
         if bandwidth.is_none() && !ordered && every.is_none() {
             return fate;
         }
-        let idle = Lane { free: Time::ZERO, last: Time::ZERO };
+        let idle = LinkQueue { free: Time::ZERO, last: Time::ZERO };
         let lane = self.links.entry((link.from, link.to)).or_insert(idle);
         // A message that is lost in transit still uses bandwidth.
         if let Some(bandwidth) = bandwidth {
@@ -185,7 +185,7 @@ mod tests {
     #[test]
     fn messages_leave_one_after_another() {
         let bandwidth = Some(Bandwidth::bytes_per_second(1_000_000));
-        let mut lanes = Lanes::new(Traffic { bandwidth, ..Traffic::default() });
+        let mut lanes = TrafficQueues::new(Traffic { bandwidth, ..Traffic::default() });
         let mut send = |now, link| lanes.carry(link, Key::new(1), (at(now), 2_000), arrives(ms(5)));
         assert_eq!([send(0, LINK), send(0, LINK), send(1, LINK)], [7, 9, 10].map(ms).map(arrives));
         let back = Link { from: Port(1), to: Port(0) };
@@ -197,7 +197,7 @@ mod tests {
 
     #[test]
     fn an_ordered_link_delivers_in_the_order_of_sending() {
-        let mut lanes = Lanes::new(Traffic { ordered: true, ..Traffic::default() });
+        let mut lanes = TrafficQueues::new(Traffic { ordered: true, ..Traffic::default() });
         let key = Key::new(3);
         let mut last = Time::ZERO;
         for sent in 0..1_000 {
@@ -213,7 +213,7 @@ mod tests {
 
     #[test]
     fn losses_in_bursts_are_as_frequent_as_others() {
-        let lanes = Lanes::new(Traffic { bursts: Some(ms(100)), ..Traffic::default() });
+        let lanes = TrafficQueues::new(Traffic { bursts: Some(ms(100)), ..Traffic::default() });
         let loss = Chance::from_percent(10);
         let lost = |now| lanes.loses(Key::new(5), Key::new(now), at(now), loss);
         let lost: Vec<bool> = (0..1_000_000).map(lost).collect();
@@ -237,7 +237,8 @@ mod tests {
     /// By the Pollaczek–Khinchine formula, an M/D/1 queue at 50% load has a mean wait of half the service time.
     #[test]
     fn messages_wait_as_in_a_queue() {
-        let mut lanes = Lanes::new(Traffic { processing: ms(1).into(), ..Traffic::default() });
+        let mut lanes =
+            TrafficQueues::new(Traffic { processing: ms(1).into(), ..Traffic::default() });
         let (mut now, mut waited) = (Time::ZERO, Duration::ZERO);
         const MESSAGES: u64 = 200_000;
         for message in 0..MESSAGES {

@@ -16,7 +16,7 @@ const BUCKETS: usize = 1024;
 /// Marks the end of a bucket's linked list.
 const NONE: u32 = u32::MAX;
 
-pub(super) struct Ladder {
+pub(super) struct LadderQueue {
     /// The next keys in descending order, so that the smallest is last.
     near: Vec<u128>,
     /// Keys before this time belong to `near`.
@@ -64,7 +64,7 @@ const fn time(key: u128) -> u64 {
     (key >> 64) as u64
 }
 
-impl Ladder {
+impl LadderQueue {
     pub(super) const fn new() -> Self {
         Self {
             near: Vec::new(),
@@ -321,7 +321,7 @@ mod tests {
     /// Interleaves pushes and pops with increasing times, and compares the results with a `BTreeSet`.
     fn agrees(seed: u64, pending: u64, mut spread: impl FnMut(u64) -> u128) {
         let mut draw = Key::new(seed).draw();
-        let (mut ladder, mut tree) = (Ladder::new(), BTreeSet::new());
+        let (mut ladder, mut tree) = (LadderQueue::new(), BTreeSet::new());
         let (mut now, mut arrivals) = (0, 0);
         for number in 0..20_000 {
             while draw.below(pending + 1) >= tree.len() as u64 {
@@ -353,7 +353,7 @@ mod tests {
 
     #[test]
     fn a_key_of_a_crowded_instant_does_not_pass_the_others() {
-        let mut ladder = Ladder::new();
+        let mut ladder = LadderQueue::new();
         for key in 0..100_000 {
             ladder.push(key);
             assert!(ladder.near.len() <= SORTED + 1);
@@ -368,7 +368,7 @@ mod tests {
 
     #[test]
     fn a_cleared_ladder_is_an_empty_one() {
-        let mut ladder = Ladder::new();
+        let mut ladder = LadderQueue::new();
         (0..1_000).for_each(|key| ladder.push(key << 40));
         assert_eq!(ladder.first(), Some(0));
         ladder.clear();

@@ -2,17 +2,17 @@
 
 use std::collections::VecDeque;
 
-use super::deadlines::Overdue;
+use super::deadlines::LateReply;
 use super::{Event, RunState, Simulation};
 use crate::check::builtin;
 use crate::contract::client::{Answer, Client, ClientAct, ClientContext, ClientSetup, Scripted};
 use crate::contract::decide::{Parcel, Sent, ask};
 use crate::contract::protocol::Protocol;
-use crate::environment::network::{Link, Passage, Port};
+use crate::environment::network::{Link, LinkState, Port};
 use crate::environment::world::{Endpoint, Pace};
 use crate::observe::history::Outcome;
 use crate::observe::trace::Happening;
-use crate::run::timers::{Deadline, Expiry, Surfaced};
+use crate::run::timers::{Deadline, Expiry, TimerEntryAction};
 use crate::values::chance::Delay;
 use crate::values::fate::Fate;
 use crate::values::hash::content;
@@ -25,14 +25,14 @@ use crate::values::time::{Duration, Time};
 const CLIENT_POSITION: u32 = 1 << 23;
 
 /// The engine's state for one client: its state machine and its tasks.
-pub(super) struct ClientSeat<P: Protocol, C: Client<P>> {
+pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     machine: C,
     cx: ClientContext<P, C>,
-    place: Place,
+    place: ClientLocation,
     port: Port,
     key: Key,
     /// Tasks that arrived while the client was busy.
-    queue: VecDeque<Arrived<C::Task>>,
+    queue: VecDeque<QueuedTask<C::Task>>,
     /// `Some` while an operation is in progress. The inner value is its script line, if it is scripted.
     busy: Option<Option<u32>>,
     /// When the task in progress arrived.
@@ -50,7 +50,7 @@ pub(super) struct ClientSeat<P: Protocol, C: Client<P>> {
 
 /// Where a client is attached to the network.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum ClientLocation {
     Own,
     /// Co-located with the node that a script sends its requests through.
     Beside(Seat),
@@ -60,14 +60,14 @@ enum Place {
 
 /// A queued task and its arrival time. Scripted tasks have none, because a script only gives the earliest start, so
 /// their latency is measured from the actual start.
-struct Arrived<T> {
+struct QueuedTask<T> {
     task: T,
     line: Option<u32>,
     at: Option<Time>,
 }
 
-impl<P: Protocol, C: Client<P>> ClientSeat<P, C> {
-    fn new(setup: ClientSetup, place: Place, port: Port, key: Key) -> Self {
+impl<P: Protocol, C: Client<P>> ClientState<P, C> {
+    fn new(setup: ClientSetup, place: ClientLocation, port: Port, key: Key) -> Self {
         Self {
             machine: C::new(&setup),
             cx: ClientContext::new(setup, key.draw()),
@@ -110,35 +110,35 @@ impl<P: Protocol, C: Client<P>> ClientSeat<P, C> {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    pub(super) fn seat_clients(&mut self) {
+    pub(super) fn create_clients(&mut self) {
         self.clients.clear();
         for client in 0..self.state.world.clients.count {
-            self.seat_client(ClientId(client), Place::Own);
+            self.add_client(ClientId(client), ClientLocation::Own);
         }
         let beside: NodeSet = self.script.iter().map(|line| line.through).collect();
         for (client, node) in (self.state.world.clients.count..).zip(beside.iter()) {
-            self.seat_client(ClientId(client), Place::Beside(Seat(node.0)));
+            self.add_client(ClientId(client), ClientLocation::Beside(Seat(node.0)));
         }
     }
 
-    fn seat_client(&mut self, me: ClientId, place: Place) {
+    fn add_client(&mut self, me: ClientId, place: ClientLocation) {
         let setup = ClientSetup {
             me,
             nodes: self.state.world.nodes,
             beside: match place {
-                Place::Beside(seat) => Some(NodeId(seat.0)),
-                Place::Own | Place::With(_) => None,
+                ClientLocation::Beside(seat) => Some(NodeId(seat.0)),
+                ClientLocation::Own | ClientLocation::With(_) => None,
             },
             timeout: self.state.world.clients.timeout,
             retry: self.state.world.clients.retry,
         };
         let key = key(self.state.keys.clients, me);
         let port = match place {
-            Place::Beside(seat) => Port(seat.0),
-            Place::Own => self.state.network.port(Endpoint::Client(me)),
-            Place::With(first) => self.port_beside(first),
+            ClientLocation::Beside(seat) => Port(seat.0),
+            ClientLocation::Own => self.state.network.port(Endpoint::Client(me)),
+            ClientLocation::With(first) => self.client_port(first),
         };
-        self.clients.push(ClientSeat::new(setup, place, port, key));
+        self.clients.push(ClientState::new(setup, place, port, key));
     }
 
     pub(super) fn plan_clients(&mut self) {
@@ -179,7 +179,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if self.clients[taker.index()].busy.is_some() {
             self.state.reach(builtin::CLIENT_BUSY);
         }
-        self.clients[taker.index()].queue.push_back(Arrived { task, line: None, at });
+        self.clients[taker.index()].queue.push_back(QueuedTask { task, line: None, at });
         self.next_task(taker);
     }
 
@@ -194,18 +194,19 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Some(further) = seat.further.pop() {
             return further;
         }
-        let further = ClientId(u32::try_from(self.clients.len()).expect("a client for a request"));
-        self.seat_client(further, Place::With(client));
+        let further =
+            ClientId(u32::try_from(self.clients.len()).expect("a run has fewer than 2³² clients"));
+        self.add_client(further, ClientLocation::With(client));
         further
     }
 
     #[inline(never)]
     pub(super) fn scripted(&mut self, number: u32) {
         let line = &self.script[number as usize];
-        let beside = Place::Beside(Seat(line.through.0));
+        let beside = ClientLocation::Beside(Seat(line.through.0));
         let client = self.clients.iter().position(|seat| seat.place == beside);
         let client = client.expect("each line of the script has a client");
-        let task = Arrived { task: line.task.clone(), line: Some(number), at: None };
+        let task = QueuedTask { task: line.task.clone(), line: Some(number), at: None };
         self.clients[client].queue.push_back(task);
         let me = self.clients[client].me();
         self.next_task(me);
@@ -222,7 +223,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn start_queued_tasks(&mut self, client: ClientId) {
         while self.state.violation.is_none() && self.clients[client.index()].busy.is_none() {
             let next = self.clients[client.index()].queue.pop_front();
-            let Some(Arrived { task, line, at }) = next else { return };
+            let Some(QueuedTask { task, line, at }) = next else { return };
             let expects = line.is_some_and(|line| self.script[line as usize].expect.is_some());
             let seat = &mut self.clients[client.index()];
             seat.busy = Some(line);
@@ -235,9 +236,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn surface_client_timer(&mut self, client: ClientId, due: Deadline) -> Surfaced {
+    pub(super) fn surface_client_timer(
+        &mut self,
+        client: ClientId,
+        due: Deadline,
+    ) -> TimerEntryAction {
         let surfaced = self.clients[client.index()].expiry.surface(due);
-        if let Surfaced::Later((deadline, arrival)) = surfaced {
+        if let TimerEntryAction::Later((deadline, arrival)) = surfaced {
             self.queue.push_as(deadline, arrival, || Event::ClientTimer { client });
         }
         surfaced
@@ -261,12 +266,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         request: P::Request,
     ) {
-        let link = Link { from: self.port_beside(from), to: Port(to.0) };
+        let link = Link { from: self.client_port(from), to: Port(to.0) };
         let ends = (Endpoint::Client(from), Endpoint::Seat(to));
-        match self.state.passage(link) {
-            Passage::Open => self.request_reaches(from, to, id, hash, request),
-            Passage::Cut => self.cut_in_flight(ends),
-            Passage::Held => {
+        match self.state.link_state(link) {
+            LinkState::Open => self.request_reaches(from, to, id, hash, request),
+            LinkState::Cut => self.cut_in_flight(ends),
+            LinkState::Held => {
                 self.hold(link, ends, Event::Request { from, to, id, hash, request });
             }
         }
@@ -281,17 +286,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         answer: Answer<P::Reply>,
     ) {
         let client = id.client;
-        let link = Link { from: Port(from.0), to: self.port_beside(client) };
+        let link = Link { from: Port(from.0), to: self.client_port(client) };
         let ends = (Endpoint::Seat(from), Endpoint::Client(client));
-        match self.state.passage(link) {
-            Passage::Open => {
+        match self.state.link_state(link) {
+            LinkState::Open => {
                 let from = self.nodes[from.index()].identity;
                 self.emit(|| Happening::Answered { client, from, id, answer: &answer });
                 self.drive(client, |machine, cx| machine.on_answer(cx, from, id, answer));
                 self.next_task(client);
             }
-            Passage::Cut => self.cut_in_flight(ends),
-            Passage::Held => self.hold(link, ends, Event::Answer { from, id, hash, answer }),
+            LinkState::Cut => self.cut_in_flight(ends),
+            LinkState::Held => self.hold(link, ends, Event::Answer { from, id, hash, answer }),
         }
     }
 
@@ -304,11 +309,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ) {
         let hash = content(&answer);
         self.state.fingerprint.absorb_both(hash, what ^ content(&id));
-        let link = Link { from: Port(from.0), to: self.port_beside(id.client) };
+        let link = Link { from: Port(from.0), to: self.client_port(id.client) };
         let position = self.state.positions.next(self.state.now, link.from, link.to);
         let (from_end, to_end) = (Endpoint::Seat(from), Endpoint::Client(id.client));
         let sent = Sent { from: from_end, to: to_end, what: Parcel::Reply };
-        let size = self.state.network.weigh(&answer);
+        let size = self.state.network.message_size(&answer);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Answer { from, id, hash, answer: answer.clone() });
     }
@@ -321,11 +326,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             seat.cx.lines = Some(Vec::new());
         }
         call(&mut seat.machine, &mut seat.cx);
-        self.carry_out(client);
+        self.apply_client_actions(client);
     }
 
     /// The part of [`drive`](Self::drive) that is compiled once for all handlers.
-    fn carry_out(&mut self, client: ClientId) {
+    fn apply_client_actions(&mut self, client: ClientId) {
         let seat = &mut self.clients[client.index()];
         if let Some(trace) = &mut self.trace {
             trace.caused_by(Endpoint::Client(client), &seat.cx.lines.take().unwrap_or_default());
@@ -386,10 +391,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let sender = self.state.network.port(Endpoint::Client(from));
         let position =
             CLIENT_POSITION + self.state.positions.next(self.state.now, sender, Port(to.0));
-        let link = Link { from: self.port_beside(from), to: Port(to.0) };
+        let link = Link { from: self.client_port(from), to: Port(to.0) };
         let (from_end, to_end) = (Endpoint::Client(from), Endpoint::Seat(to));
         let sent = Sent { from: from_end, to: to_end, what: Parcel::Request };
-        let size = self.state.network.weigh(request);
+        let size = self.state.network.message_size(request);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Request {
             from,
@@ -403,7 +408,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn complete(&mut self, client: ClientId, outcome: Outcome<C::Told>) {
         let answered = matches!(outcome, Outcome::Ok(_));
         let arrived = self.clients[client.index()].arrived;
-        let overdue = self.state.deadlines.judge_answer(self.state.now, arrived, answered);
+        let overdue = self.state.deadlines.check_reply(self.state.now, arrived, answered);
         let operation = self.history.complete(client, outcome, self.state.now);
         let id = operation.id;
         self.state.fingerprint.absorb(content(&operation.outcome));
@@ -419,7 +424,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 let message = format!("{id} {asked:?}: expected {expected}, got {told}");
                 Some((builtin::SCRIPT, message))
             }
-            (None, Some(Overdue { how, only_at_the_end })) => {
+            (None, Some(LateReply { how, only_at_the_end })) => {
                 let message = format!("{id} {asked:?} {how} (outcome: {told})");
                 if only_at_the_end {
                     self.state.deadlines.given_up.get_or_insert(message);
@@ -433,7 +438,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if let Some((property, message)) = wrong {
             self.violate(property, None, message);
         }
-        if let Place::With(first) = self.clients[client.index()].place {
+        if let ClientLocation::With(first) = self.clients[client.index()].place {
             self.clients[first.index()].further.push(client);
         }
         if line.is_none() && matches!(self.state.world.clients.pace, Pace::Closed { .. }) {
@@ -444,7 +449,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Checks the script lines that have not completed by the end of the run. Each violates its expectation, unless it
     /// was expected to stay unacknowledged. The check is skipped if the run stopped early at a coverage point, because
     /// the lines then had no chance to complete.
-    pub(super) fn judge_open_script(&mut self) {
+    pub(super) fn check_unfinished_script(&mut self) {
         if self
             .state
             .counters
@@ -477,7 +482,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// The network port that a client sends from and receives on.
-    fn port_beside(&self, client: ClientId) -> Port {
+    fn client_port(&self, client: ClientId) -> Port {
         self.clients[client.index()].port
     }
 }
@@ -485,8 +490,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 impl RunState {
     /// Messages between a client and its co-located node bypass the network.
     #[inline]
-    fn passage(&self, link: Link) -> Passage {
-        if link.from == link.to { Passage::Open } else { self.network.passage(link) }
+    fn link_state(&self, link: Link) -> LinkState {
+        if link.from == link.to { LinkState::Open } else { self.network.link_state(link) }
     }
 
     #[inline(always)]

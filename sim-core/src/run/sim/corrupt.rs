@@ -9,8 +9,8 @@ use crate::environment::adversary::{Adversary, GenericAdversary, How, Lie};
 use crate::environment::fault::Family;
 use crate::environment::world::World;
 use crate::observe::trace::Happening;
-use crate::run::holders::Holder;
-use crate::run::node::{Corruption, Input, Status};
+use crate::run::fault_causes::FaultCause;
+use crate::run::node::{ActiveAdversary, Input, Status};
 use crate::values::id::Endpoint;
 use crate::values::id::{NodeId, Seat};
 use crate::values::rng::Key;
@@ -34,7 +34,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         about: u64,
     ) {
         let choices = Stream::new(self.adversary_key(seat).about(about));
-        let corruption = Corruption { fault, about, adversary, choices };
+        let corruption = ActiveAdversary { fault, about, adversary, choices };
         self.nodes[seat.index()].adversaries.push(corruption);
         self.state.adversaries += 1;
         self.update_hooks();
@@ -71,7 +71,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 }
             }
             How::Amnesia => {
-                self.nodes[seat.index()].wiped_by.hold(Holder::Fault(fault));
+                self.nodes[seat.index()].wiped_by.hold(FaultCause::Fault(fault));
                 if self.nodes[seat.index()].status.is_alive() {
                     self.crash(seat);
                     self.start(seat);
@@ -102,7 +102,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 }
             }
             How::Amnesia => {
-                self.nodes[seat.index()].wiped_by.release(Holder::Fault(fault));
+                self.nodes[seat.index()].wiped_by.release(FaultCause::Fault(fault));
             }
             How::Mute | How::Replay | How::Equivocate | How::Parrot | How::Forge(_) => {
                 let adversaries = &mut self.nodes[seat.index()].adversaries;
@@ -126,7 +126,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Shows an incoming message to a node's adversaries before the process receives it.
-    pub(super) fn overhear(&mut self, seat: Seat, input: &Input<P>) {
+    pub(super) fn show_to_adversaries(&mut self, seat: Seat, input: &Input<P>) {
         if let Input::Message { from, message } = input {
             let from = self.state.world.identity(*from);
             for corruption in &mut self.nodes[seat.index()].adversaries {

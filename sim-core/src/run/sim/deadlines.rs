@@ -17,7 +17,7 @@ pub(super) struct Deadlines {
     last_fault: Time,
     end: Time,
     /// The next time at which a satisfied property must be checked again.
-    pub(super) look_again: Time,
+    pub(super) recheck: Time,
     /// No property needs checking until after this time. Cached, because it is read after every event.
     pub(super) idle_until: Time,
     /// Whether a client was answered since the last fault. An earlier answer does not show that the
@@ -28,7 +28,7 @@ pub(super) struct Deadlines {
 }
 
 /// A request that violates the reply deadline.
-pub(super) struct Overdue {
+pub(super) struct LateReply {
     pub(super) how: String,
     /// Whether to defer the report to the end of the run, in case a more specific violation follows.
     pub(super) only_at_the_end: bool,
@@ -110,13 +110,13 @@ impl Deadlines {
         let calm = self.end.since(self.last_fault);
         let windows =
             self.goals.iter().filter_map(|watched| watched.window_to_come(self.end, calm));
-        self.look_again = windows.max().map_or(Time::MAX, |length| before(self.end, length));
+        self.recheck = windows.max().map_or(Time::MAX, |length| before(self.end, length));
         self.update_idle();
     }
 
     #[inline]
     pub(super) fn update_idle(&mut self) {
-        self.idle_until = match self.look_again {
+        self.idle_until = match self.recheck {
             // Checking starts after this instant, because several faults may end together.
             _ if self.open > 0 => self.last_fault,
             Time::MAX => Time::MAX,
@@ -125,7 +125,7 @@ impl Deadlines {
     }
 
     /// Marks properties as pending again when their final window begins.
-    pub(super) fn open_again(&mut self, now: Time) {
+    pub(super) fn reopen(&mut self, now: Time) {
         let calm = self.end.since(self.last_fault);
         for watched in &mut self.goals {
             let length = watched.window_to_come(self.end, calm);
@@ -198,7 +198,7 @@ impl Deadlines {
     }
 
     /// The names of the properties that could be checked in a run that ends at `end`.
-    pub(super) fn judged(&self, end: Time) -> Vec<&'static str> {
+    pub(super) fn checked_properties(&self, end: Time) -> Vec<&'static str> {
         let goals = self.goals.iter().filter(|it| it.is_settled() || it.deadline <= end);
         let in_time = |&within: &Duration| self.calm_after(within) < end && self.answered;
         let reply = self.reply_within.filter(in_time);
@@ -217,7 +217,7 @@ impl Deadlines {
 
     /// Returns a violation message if a request that is unanswered at the end of the run is overdue. `id` is `None` for
     /// a request that is still queued at its client.
-    pub(super) fn judge_open(
+    pub(super) fn check_unanswered(
         &self,
         id: Option<RequestId>,
         arrived: Time,
@@ -235,24 +235,24 @@ impl Deadlines {
     }
 
     /// Checks an operation that has just ended against the reply deadline.
-    pub(super) fn judge_answer(
+    pub(super) fn check_reply(
         &mut self,
         now: Time,
         arrived: Time,
         answered: bool,
-    ) -> Option<Overdue> {
+    ) -> Option<LateReply> {
         let (within, due) = (self.reply_within?, self.due(arrived)?);
         if answered {
             self.answered |= now > self.last_fault;
             (now > due).then(|| {
                 let took = rounded(now.since(arrived));
-                Overdue { how: format!("was answered only after {took}"), only_at_the_end: false }
+                LateReply { how: format!("was answered only after {took}"), only_at_the_end: false }
             })
         } else {
             // A client may abandon a request from before the cluster had to recover, as long as the reply is not yet
             // due.
             let only_at_the_end = arrived < self.calm_after(within);
-            let overdue = || Overdue { how: "was not answered".into(), only_at_the_end };
+            let overdue = || LateReply { how: "was not answered".into(), only_at_the_end };
             (!only_at_the_end || now > due).then(overdue)
         }
     }

@@ -6,14 +6,14 @@ use crate::contract::decide::{Decider, ask};
 use crate::contract::protocol::{DiskDone, Protocol, Tag};
 use crate::environment::fault::Family;
 use crate::observe::trace::Happening;
-use crate::run::holders::Holder;
+use crate::run::fault_causes::FaultCause;
 use crate::run::node::{Input, Status};
 use crate::values::chance::Delay;
 use crate::values::id::Seat;
 use crate::values::time::Duration;
 
 /// The immediate result of starting a flush.
-pub(super) enum Barrier {
+pub(super) enum FlushStatus {
     /// All writes are already durable.
     Over,
     /// The process has to wait.
@@ -23,9 +23,9 @@ pub(super) enum Barrier {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    pub(super) fn begin_flush(&mut self, seat: Seat) -> Barrier {
+    pub(super) fn begin_flush(&mut self, seat: Seat) -> FlushStatus {
         if self.nodes[seat.index()].disk.is_clean() {
-            return Barrier::Over;
+            return FlushStatus::Over;
         }
         let latency = self.fsync_latency(seat);
         let node = &mut self.nodes[seat.index()];
@@ -33,14 +33,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !latency.is_zero() {
             let event = || Event::Durable { seat, incarnation: node.incarnation, upto };
             self.queue.push(self.state.now.saturating_add(latency), event);
-            return Barrier::Waits;
+            return FlushStatus::Waits;
         }
         if node.disk.sync_fails(upto) {
-            return Barrier::Failed;
+            return FlushStatus::Failed;
         }
         node.disk.settle(upto);
         self.notice_persisted(seat);
-        Barrier::Over
+        FlushStatus::Over
     }
 
     pub(super) fn begin_sync(&mut self, seat: Seat, tag: Tag) {
@@ -133,7 +133,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// A process whose flush fails must crash (rule 3).
     pub(super) fn flush_failed(&mut self, seat: Seat) {
         self.state.counters.fault(Family::Crash);
-        self.nodes[seat.index()].down_by.hold(Holder::Disk);
+        self.nodes[seat.index()].down_by.hold(FaultCause::Disk);
         self.crash(seat);
     }
 }

@@ -1,14 +1,14 @@
 //! Starts and ends each kind of fault.
 
-use super::lifecycle::Cache;
+use super::lifecycle::PageCache;
 use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
 use crate::environment::fault::{Family, Fault, FaultKind};
-use crate::environment::network::Passage;
+use crate::environment::network::LinkState;
 use crate::observe::trace::Happening;
-use crate::run::holders::Holder;
+use crate::run::fault_causes::FaultCause;
 use crate::run::node::Status;
 use crate::values::id::Seat;
 use crate::values::time::Time;
@@ -28,7 +28,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | FaultKind::Link { .. } => self.state.begin_network_fault(number, &fault.kind),
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
-                    self.begin_crash(number, seat, *mid_step, Cache::Lost);
+                    self.begin_crash(number, seat, *mid_step, PageCache::Lost);
                 }
                 return;
             }
@@ -36,7 +36,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 return self.each(&fault, seats, &|sim, seat| sim.restart_seat(seat));
             }
             FaultKind::Upgrade { seat, .. } if fault.kind.is_kill() => {
-                return self.begin_crash(number, *seat, false, Cache::Kept);
+                return self.begin_crash(number, *seat, false, PageCache::Kept);
             }
             FaultKind::Upgrade { seat, to } => {
                 return self.begin_upgrade(number, *seat, *to, fault.until.is_none());
@@ -97,13 +97,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                     if *mid_step && self.nodes[seat.index()].has_pending_crash() {
                         self.crash(seat);
                     }
-                    self.release(seat, Holder::Fault(number));
+                    self.release(seat, FaultCause::Fault(number));
                 }
             }
-            FaultKind::Upgrade { seat, .. } => self.release(*seat, Holder::Fault(number)),
+            FaultKind::Upgrade { seat, .. } => self.release(*seat, FaultCause::Fault(number)),
             FaultKind::Pause { seats } => {
                 for &seat in seats {
-                    if self.nodes[seat.index()].paused_by.release(Holder::Fault(number)) {
+                    if self.nodes[seat.index()].paused_by.release(FaultCause::Fault(number)) {
                         self.resume(seat);
                     }
                 }
@@ -112,7 +112,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultKind::Disk { seats, .. } => {
                 for &seat in seats {
                     if self.nodes[seat.index()].disk.recover(number) {
-                        self.release(seat, Holder::Disk);
+                        self.release(seat, FaultCause::Disk);
                     }
                 }
             }
@@ -133,7 +133,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn context(&mut self) -> &mut Context<P> {
-        self.cx.as_mut().expect("the context is here between two steps")
+        self.cx.as_mut().expect("each step returns the context")
     }
 
     /// Applies a fault to each seat, and counts those that it changed.
@@ -145,14 +145,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    fn begin_crash(&mut self, fault: u32, seat: Seat, mid_step: bool, cache: Cache) {
+    fn begin_crash(&mut self, fault: u32, seat: Seat, mid_step: bool, cache: PageCache) {
         let node = &mut self.nodes[seat.index()];
         if matches!(node.status, Status::Absent | Status::Left) {
             return;
         }
-        node.down_by.hold(Holder::Fault(fault));
-        if node.status == Status::Down && cache == Cache::Lost && node.disk.has_cache() {
-            let losses = self.leave_disk(seat, cache);
+        node.down_by.hold(FaultCause::Fault(fault));
+        if node.status == Status::Down && cache == PageCache::Lost && node.disk.has_cache() {
+            let losses = self.discard_unsynced(seat, cache);
             return self.emit_losses(seat, &losses);
         }
         if !node.status.is_alive() || (mid_step && node.has_pending_crash()) {
@@ -180,15 +180,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.status == Status::Absent {
             return;
         }
-        node.down_by.hold(Holder::Fault(fault));
+        node.down_by.hold(FaultCause::Fault(fault));
         self.crash(seat);
         if at_once {
-            self.release(seat, Holder::Fault(fault));
+            self.release(seat, FaultCause::Fault(fault));
         }
     }
 
     /// Removes a reason for which a process is down, and restarts it if that was the last one.
-    pub(super) fn release(&mut self, seat: Seat, holder: Holder) {
+    pub(super) fn release(&mut self, seat: Seat, holder: FaultCause) {
         let node = &mut self.nodes[seat.index()];
         if node.down_by.release(holder) && node.status == Status::Down {
             self.start(seat);
@@ -205,7 +205,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         let up = node.status == Status::Up;
         if node.status.is_alive() {
-            node.paused_by.hold(Holder::Fault(fault));
+            node.paused_by.hold(FaultCause::Fault(fault));
             node.status = Status::Paused;
         }
         up
@@ -233,7 +233,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn release_held(&mut self) {
         let held = std::mem::take(&mut self.held);
         for (link, event) in held {
-            if self.state.network.passage(link) == Passage::Held {
+            if self.state.network.link_state(link) == LinkState::Held {
                 self.held.push((link, event));
             } else {
                 self.queue.push_rare(self.state.now, event);

@@ -1,6 +1,6 @@
 //! Starts and crashes processes.
 
-use super::{Code, Simulation};
+use super::{FingerprintTag, Simulation};
 use crate::contract::choice::Stream;
 use crate::contract::client::Client;
 use crate::contract::decide::{Decider, ask};
@@ -12,7 +12,7 @@ use crate::values::id::Seat;
 
 /// What happens to the page cache when a process ends.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Cache {
+pub(super) enum PageCache {
     /// The machine has crashed.
     Lost,
     /// Only the process was killed.
@@ -52,29 +52,29 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// A crash drops the process: only its disk survives (rule 4).
     pub(super) fn crash(&mut self, seat: Seat) {
-        self.end_process(seat, Cache::Lost);
+        self.end_process(seat, PageCache::Lost);
     }
 
     /// Drops the process in a seat, if there is one.
-    pub(super) fn end_process(&mut self, seat: Seat, cache: Cache) {
+    pub(super) fn end_process(&mut self, seat: Seat, cache: PageCache) {
         if !self.nodes[seat.index()].status.is_alive() {
             return;
         }
-        let losses = self.leave_disk(seat, cache);
+        let losses = self.discard_unsynced(seat, cache);
         let node = &mut self.nodes[seat.index()];
         node.status = Status::Down;
         let cut = node.suspended.take();
         node.process = None;
         node.forget();
         let unplanned = node.unplanned.take();
-        self.absorb(Code::Crash, seat.0, 0);
+        self.absorb(FingerprintTag::Crash, seat.0, 0);
         let parts = cut.as_ref().map(|step| (step.applied, step.effects.len()));
         self.emit(|| Happening::Crashed { seat, cut: parts });
         self.emit_losses(seat, &losses);
         self.state.running = None;
         if let Some(step) = cut {
             self.state.counters.cut_steps += u64::from(!step.halted());
-            self.judge(seat, &step.effects[..step.applied], false);
+            self.check_step(seat, &step.effects[..step.applied], false);
             self.recycle(step.effects);
         }
         let identity = self.nodes[seat.index()].identity;
@@ -85,7 +85,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Decides which of a node's unsynced writes survive. Returns descriptions of the lost ones if the run is traced.
-    pub(super) fn leave_disk(&mut self, seat: Seat, cache: Cache) -> Vec<String> {
+    pub(super) fn discard_unsynced(&mut self, seat: Seat, cache: PageCache) -> Vec<String> {
         let node = &mut self.nodes[seat.index()];
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
@@ -97,8 +97,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let mut losses = Vec::new();
         let traced = self.trace.is_some().then_some(&mut losses);
         match cache {
-            Cache::Lost => node.disk.crash(leave, traced),
-            Cache::Kept => node.disk.kill(&mut leave, traced),
+            PageCache::Lost => node.disk.crash(leave, traced),
+            PageCache::Kept => node.disk.kill(&mut leave, traced),
         }
         losses
     }

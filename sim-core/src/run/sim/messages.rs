@@ -1,12 +1,12 @@
 //! Messages between processes, from sending to delivery or loss.
 
 use super::step::SEND;
-use super::{Code, Event, Simulation, count};
+use super::{Event, FingerprintTag, Simulation, count};
 use crate::contract::client::Client;
 use crate::contract::context::Destination;
 use crate::contract::decide::{Parcel, Sent, ask};
 use crate::contract::protocol::Protocol;
-use crate::environment::network::{Link, Passage, Port, position};
+use crate::environment::network::{Link, LinkState, Port, position};
 use crate::observe::trace::{Happening, Undelivered};
 use crate::run::node::Input;
 use crate::values::fate::Fate;
@@ -73,7 +73,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn send_to_seat(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message) {
         count(&mut self.state.counters.sent);
         let place = self.state.positions.next_place(self.state.now, Port(from.0), Port(to.0));
-        if let Some(after) = self.state.network.calm_delay(place, self.state.now) {
+        if let Some(after) = self.state.network.fast_path_delay(place, self.state.now) {
             let event = || Event::Message { from, to, hash, message: message.clone() };
             return self.queue.push(self.state.now.saturating_add(after), event);
         }
@@ -83,7 +83,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     fn send_on(&mut self, from: Seat, to: Seat, hash: u64, message: &P::Message, position: u32) {
         let link = Link { from: Port(from.0), to: Port(to.0) };
-        let size = self.state.network.weigh(message);
+        let size = self.state.network.message_size(message);
         let mut drawn = self.state.network.fate(link, self.state.now, position, size);
         if self.state.armed.watch_messages {
             drawn = self.notice_message(from, to, P::kind(message), drawn);
@@ -95,10 +95,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
             decider.fate(&Sent { from, to, what: Parcel::Message(P::kind(message)) }, drawn)
         });
-        let may_be_put_off = self.scheduler.is_some() || self.state.network.processes();
+        let may_be_postponed = self.scheduler.is_some() || self.state.network.processes();
         self.travel(Endpoint::Seat(to), fate, || {
             let message = message.clone();
-            if may_be_put_off {
+            if may_be_postponed {
                 return Event::Scheduled { from, to, hash, message };
             }
             Event::Message { from, to, hash, message }
@@ -130,7 +130,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         message: P::Message,
     ) {
-        self.absorb(Code::Message, to.0, hash.wrapping_add(u64::from(from.0)));
+        self.absorb(FingerprintTag::Message, to.0, hash.wrapping_add(u64::from(from.0)));
         self.deliver(from, to, hash, message);
     }
 
@@ -138,16 +138,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn deliver(&mut self, from: Seat, to: Seat, hash: u64, message: P::Message) {
         let link = Link { from: Port(from.0), to: Port(to.0) };
         let ends = (Endpoint::Seat(from), Endpoint::Seat(to));
-        match self.state.network.passage(link) {
-            Passage::Open => {
+        match self.state.network.link_state(link) {
+            LinkState::Open => {
                 if self.input(to, || Input::Message { from, message }) {
                     count(&mut self.state.counters.delivered);
                 } else {
                     self.receiver_down(ends);
                 }
             }
-            Passage::Cut => self.cut_in_flight(ends),
-            Passage::Held => self.hold(link, ends, Event::Message { from, to, hash, message }),
+            LinkState::Cut => self.cut_in_flight(ends),
+            LinkState::Held => self.hold(link, ends, Event::Message { from, to, hash, message }),
         }
     }
 

@@ -20,7 +20,7 @@ pub(super) struct Properties<P: Protocol> {
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Passes a step to the properties. If a crash interrupted the step, they see its effects but no state (rule 13).
-    pub(super) fn judge(&mut self, seat: Seat, effects: &[Effect<P>], complete: bool) {
+    pub(super) fn check_step(&mut self, seat: Seat, effects: &[Effect<P>], complete: bool) {
         let node = &self.nodes[seat.index()];
         let state = if complete { node.process.as_ref() } else { None };
         if node.is_byzantine {
@@ -68,28 +68,28 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Whether a fault is in effect now.
     fn has_fault(&self) -> bool {
-        let is_hurt = |node: &Node<P>| {
+        let is_faulty = |node: &Node<P>| {
             matches!(node.status, Status::Down | Status::Paused | Status::Left)
                 || node.is_byzantine
                 || node.disk.has_fault()
                 || node.clock.is_stopped(self.state.now)
         };
-        self.state.network.is_disturbed() || self.nodes.iter().any(is_hurt)
+        self.state.network.is_disturbed() || self.nodes.iter().any(is_faulty)
     }
 
     /// Starts the final window of the liveness properties, if a fault persists until the end of the run.
     #[cold]
-    fn look_again(&mut self) {
+    fn recheck(&mut self) {
         if self.has_fault() {
-            self.state.deadlines.open_again(self.state.now);
+            self.state.deadlines.reopen(self.state.now);
         } else {
-            self.state.deadlines.look_again = Time::MAX;
+            self.state.deadlines.recheck = Time::MAX;
         }
     }
 
     fn check_open_goals(&mut self) {
-        if self.state.now >= self.state.deadlines.look_again {
-            self.look_again();
+        if self.state.now >= self.state.deadlines.recheck {
+            self.recheck();
         }
         let mut late = None;
         for (index, watched) in self.state.deadlines.goals.iter_mut().enumerate() {
@@ -155,7 +155,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 return self.miss_goal(index);
             }
         }
-        self.judge_open_script();
+        self.check_unfinished_script();
         if let Some(message) = self.overdue_at_end() {
             self.violate(builtin::REPLY, None, message);
         }
@@ -188,7 +188,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// assert_eq!((run.violation(), run.judged_goals().count()), (None, 0));
     /// ```
     pub fn judged_goals(&self) -> impl Iterator<Item = &'static str> + '_ {
-        self.state.deadlines.judged(self.state.world.end).into_iter()
+        self.state.deadlines.checked_properties(self.state.world.end).into_iter()
     }
 
     /// A liveness goal that was not met, and why that is not a violation: the run lacks a
@@ -209,12 +209,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             if client.counts()
                 && let Some(open) = self.history.open(client.me())
                 && let Some(message) =
-                    self.state.deadlines.judge_open(Some(open.id), client.arrived(), end)
+                    self.state.deadlines.check_unanswered(Some(open.id), client.arrived(), end)
             {
                 return Some(message);
             }
         }
-        self.waiting().find_map(|arrived| self.state.deadlines.judge_open(None, arrived, end))
+        self.waiting().find_map(|arrived| self.state.deadlines.check_unanswered(None, arrived, end))
     }
 }
 

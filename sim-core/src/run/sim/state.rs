@@ -8,7 +8,7 @@ use std::any::Any;
 use std::mem::swap;
 
 use super::deadlines::Deadlines;
-use super::swap::Swap;
+use super::swap::ReplySwapper;
 use super::traps::{ArmedTraps, Traps};
 use crate::check::NodeFailure;
 use crate::contract::decide::SharedDecider;
@@ -54,7 +54,7 @@ pub(super) struct RunState {
     pub(super) traps: Traps,
     pub(super) armed: ArmedTraps,
     /// Set if one reply is to be swapped to test the properties.
-    pub(super) swap: Option<Box<Swap>>,
+    pub(super) swap: Option<Box<ReplySwapper>>,
     /// The number of crashes outside the fault schedule.
     pub(super) unplanned_crashes: u32,
     /// The process whose handler is running, to which a panic is attributed.
@@ -64,7 +64,7 @@ pub(super) struct RunState {
 }
 
 /// An event that is scheduled before the run begins. Faults and traps are identified by index.
-pub(super) enum Planned {
+pub(super) enum InitialEvent {
     FaultBegins(u32),
     FaultEnds(u32),
     Start(Seat),
@@ -129,28 +129,28 @@ impl RunState {
     ///
     /// Among simultaneous events, faults come first, then process starts, then clients. The exception is a fault that
     /// hits a process at time zero, which must wait until that process exists.
-    pub(super) fn plan_beginning(&self, plan: &mut dyn FnMut(Time, Planned)) {
+    pub(super) fn plan_beginning(&self, plan: &mut dyn FnMut(Time, InitialEvent)) {
         for (number, fault) in (0..).zip(&self.world.faults) {
-            if !strikes_at_once(fault) {
-                plan(fault.at, Planned::FaultBegins(number));
+            if !hits_process_at_start(fault) {
+                plan(fault.at, InitialEvent::FaultBegins(number));
             }
             if let Some(until) = fault.until {
-                plan(until, Planned::FaultEnds(number));
+                plan(until, InitialEvent::FaultEnds(number));
             }
         }
         for seat in (0..self.world.seats()).map(Seat) {
             if starts_at_once(&self.world, seat) {
-                plan(Time::ZERO, Planned::Start(seat));
+                plan(Time::ZERO, InitialEvent::Start(seat));
             }
         }
         for (number, fault) in (0..).zip(&self.world.faults) {
-            if strikes_at_once(fault) {
-                plan(fault.at, Planned::FaultBegins(number));
+            if hits_process_at_start(fault) {
+                plan(fault.at, InitialEvent::FaultBegins(number));
             }
         }
         for (number, trap) in (0..).zip(&self.world.traps) {
             if trap.targets_current_role() {
-                plan(trap.from, Planned::TrapSet(number));
+                plan(trap.from, InitialEvent::TrapSet(number));
             }
         }
     }
@@ -161,7 +161,7 @@ impl RunState {
     }
 
     pub(super) fn swap_a_reply(&mut self) {
-        self.swap = Some(Box::new(Swap::new(&self.keys, &self.world)));
+        self.swap = Some(Box::new(ReplySwapper::new(&self.keys, &self.world)));
     }
 
     /// When the request of an operation arrived, if that was before the operation was invoked.
@@ -214,7 +214,7 @@ impl RunState {
 }
 
 /// Whether a fault hits processes when the run starts.
-fn strikes_at_once(fault: &Fault) -> bool {
+fn hits_process_at_start(fault: &Fault) -> bool {
     let strikes_process = matches!(
         fault.kind,
         FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }

@@ -1,6 +1,6 @@
 //! Executes one step: calls a handler, applies its effects in order, and checks the result.
 
-use super::disks::Barrier;
+use super::disks::FlushStatus;
 use super::unplanned::InputKind;
 use super::{Event, Simulation, count};
 use crate::check::Upcoming;
@@ -9,7 +9,7 @@ use crate::contract::context::{Context, Effect};
 use crate::contract::decide::ask;
 use crate::contract::protocol::Protocol;
 use crate::observe::trace::{Cause, Happening};
-use crate::run::node::{Input, Suspended};
+use crate::run::node::{Input, SuspendedStep};
 use crate::values::chance::Delay;
 use crate::values::hash::content;
 use crate::values::id::{Endpoint, Seat};
@@ -84,7 +84,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Takes the context out for a step; the caller puts it back.
     #[inline(always)]
     fn take_context(&mut self) -> Box<Context<P>> {
-        self.cx.take().expect("the context is here between two steps")
+        self.cx.take().expect("each step returns the context")
     }
 
     #[inline(always)]
@@ -104,7 +104,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         timer: Option<P::Timer>,
     ) {
         if self.state.adversaries > 0 {
-            self.overhear(seat, &input);
+            self.show_to_adversaries(seat, &input);
         }
         let matters = self.state.decider.is_some() || self.state.armed.watch_steps;
         self.cause = matters.then(|| InputKind::of(&input, timer));
@@ -137,7 +137,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             Input::Request { id, request } => Cause::Request { id: *id, request },
             Input::Disk { done } => Cause::Disk { done: *done },
         };
-        let state = node.process.as_ref().expect("a process that is up");
+        let state = node.process.as_ref().expect("only a running process takes a step");
         let step = Upcoming { seat, node: node.identity, state, cause, cluster: &self.cluster };
         if !node.is_byzantine {
             self.properties.before_step(&step);
@@ -153,7 +153,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         cx.load(node.identity, node.clock.read(self.state.now));
         cx.choices_mut().draw_from(node.choices);
-        let process = node.process.as_mut().expect("a process that is up");
+        let process = node.process.as_mut().expect("only a running process takes a step");
         match input {
             Input::Start => process.on_start(cx),
             Input::Message { from, message } => process.on_message(cx, identity(from), message),
@@ -196,7 +196,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn complete_step(&mut self, seat: Seat, effects: &[Effect<P>]) {
         self.state.running = None;
         if self.state.observed {
-            self.judge(seat, effects, true);
+            self.check_step(seat, effects, true);
         }
     }
 
@@ -253,10 +253,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.emit(move || Happening::Effect { seat, effect });
             // `running` stays set here, because a panic in a message's `Hash` or `Clone` is the protocol's fault too.
             let barrier = self.perform(seat, effect);
-            if !matches!(barrier, Barrier::Over) {
+            if !matches!(barrier, FlushStatus::Over) {
                 let applied = end - left.len() - 1;
                 self.suspend(cx, seat, applied, crash_after);
-                if matches!(barrier, Barrier::Failed) {
+                if matches!(barrier, FlushStatus::Failed) {
                     self.flush_failed(seat);
                 }
                 return;
@@ -293,7 +293,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let spare = self.spare.pop().unwrap_or_default();
         let effects = std::mem::replace(cx.effects_mut(), spare);
         self.nodes[seat.index()].suspended =
-            Some(Suspended { effects, applied, crash_after, durable: false });
+            Some(SuspendedStep { effects, applied, crash_after, durable: false });
         self.state.running = None;
     }
 
@@ -322,7 +322,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline(always)]
-    fn perform(&mut self, seat: Seat, effect: &Effect<P>) -> Barrier {
+    fn perform(&mut self, seat: Seat, effect: &Effect<P>) -> FlushStatus {
         match effect {
             Effect::Send { to, message } => self.send(seat, to, message),
             Effect::SetTimer { timer, delay } => self.set_timer(seat, *timer, *delay),
@@ -332,7 +332,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             _ => self.perform_other(seat, effect),
         }
-        Barrier::Over
+        FlushStatus::Over
     }
 
     #[inline]

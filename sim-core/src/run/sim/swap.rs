@@ -13,20 +13,20 @@ use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
 /// Replaces one reply of a correct node with a different reply that was given earlier to the same kind of request.
-pub(super) struct Swap {
+pub(super) struct ReplySwapper {
     draw: Draw,
     /// The earliest time at which the swap happens.
     after: Time,
     /// The sequence number and kind of each client's latest request.
     asked: SmallMap<ClientId, (u32, usize)>,
-    kinds: Vec<Kind>,
+    kinds: Vec<RequestKind>,
     /// The kind whose reply is swapped.
     chosen: Option<usize>,
     is_done: bool,
 }
 
 /// A kind of request, and the different replies to it.
-struct Kind {
+struct RequestKind {
     name: String,
     /// The distinct replies seen so far, with their hashes.
     replies: Vec<(u64, Box<dyn Any>)>,
@@ -35,7 +35,7 @@ struct Kind {
 /// The maximum number of replies that are remembered for each kind of request.
 const MEMORY: usize = 64;
 
-impl Swap {
+impl ReplySwapper {
     pub(super) fn new(keys: &Keys, world: &World) -> Self {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
         let served = world.clients.until.min(world.end).since(Time::ZERO);
@@ -55,7 +55,7 @@ impl Swap {
         let name = kind_of(&format!("{request:?}"));
         let known = self.kinds.iter().position(|kind| kind.name == name);
         let kind = known.unwrap_or_else(|| {
-            self.kinds.push(Kind { name, replies: Vec::new() });
+            self.kinds.push(RequestKind { name, replies: Vec::new() });
             self.kinds.len() - 1
         });
         self.asked.insert(id.client, (id.number, kind));

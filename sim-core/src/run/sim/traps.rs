@@ -13,7 +13,7 @@ use crate::contract::decide::{MidStepCrash, StepCause, ask};
 use crate::contract::protocol::{Kind, Protocol};
 use crate::environment::fault::Fault;
 use crate::environment::schedule::StepName;
-use crate::environment::trap::{Blow, StandIns, Tampering, Trap, Trigger};
+use crate::environment::trap::{Blow, Tampering, Trap, TrapTargets, Trigger};
 use crate::environment::world::World;
 use crate::observe::trace::Happening;
 use crate::run::node::Node;
@@ -58,7 +58,7 @@ impl Occurrence<'_> {
             | (Self::Reached(one), Trigger::Reached(other)) => one == *other,
             (Self::Persisted, Trigger::Persisted) => true,
             (Self::Message(one), Trigger::Message(other)) => one == *other,
-            (Self::Step(cause), Trigger::Step(step)) => names(step, cause),
+            (Self::Step(cause), Trigger::Step(step)) => is_step_named(step, cause),
             _ => false,
         }
     }
@@ -107,11 +107,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Fires a trap at the node that currently has its role, choosing at random if there are several. If there is none,
     /// the next node to take the role triggers it.
     #[cold]
-    pub(super) fn spring_for_current_role(&mut self, number: usize) {
+    pub(super) fn fire_for_current_role(&mut self, number: usize) {
         let role_of = |seat: Seat| self.nodes[seat.index()].process.as_ref().map(P::role);
         let first = self.state.world.faults.len();
-        if let Some(seat) = self.state.spring_for_current_role(number, &role_of) {
-            self.plan_sprung(seat, first);
+        if let Some(seat) = self.state.fire_for_current_role(number, &role_of) {
+            self.queue_trap_faults(seat, first);
         }
     }
 
@@ -158,9 +158,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let number = self.state.armed.mid_step[index];
             let (is_triggered, after) = match &self.state.world.traps[number].when {
                 Trigger::Role(role) => (self.state.traps.new_role(seat, node) == Some(role), None),
-                Trigger::Step(step) => (names(step, cause), None),
+                Trigger::Step(step) => (is_step_named(step, cause), None),
                 when => {
-                    let after = place(when, effects, node.disk.is_clean());
+                    let after = effects_until_trigger(when, effects, node.disk.is_clean());
                     (after.is_some(), after)
                 }
             };
@@ -181,15 +181,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         let first = self.state.world.faults.len();
-        self.state.spring_all(seat, receiver, what);
+        self.state.fire_all(seat, receiver, what);
         if self.state.world.faults.len() > first {
-            self.plan_sprung(seat, first);
+            self.queue_trap_faults(seat, first);
         }
     }
 
     /// Reports and queues the faults that traps have added to the schedule, from index `first` on.
     #[cold]
-    fn plan_sprung(&mut self, seat: Seat, first: usize) {
+    fn queue_trap_faults(&mut self, seat: Seat, first: usize) {
         for index in first..self.state.world.faults.len() {
             let fault = &self.state.world.faults[index];
             if let Some(trace) = &mut self.trace {
@@ -206,7 +206,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
 impl RunState {
     /// Fires a trap at one of the nodes that have its role, and returns that node's seat.
-    fn spring_for_current_role(
+    fn fire_for_current_role(
         &mut self,
         number: usize,
         role_of: &dyn Fn(Seat) -> Option<&'static str>,
@@ -218,21 +218,25 @@ impl RunState {
         if holders.is_empty() {
             return None;
         }
-        let mut draw = self.springs(number)?;
+        let mut draw = self.try_fire(number)?;
         let it = holders[draw.index(holders.len())];
-        self.spring(number, StandIns { it, receiver: None, seats }, draw);
+        self.inject_fault(number, TrapTargets { it, receiver: None, seats }, draw);
         Some(it)
     }
 
     /// Fires the traps that respond to this occurrence with a fault.
-    fn spring_all(&mut self, it: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
+    fn fire_all(&mut self, it: Seat, receiver: Option<Seat>, what: Occurrence<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
             if !matches!(trap.blow, Blow::Fault(_)) || !what.matches(&trap.when) {
                 continue;
             }
-            if let Some(draw) = self.springs(number) {
-                self.spring(number, StandIns { it, receiver, seats: self.world.seats() }, draw);
+            if let Some(draw) = self.try_fire(number) {
+                self.inject_fault(
+                    number,
+                    TrapTargets { it, receiver, seats: self.world.seats() },
+                    draw,
+                );
             }
         }
     }
@@ -246,8 +250,8 @@ impl RunState {
             if !Occurrence::Message(kind).matches(&trap.when) || drawn == Fate::Cut {
                 continue;
             }
-            if let Some(mut draw) = self.springs(number) {
-                self.has_sprung(number);
+            if let Some(mut draw) = self.try_fire(number) {
+                self.record_firing(number);
                 times += 1;
                 fate = tampered(tampering, fate, &mut draw);
             }
@@ -263,8 +267,8 @@ impl RunState {
         effects: usize,
         after: Option<usize>,
     ) -> Option<(MidStepCrash, Time)> {
-        let mut draw = self.springs(number)?;
-        self.has_sprung(number);
+        let mut draw = self.try_fire(number)?;
+        self.record_firing(number);
         let trap = &self.world.traps[number];
         let after = after.unwrap_or_else(|| draw.index(effects + 1));
         let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
@@ -272,7 +276,7 @@ impl RunState {
     }
 
     /// Counts an occurrence of a trap's trigger. If the trap fires, returns the generator for the details of its fault.
-    fn springs(&mut self, number: usize) -> Option<Draw> {
+    fn try_fire(&mut self, number: usize) -> Option<Draw> {
         let trap = &self.world.traps[number];
         let seen = self.traps.count(number, trap, self.now)?;
         let key = self.keys.nemesis.about(TRAPS).about(number as u64).about(seen);
@@ -281,7 +285,7 @@ impl RunState {
         draw.chance(trap.chance).then_some(draw)
     }
 
-    fn has_sprung(&mut self, number: usize) {
+    fn record_firing(&mut self, number: usize) {
         let Trap { rest, ref blow, .. } = self.world.traps[number];
         if let Blow::Tamper(_) = blow {
             self.counters.fault(blow.family());
@@ -296,19 +300,23 @@ impl RunState {
     }
 
     /// Adds the fault of a trap to the fault schedule. The caller queues its beginning and end.
-    fn spring(&mut self, number: usize, targets: StandIns, mut draw: Draw) {
+    fn inject_fault(&mut self, number: usize, targets: TrapTargets, mut draw: Draw) {
         let trap = &self.world.traps[number];
         let Blow::Fault(kind) = &trap.blow else { return };
         let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
-        self.has_sprung(number);
+        self.record_firing(number);
         self.world.faults.push(Fault { at, until, kind });
     }
 }
 
 /// The number of effects up to and including the one that triggers a trap. `is_clean` says
 /// whether all earlier writes were durable when the step began.
-fn place<P: Protocol>(when: &Trigger, effects: &[Effect<P>], mut is_clean: bool) -> Option<usize> {
+fn effects_until_trigger<P: Protocol>(
+    when: &Trigger,
+    effects: &[Effect<P>],
+    mut is_clean: bool,
+) -> Option<usize> {
     let found = effects.iter().position(|effect| match (when, effect) {
         (Trigger::Reached(point), Effect::Reached { point: reached }) => point == reached,
         (Trigger::Message(kind), Effect::Send { message, .. }) => {
@@ -322,7 +330,7 @@ fn place<P: Protocol>(when: &Trigger, effects: &[Effect<P>], mut is_clean: bool)
         (Trigger::Persisted, Effect::Flush) => !is_clean,
         _ => false,
     });
-    found.map(|place| place + 1)
+    found.map(|index| index + 1)
 }
 
 /// Picks the start and end of the fault for a trap that fires now, or returns `None` if it would start too late.
@@ -361,7 +369,7 @@ fn tampered(tampering: Tampering, fate: Fate, draw: &mut Draw) -> Fate {
 
 /// Whether the input of a step matches a step name.
 #[inline]
-fn names(step: &StepName, cause: &StepCause<'_>) -> bool {
+fn is_step_named(step: &StepName, cause: &StepCause<'_>) -> bool {
     match (step, cause) {
         (StepName::Start, StepCause::Start)
         | (StepName::Request, StepCause::Request)

@@ -6,8 +6,8 @@ use crate::contract::context::Effect;
 use crate::contract::decide::{StepBegun, StepCause, ask};
 use crate::contract::protocol::{Kind, Protocol};
 use crate::environment::fault::Family;
-use crate::run::holders::Holder;
-use crate::run::node::{Input, Unplanned};
+use crate::run::fault_causes::FaultCause;
+use crate::run::node::{Input, UnscheduledCrash};
 use crate::values::id::Seat;
 use crate::values::time::{Duration, Time};
 
@@ -68,8 +68,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let number = self.state.unplanned_crashes;
         self.state.unplanned_crashes += 1;
         let node = &mut self.nodes[seat.index()];
-        node.down_by.hold(Holder::Unplanned(number));
-        node.unplanned = Some(Unplanned { number, lasting: crash.lasting, over });
+        node.down_by.hold(FaultCause::UnscheduledCrash(number));
+        node.unplanned = Some(UnscheduledCrash { number, lasting: crash.lasting, over });
         self.state.counters.fault(Family::Crash);
         Some(planned.map_or(crash.after, |planned| planned.min(crash.after)))
     }
@@ -79,21 +79,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn restart_with_the_disk(&mut self, seat: Seat) {
         let node = &mut self.nodes[seat.index()];
         if node.disk.may_refuse() {
-            node.down_by.hold(Holder::Disk);
+            node.down_by.hold(FaultCause::Disk);
         }
         if node.unplanned.is_none() {
             let (number, lasting) = (self.state.unplanned_crashes, Some(Duration::from_nanos(1)));
             self.state.unplanned_crashes += 1;
-            node.down_by.hold(Holder::Unplanned(number));
-            node.unplanned = Some(Unplanned { number, lasting, over: Time::MAX });
+            node.down_by.hold(FaultCause::UnscheduledCrash(number));
+            node.unplanned = Some(UnscheduledCrash { number, lasting, over: Time::MAX });
             self.state.counters.fault(Family::Crash);
         }
     }
 
     /// Restarts the liveness deadlines after an unscheduled crash, and schedules the restart of the process.
-    pub(super) fn begin_unplanned_crash(&mut self, seat: Seat, crash: Unplanned) {
+    pub(super) fn begin_unplanned_crash(&mut self, seat: Seat, crash: UnscheduledCrash) {
         self.state.deadlines.fault_changed(self.state.now);
-        let Unplanned { number: crash, lasting, over } = crash;
+        let UnscheduledCrash { number: crash, lasting, over } = crash;
         if let Some(lasting) = lasting {
             let end = self.state.now.saturating_add(lasting).min(over.max(self.state.now));
             self.queue.push_rare(end, Event::CrashOver { seat, crash });
@@ -103,6 +103,6 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn end_unplanned_crash(&mut self, seat: Seat, crash: u32) {
         self.state.deadlines.fault_changed(self.state.now);
-        self.release(seat, Holder::Unplanned(crash));
+        self.release(seat, FaultCause::UnscheduledCrash(crash));
     }
 }

@@ -79,14 +79,15 @@ impl Names {
     /// Hashes a value as if every node ID in it had been permuted.
     #[must_use]
     pub fn hash<T: Hash + ?Sized>(&self, value: &T) -> u64 {
-        let mut hasher = Renaming { names: self, hash: ContentHasher(START), around: Vec::new() };
+        let mut hasher =
+            PermutingHasher { names: self, hash: ContentHasher(START), around: Vec::new() };
         value.hash(&mut hasher);
         hasher.finish()
     }
 }
 
 /// A hasher that applies a permutation to the node IDs that it sees.
-struct Renaming<'a> {
+struct PermutingHasher<'a> {
     names: &'a Names,
     hash: ContentHasher,
     /// For each unordered collection that is open: the hash of everything before it, and the sum of
@@ -94,13 +95,13 @@ struct Renaming<'a> {
     around: Vec<(ContentHasher, u64)>,
 }
 
-impl Renaming<'_> {
+impl PermutingHasher<'_> {
     fn boundary(&mut self, which: u64) {
         if which == OPENS {
             let before = std::mem::replace(&mut self.hash, ContentHasher(START));
             return self.around.push((before, 0));
         }
-        let (before, sum) = self.around.last_mut().expect("it was opened");
+        let (before, sum) = self.around.last_mut().expect("every collection has an opening marker");
         if which == ENDS_ONE {
             *sum = sum.wrapping_add(content(&self.hash.0));
             self.hash = ContentHasher(START);
@@ -112,7 +113,7 @@ impl Renaming<'_> {
     }
 }
 
-impl Hasher for Renaming<'_> {
+impl Hasher for PermutingHasher<'_> {
     fn finish(&self) -> u64 {
         self.hash.finish()
     }

@@ -15,15 +15,15 @@ use super::names;
 /// ```
 #[must_use]
 pub fn size<T: Hash + ?Sized>(value: &T) -> u64 {
-    let mut bytes = Bytes(0);
+    let mut bytes = ByteCounter(0);
     value.hash(&mut bytes);
     bytes.0
 }
 
 /// A hasher that counts the bytes written to it.
-struct Bytes(u64);
+struct ByteCounter(u64);
 
-impl Hasher for Bytes {
+impl Hasher for ByteCounter {
     fn finish(&self) -> u64 {
         self.0
     }

@@ -2,20 +2,20 @@
 
 /// One reason why a process is down, paused or wiped.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(crate) enum Holder {
+pub(crate) enum FaultCause {
     /// The fault with this index in the fault schedule.
     Fault(u32),
     /// The unscheduled crash with this sequence number.
-    Unplanned(u32),
+    UnscheduledCrash(u32),
     /// A failure of the process's own disk.
     Disk,
 }
 
 /// The reasons that currently apply. The condition lasts until all of them have been removed.
 #[derive(Clone, Default, Hash)]
-pub(crate) struct Holders(Vec<Holder>);
+pub(crate) struct FaultCauses(Vec<FaultCause>);
 
-impl Holders {
+impl FaultCauses {
     pub(crate) const fn new() -> Self {
         Self(Vec::new())
     }
@@ -24,12 +24,12 @@ impl Holders {
         self.0.is_empty()
     }
 
-    pub(crate) fn hold(&mut self, holder: Holder) {
+    pub(crate) fn hold(&mut self, holder: FaultCause) {
         self.0.push(holder);
     }
 
     /// Removes a reason, and returns `true` if it was present and was the last one.
-    pub(crate) fn release(&mut self, holder: Holder) -> bool {
+    pub(crate) fn release(&mut self, holder: FaultCause) -> bool {
         let before = self.0.len();
         self.0.retain(|held| *held != holder);
         self.0.len() < before && self.0.is_empty()
@@ -46,13 +46,13 @@ mod tests {
 
     #[test]
     fn only_the_release_of_the_last_holder_counts() {
-        let mut holders = Holders::new();
-        holders.hold(Holder::Fault(1));
-        holders.hold(Holder::Disk);
-        holders.hold(Holder::Disk);
-        assert!(!holders.release(Holder::Fault(2)), "it never held");
-        assert!(!holders.release(Holder::Disk));
-        assert!(holders.release(Holder::Fault(1)));
-        assert!(!holders.release(Holder::Fault(1)), "it holds no longer");
+        let mut holders = FaultCauses::new();
+        holders.hold(FaultCause::Fault(1));
+        holders.hold(FaultCause::Disk);
+        holders.hold(FaultCause::Disk);
+        assert!(!holders.release(FaultCause::Fault(2)), "it never held");
+        assert!(!holders.release(FaultCause::Disk));
+        assert!(holders.release(FaultCause::Fault(1)));
+        assert!(!holders.release(FaultCause::Fault(1)), "it holds no longer");
     }
 }

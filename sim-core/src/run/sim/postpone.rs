@@ -1,7 +1,7 @@
 //! Postpones the delivery of messages and requests, either for an adversarial scheduler or because the receiver is
 //! still processing earlier ones.
 
-use super::{Code, Event, Simulation};
+use super::{Event, FingerprintTag, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::network::Port;
@@ -26,25 +26,25 @@ pub(super) fn scheduler_of<P: Protocol>(
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Handles the first arrival of a message that may be postponed.
     #[inline(never)]
-    pub(super) fn put_off_or_deliver(
+    pub(super) fn postpone_or_deliver(
         &mut self,
         from: Seat,
         to: Seat,
         hash: u64,
         message: P::Message,
     ) {
-        let put_off = self.put_off_until(from, to, &message);
+        let put_off = self.postponed_until(from, to, &message);
         self.state.counters.held += u64::from(put_off.is_some());
         let turn = put_off.or_else(|| self.state.network.handled(Port(to.0), hash, self.state.now));
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
-        self.absorb(Code::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
+        self.absorb(FingerprintTag::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
         self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
         // Queued as an ordinary message, so that it is postponed only once.
         self.queue.push_rare(until, Event::Message { from, to, hash, message });
     }
 
     /// Returns the new delivery time if the scheduler decides to delay this message.
-    fn put_off_until(&self, from: Seat, to: Seat, message: &P::Message) -> Option<Time> {
+    fn postponed_until(&self, from: Seat, to: Seat, message: &P::Message) -> Option<Time> {
         let (puts_off, late) = self.scheduler?;
         let (sender, receiver) = (self.state.world.identity(from), self.state.world.identity(to));
         let due = Due { from: sender, to: receiver, message, nodes: &self.nodes };

@@ -1,0 +1,194 @@
+//! The effects that a handler can record.
+
+use std::fmt;
+
+use crate::contract::protocol::{Protocol, Tag};
+use crate::values::chance::Delay;
+use crate::values::hash::content;
+use crate::values::id::{NodeId, NodeSet, RequestId};
+
+/// An effect that a handler recorded.
+///
+/// ```
+/// use sim_core::context::{Destination, Effect};
+/// # use sim_core::{Context, NodeId, example::Highest};
+/// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+///
+/// cx.send(NodeId(1), 7);
+/// let Effect::Send { to: Destination::One(to), message } = &cx.effects()[0] else { panic!() };
+/// assert_eq!((*to, *message), (NodeId(1), 7));
+/// // Or compare the effect as it prints, which is shorter:
+/// assert_eq!(cx.effects(), ["-> n1 7"]);
+/// ```
+// An explicit tag saves about ten instructions per message, compared with one stored in a field's niche.
+#[repr(u8)]
+pub enum Effect<P: Protocol> {
+    /// Sends a message to one node, several nodes, or all others.
+    Send {
+        /// The receivers.
+        to: Destination,
+        /// The message.
+        message: P::Message,
+    },
+    /// Sets a timer, replacing any pending timer with the same name.
+    SetTimer {
+        /// The name of the timer.
+        timer: P::Timer,
+        /// The time until it fires, by the node's own clock.
+        delay: Delay,
+    },
+    /// Cancels a timer.
+    CancelTimer {
+        /// The name of the timer.
+        timer: P::Timer,
+    },
+    /// Writes a record to the disk. It is buffered, and not yet durable.
+    Write {
+        /// The record.
+        record: P::Record,
+    },
+    /// Replaces everything written so far with these records. They are buffered, and not yet durable.
+    Checkpoint {
+        /// The new records, oldest first.
+        records: Vec<P::Record>,
+    },
+    /// Makes earlier writes durable, and reports the result through [`on_disk`](Protocol::on_disk).
+    Sync {
+        /// Identifies this sync in the completion that the node receives.
+        tag: Tag,
+    },
+    /// Makes earlier writes durable, and blocks the node until they are (rule 3).
+    Flush,
+    /// Answers a client.
+    Reply {
+        /// The request.
+        request: RequestId,
+        /// The reply.
+        reply: P::Reply,
+    },
+    /// Redirects a client: this node did not execute the request and never will.
+    Redirect {
+        /// The request.
+        request: RequestId,
+        /// The node to ask instead; `None` if it is not known.
+        to: Option<NodeId>,
+    },
+    /// Notes that the run reached a coverage point.
+    Reached {
+        /// The name of the point, which the protocol must declare.
+        point: &'static str,
+    },
+    /// Ends the process, as a crash would.
+    Halt,
+}
+
+/// The receivers of a message.
+///
+/// ```
+/// use sim_core::context::Destination;
+/// use sim_core::id::NodeSet;
+/// use sim_core::NodeId;
+///
+/// let odd: NodeSet = [NodeId(1), NodeId(3)].into_iter().collect();
+/// assert_eq!(format!("{:?}", Destination::One(NodeId(1))), "n1");
+/// assert_eq!(format!("{:?}", Destination::Many(odd)), "{n1, n3}");
+/// assert_eq!(format!("{:?}", Destination::Others), "*");
+/// ```
+// An explicit tag, as in [`Effect`].
+#[repr(u8)]
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub enum Destination {
+    /// One node. A message to the sender itself travels over the network too.
+    One(NodeId),
+    /// Each of these nodes.
+    Many(NodeSet),
+    /// Every other node.
+    Others,
+}
+
+impl fmt::Debug for Destination {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::One(node) => fmt::Debug::fmt(node, f),
+            Self::Many(nodes) => fmt::Debug::fmt(nodes, f),
+            Self::Others => f.write_str("*"),
+        }
+    }
+}
+
+impl Destination {
+    /// A number that identifies the destination, for the fingerprint.
+    #[inline]
+    pub(crate) fn word(&self) -> u64 {
+        match self {
+            Self::One(node) => u64::from(node.0),
+            Self::Others => 1 << 32,
+            Self::Many(nodes) => content(nodes) | 1 << 33,
+        }
+    }
+}
+
+impl<P: Protocol> Effect<P> {
+    /// A number that identifies the kind of effect, for the fingerprint.
+    pub(crate) const fn discriminant(&self) -> u64 {
+        match self {
+            Self::Send { .. } => 1,
+            Self::SetTimer { .. } => 2,
+            Self::CancelTimer { .. } => 3,
+            Self::Write { .. } => 4,
+            Self::Checkpoint { .. } => 5,
+            Self::Sync { .. } => 6,
+            Self::Flush => 7,
+            Self::Reply { .. } => 8,
+            Self::Redirect { .. } => 9,
+            Self::Reached { .. } => 10,
+            Self::Halt => 11,
+        }
+    }
+}
+
+impl<P: Protocol> Clone for Effect<P> {
+    fn clone(&self) -> Self {
+        match self {
+            Self::Send { to, message } => Self::Send { to: to.clone(), message: message.clone() },
+            Self::SetTimer { timer, delay } => Self::SetTimer { timer: *timer, delay: *delay },
+            Self::CancelTimer { timer } => Self::CancelTimer { timer: *timer },
+            Self::Write { record } => Self::Write { record: record.clone() },
+            Self::Checkpoint { records } => Self::Checkpoint { records: records.clone() },
+            Self::Sync { tag } => Self::Sync { tag: *tag },
+            Self::Flush => Self::Flush,
+            Self::Reply { request, reply } => {
+                Self::Reply { request: *request, reply: reply.clone() }
+            }
+            Self::Redirect { request, to } => Self::Redirect { request: *request, to: *to },
+            Self::Reached { point } => Self::Reached { point },
+            Self::Halt => Self::Halt,
+        }
+    }
+}
+
+impl<P: Protocol> fmt::Debug for Effect<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Send { to, message } => write!(f, "-> {to:?} {message:?}"),
+            Self::SetTimer { timer, delay } => write!(f, "timer {timer:?} in {delay}"),
+            Self::CancelTimer { timer } => write!(f, "cancel {timer:?}"),
+            Self::Write { record } => write!(f, "write {record:?}"),
+            Self::Checkpoint { records } => write!(f, "checkpoint {records:?}"),
+            Self::Sync { tag } => write!(f, "sync {}", tag.0),
+            Self::Flush => f.write_str("flush"),
+            Self::Reply { request, reply } => write!(f, "=> {request} {reply:?}"),
+            Self::Redirect { request, to: Some(to) } => write!(f, "=> {request} ask {to}"),
+            Self::Redirect { request, to: None } => write!(f, "=> {request} ask another"),
+            Self::Reached { point } => write!(f, "reached {point}"),
+            Self::Halt => f.write_str("halt"),
+        }
+    }
+}
+
+/// Effects compare equal to the text they print as, so tests need no `PartialEq` on messages.
+impl<P: Protocol> PartialEq<&str> for Effect<P> {
+    fn eq(&self, printed: &&str) -> bool {
+        format!("{self:?}") == *printed
+    }
+}

@@ -1,0 +1,162 @@
+//! Embeds one protocol in another, by converting its effects.
+
+use super::{Context, Effect, Line};
+use crate::contract::protocol::{Protocol, Tag};
+use crate::values::id::{NodeId, RequestId};
+
+/// Embedding.
+impl<P: Protocol> Context<P> {
+    /// Runs a protocol inside this one with a context of its own, and converts its effects in
+    /// order: see [`Lift`].
+    pub fn within<Q: Protocol, L: Lift<Q, Outer = P>, T>(
+        &mut self,
+        lift: &mut L,
+        run: impl FnOnce(&mut Context<Q>) -> T,
+    ) -> T {
+        let kept = self.inner.iter().position(|inner| inner.is::<Context<Q>>());
+        let mut inner = match kept {
+            Some(place) => {
+                self.inner.swap_remove(place).downcast().expect("a context of this type")
+            }
+            None => Box::new(Context::<Q>::new(self.me, self.nodes)),
+        };
+        inner.load(self.me, (self.now, self.wall));
+        inner.nodes = self.nodes;
+        inner.lines = self.lines.is_some().then(Vec::new);
+        std::mem::swap(&mut inner.choices, &mut self.choices);
+        std::mem::swap(&mut inner.armed, &mut self.armed);
+        let result = run(&mut inner);
+        std::mem::swap(&mut inner.choices, &mut self.choices);
+        std::mem::swap(&mut inner.armed, &mut self.armed);
+        self.disk_error |= inner.take_disk_error();
+        let mut lines = inner.take_lines().into_iter();
+        for effect in inner.effects.drain(..) {
+            self.lift(lift, effect, lines.next());
+        }
+        self.inner.push(inner);
+        result
+    }
+
+    /// Converts an effect of an inner protocol. Its source location is only known in traced runs.
+    fn lift<Q: Protocol, L: Lift<Q, Outer = P>>(
+        &mut self,
+        lift: &mut L,
+        effect: Effect<Q>,
+        line: Option<Line>,
+    ) {
+        let lifted = match effect {
+            Effect::Send { to, message } => Effect::Send { to, message: lift.message(message) },
+            Effect::SetTimer { timer, delay } => {
+                Effect::SetTimer { timer: lift.timer(timer), delay }
+            }
+            Effect::CancelTimer { timer } => Effect::CancelTimer { timer: lift.timer(timer) },
+            Effect::Write { record } => Effect::Write { record: lift.record(record) },
+            Effect::Checkpoint { records } => lift.checkpoint(records),
+            Effect::Sync { tag } => Effect::Sync { tag: lift.tag(tag) },
+            Effect::Flush => Effect::Flush,
+            Effect::Reply { request, reply } => return lift.reply(self, request, reply),
+            Effect::Redirect { request, to } => return lift.redirect(self, request, to),
+            Effect::Reached { point } => Effect::Reached { point },
+            Effect::Halt => {
+                self.halts = true;
+                Effect::Halt
+            }
+        };
+        if let Some(line) = line {
+            self.note(line);
+        }
+        self.effects.push(lifted);
+    }
+}
+
+/// Converts the effects of an inner protocol into those of the protocol around it.
+///
+/// ```
+/// use sim_core::context::Lift;
+/// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId};
+/// # use sim_core::example::{Highest, Tell};
+///
+/// /// Greets, and runs `Highest` inside.
+/// #[derive(Debug)]
+/// struct Greeter {
+///     highest: Highest,
+/// }
+///
+/// #[derive(Clone, Hash, Debug)]
+/// enum Message {
+///     Hello,
+///     Highest(u64),
+/// }
+///
+/// struct Outward;
+///
+/// impl Lift<Highest> for Outward {
+///     type Outer = Greeter;
+///
+///     fn message(&mut self, number: u64) -> Message {
+///         Message::Highest(number)
+///     }
+///     fn timer(&mut self, timer: Tell) -> Tell {
+///         timer
+///     }
+///     fn record(&mut self, number: u64) -> u64 {
+///         number
+///     }
+///     fn reply(&mut self, cx: &mut Context<Greeter>, request: RequestId, reply: u64) {
+///         cx.reply(request, reply);
+///     }
+/// }
+///
+/// impl Protocol for Greeter {
+/// #     type Config = Duration;
+/// #     type Message = Message;
+/// #     type Timer = Tell;
+/// #     type Request = u64;
+/// #     type Reply = u64;
+/// #     type Record = u64;
+/// #     fn new(me: NodeId, cluster: &Cluster<Duration>) -> Self {
+/// #         Self { highest: Highest::new(me, cluster) }
+/// #     }
+/// #     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Message) {}
+///     // …
+///     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Tell) {
+///         cx.within(&mut Outward, |inner| self.highest.on_timer(inner, timer));
+///         cx.broadcast(Message::Hello);
+///     }
+/// }
+///
+/// let mut cx = Context::bare(NodeId(0), 3);
+/// let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
+/// Greeter::new(NodeId(0), &cluster).on_timer(&mut cx, Tell);
+/// assert_eq!(cx.effects(), ["-> * Highest(0)", "timer Tell in 10ms", "-> * Hello"]);
+/// ```
+pub trait Lift<Q: Protocol> {
+    /// The outer protocol.
+    type Outer: Protocol;
+
+    /// Wraps a message.
+    fn message(&mut self, message: Q::Message) -> <Self::Outer as Protocol>::Message;
+    /// Wraps the name of a timer.
+    fn timer(&mut self, timer: Q::Timer) -> <Self::Outer as Protocol>::Timer;
+    /// Wraps a record.
+    fn record(&mut self, record: Q::Record) -> <Self::Outer as Protocol>::Record;
+    /// Converts a checkpoint. By default it replaces the *whole* disk, which is right only if the
+    /// inner protocol wrote all records on it. Otherwise, add the other records to the checkpoint, or
+    /// write the inner ones as a single record.
+    fn checkpoint(&mut self, records: Vec<Q::Record>) -> Effect<Self::Outer> {
+        Effect::Checkpoint {
+            records: records.into_iter().map(|record| self.record(record)).collect(),
+        }
+    }
+
+    /// Renames a sync, so that the syncs of two inner protocols can be told apart.
+    fn tag(&mut self, tag: Tag) -> Tag {
+        tag
+    }
+    /// Handles a reply: the outer protocol may be the client, or pass the reply on.
+    fn reply(&mut self, cx: &mut Context<Self::Outer>, request: RequestId, reply: Q::Reply);
+    /// Handles a redirect.
+    fn redirect(&mut self, cx: &mut Context<Self::Outer>, request: RequestId, to: Option<NodeId>) {
+        cx.redirect(request, to);
+    }
+}
